@@ -21,7 +21,7 @@ import {
 export const SHARDS_MAX = 32;
 /** Of one command. */
 export const CARRIED_ITEMS_MAX = 16;
-/** Of its arguments, and of its reply: they travel in an event. A letter of the longest has some 1,400. */
+/** Of its arguments, and of a reply that travels in one event. A letter of the longest has some 1,400. */
 export const CARRIED_BYTES_MAX = 1_900;
 /** Beyond all entries that a log will ever have. */
 const ORDERS = 2 ** 40;
@@ -74,7 +74,7 @@ const carried: Schema<Carried> = {
 };
 export type Journey = Omit<Carried, 'call' | 'args'>;
 /** The value is the reply to what was carried. */
-export const carry = shape(carried, octets(CARRIED_BYTES_MAX), [LATER]);
+export const carry = shape(carried, octets(Number.MAX_SAFE_INTEGER), [LATER]);
 
 /** The shard in which a new player begins. */
 export function firstHomeOf(player: number, shards: readonly number[]): number | undefined {

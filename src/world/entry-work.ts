@@ -26,7 +26,7 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, Emit, EventTaker, Feature, Surroundings, Tell, TellRegion } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { editRow, holderOf } from './personal/edit-rows.ts';
-import { argsOf, mayCommand, refusal, replyOf } from './replies.ts';
+import { argsOf, mayCommand, refusal, replyOf, sendable } from './replies.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { Part } from './parts.ts';
 import { refusalBySanctions } from './sanctioned-commands.ts';
@@ -79,6 +79,7 @@ export class EntryWork {
   /** It's set while the scope has `$zones`. */
   #zones: ZoneLog | undefined;
   #eventsTaken = 0;
+  #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
   /** Earlier entries are done again: what threw in them was left out then. */
   #isAgain = false;
   /** Where the watched command has sent events whose handlers might take a held player's goods. */
@@ -94,7 +95,9 @@ export class EntryWork {
     travelOf: ({ call: name, args: bytes }) => {
       const { part, call } = this.#o.command(name) ?? {};
       const args = call && argsOf(call.args, bytes);
-      return args instanceof InvalidInputError ? {} : (call?.travels?.(args, part?.state) ?? {});
+      return args instanceof InvalidInputError
+        ? {}
+        : this.#nested(name, () => call?.travels?.(args, part?.state) ?? {});
     },
     commandsNamed: (name) =>
       this.#parts.flatMap(({ feature }) => (Object.hasOwn(feature.commands, name) ? [`${feature.name}.${name}`] : [])),
@@ -377,7 +380,17 @@ export class EntryWork {
     const place = this.#marks.decidedWithin;
     this.#marks.decidedWithin += 1;
     this.#within.sends(command);
-    return this.#decide(step, asked, command, place);
+    return this.#nested(command.call, () => this.#decide(step, asked, command, place));
+  }
+
+  /** Runs code of a command that came with another, and notes its name if it throws. */
+  #nested<Result>(call: string, work: () => Result): Result {
+    try {
+      return work();
+    } catch (cause) {
+      if (this.#o.command(call)?.call.isRequest !== true) this.#nestedFault = { at: call, cause };
+      throw cause;
+    }
   }
 
   #decide(step: Step, asked: LocatedCall<Command>, command: NestedCommand, place = 0): Uint8Array {
@@ -392,7 +405,8 @@ export class EntryWork {
     if (call.travels !== undefined && this.#isLater(step, asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
-    if (call.by !== 'player') return replyOf(asked, applyCall(asked, command.call, args, context), step.index);
+    if (call.by !== 'player')
+      return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index), context.here);
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
     const parts = this.#parts;
@@ -402,7 +416,7 @@ export class EntryWork {
       ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
     this.#restrictions.note(parts, session, context);
-    return replyOf(asked, decision, step.index);
+    return sendable(replyOf(asked, decision, step.index), context.here);
   }
 
   /** Takes a command back by which goods leave that have to stay: here, or by what the player asks of the economy. */
@@ -440,7 +454,11 @@ export class EntryWork {
     const shards = this.#parts.find(({ featureVersion }) => featureVersion.name === SHARDS);
     return (
       shards !== undefined &&
-      waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, { order, nowMs })
+      waitsForGoods(shards.state as Shards, call.travels(args, part.state), command, {
+        order,
+        nowMs,
+        here: this.#o.here,
+      })
     );
   }
 
@@ -478,7 +496,10 @@ export class EntryWork {
     return this.#o.events().outboxes.emit(to, body, { keep, isAnswer, order, nowMs });
   }
 
-  #report(at: string, cause: unknown): void {
+  /** A command that shards have carried fails under its own name. */
+  #report(work: string, cause: unknown): void {
+    const nested = work.startsWith(`${SHARDS}.`) ? this.#nestedFault : undefined;
+    const at = nested !== undefined && nested.cause === cause ? nested.at : work;
     this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked });
   }
 

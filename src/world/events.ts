@@ -25,6 +25,7 @@ import {
 } from '../wire/events.ts';
 import { isMirrorEvent } from '../wire/mirrors.ts';
 import { integer } from '../wire/schema.ts';
+import { isWidePiece, wideFormOf } from '../wire/wide-events.ts';
 import { isLetterPiece } from '../wire/zone-letters.ts';
 import { dropEvents, retryEvents, skippedEvents } from '../wire/skipped-events.ts';
 import {
@@ -37,6 +38,7 @@ import {
   query,
 } from './feature.ts';
 import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, Outboxes } from './outboxes.ts';
+import { isRevised } from './revision.ts';
 import { type SkippedEvent, SkippedEvents } from './skipped-events.ts';
 import { createTable } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
@@ -219,6 +221,7 @@ function takeAll(
     if (!state.outboxes.hasRoom(origin, max)) break;
     // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
+    if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
     state.cursors.put({ origin, upTo: number });
     takeOrKeep(takers, state, body, taking);
   }
@@ -298,7 +301,8 @@ function takeInZone(
 }
 
 function takeHere(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
-  const read = readEvent(body, () => bound.taker.event);
+  const { event } = bound.taker;
+  const read = readEvent(body, () => (isRevised(context.here) ? wideFormOf(event) : event));
   if (read.kind === 'read') {
     const outcome: unknown = bound.taker.take(bound.state(), read.args, context);
     return outcome === 'threw' || outcome === 'stock-threw' ? outcome : undefined;

@@ -6,7 +6,7 @@
 // decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
 // secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
 // state, in the group's order; each feature answers for the order within its own.
-import { ByteWriter } from '../base/bytes.ts';
+import { ByteWriter, isEqual } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
 import { exactlyOnce, OUTSTANDING_MAX, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';
@@ -63,6 +63,7 @@ import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
 import { followHubMark } from './shards/hub-mark.ts';
+import { strandedGoodsIn } from './shards/stranded-goods.ts';
 import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
@@ -317,7 +318,10 @@ class FeatureMachine implements StateMachine {
     this.#faults.expire(timeMs);
     const command = this.#commandIn(bytes);
     const release = command?.call === RELEASE_GOODS ? releaseIn(command, this.#parts, this.#rules) : undefined;
-    const asked = release ?? (command && this.#parts.command(command.call));
+    const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
+    // The recovery needs the corrections in this very entry.
+    if (recovery !== undefined) this.#revise(REVISION, index);
+    const asked = release ?? recovery ?? (command && this.#parts.command(command.call));
     const wanted = command && editsIn(command);
     const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
     const edits = elsewhere === undefined ? wanted : undefined;

@@ -12,10 +12,15 @@ import {
 } from '../wire/command.ts';
 import type { SanctionRefusal } from '../wire/sanction-calls.ts';
 import { isExact } from '../wire/exact-schemas.ts';
+import { FRAME_BYTES_MAX } from '../wire/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
-import type { Caller } from './feature.ts';
+import type { Caller, Surroundings } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { Part } from './parts.ts';
+import { isRevised } from './revision.ts';
+
+/** Leaves room in a frame for its head, and for the reply of `shards.carry` around a command's own. */
+const COMMAND_REPLY_BYTES_MAX: number = FRAME_BYTES_MAX - 96;
 
 export function mayAsk(by: Caller, isPlayer: boolean): boolean {
   return (by === 'player' || by === 'gateway') === isPlayer;
@@ -54,6 +59,14 @@ export function replyOf(
   }
   if (isExact(call.value)) return encodeDone(order, call.value, decision.value);
   return encodeReply({ kind: 'done', order, value: encodeExactly(call.value, decision.value) });
+}
+
+/** Throws for a command's reply that no node could send. The command is then rolled back, so its refusal is true. */
+export function sendable(reply: Uint8Array, here: Surroundings): Uint8Array {
+  if (reply.length <= COMMAND_REPLY_BYTES_MAX || !isRevised(here)) return reply;
+  throw new InvalidInputError(
+    `its answer has ${reply.length} bytes, and may have ${COMMAND_REPLY_BYTES_MAX}: return less`,
+  );
 }
 
 function mustBeDecision(decision: unknown): void {

@@ -7,10 +7,12 @@ import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
-import { stacksToBring } from '../../wire/goods.ts';
+import { stackList, stacksToBring } from '../../wire/goods.ts';
 import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/shard-calls.ts';
+import type { Travel } from '../../world/feature.ts';
+import { wholeGoods } from '../../world/shards/whole-goods.ts';
 import { highestOf } from '../topology/growth.ts';
 import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -71,10 +73,10 @@ export class ShardCalls {
 
   /** The arguments of `shards.carry` for a command. */
   carried({ name, group = 0, travels }: GroupCall, value: unknown, args: Uint8Array): Uint8Array {
-    const { to = 0, made, isFirst = false, gold = 0, isAtMost = false, items = [], stacks } = travels?.(value) ?? {};
+    const { to = 0, made, isFirst = false, gold = 0, isAtMost, items = [], stacks } = travelOf(travels, value);
     const log = made === undefined ? (to === 0 ? group : 0) : (this.#logs[shardOf(made)] ?? group);
     const likely = to === 0 ? 0 : (firstHomeOf(to, this.#opened) ?? 0);
-    const goods = { gold, isAtMost, items, stacks: stacksToBring(stacks) };
+    const goods = { gold, isAtMost: Boolean(isAtMost), items, stacks: stacksToBring(stacks) };
     return encodeWith(carry.args, { log, partner: to, likely, isFirst, ...goods, call: name, args });
   }
 
@@ -192,6 +194,20 @@ export class KnownShards {
   isAhead(shard: number, call: GroupCall): boolean {
     if (shard === 0 || this.calls?.logs.includes(shard) === true) return false;
     return concernsShards(call) && shard > highestOf(this.#o.topology).log;
+  }
+}
+
+/**
+ * If a studio's `spends` throws, the command goes without goods. A log that needs them runs `spends` again, fails the
+ * call and reports the fault. The gateway can't refuse it, because the command may be a repeat of one that was done.
+ */
+function travelOf(travels: GroupCall['travels'], args: unknown): Travel {
+  try {
+    const travel = travels?.(args) ?? {};
+    const goods = wholeGoods(travel);
+    return { ...travel, ...goods, stacks: stackList(goods.stacks) };
+  } catch {
+    return {};
   }
 }
 

@@ -13,6 +13,8 @@ import { guarded } from './this-process.ts';
 
 /** The latest are asked for, right after they were thrown. */
 const KEPT_MAX = 1_000;
+/** Stands for the entry of a call that shards have carried, because its outcome names none. */
+const LATEST = 'latest';
 
 /** A call that threw several times is paused for its player, as in a real world. */
 export class PausedCallError extends RuleError {}
@@ -79,7 +81,10 @@ export class WatchedRules {
   failed({ at, cause }: Fault): boolean {
     if (isError(cause)) cause.stack = withoutOurs(cause.stack);
     // A value that can't be sent is noticed only after the rule.
-    if (this.#calls.has(at)) this.#keep(at, this.#lastEntry, cause);
+    if (this.#calls.has(at)) {
+      this.#keep(at, this.#lastEntry, cause);
+      this.#thrown.set(`${at} ${LATEST}`, cause);
+    }
     const what = `${at}: ${String(cause)}`;
     if (this.#calls.has(at) || this.#reported.has(what)) return false;
     this.#reported.add(what);
@@ -90,7 +95,7 @@ export class WatchedRules {
   /** What the rule of a call threw; `undefined` for a call that ended otherwise. */
   thrownBy(call: string, outcome: Outcome<unknown>): Error | undefined {
     if (outcome.kind !== 'rejected' || outcome.reason !== ('faulty-call' satisfies GroupRefusal)) return undefined;
-    const thrown = this.#thrown.get(`${call} ${outcome.order}`) ?? this.#thrown.get(`${call} `);
+    const thrown = this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ?? this.#thrown.get(`${call} `);
     if (isError(thrown)) return thrown;
     if (thrown !== undefined) return new Error(`${call} threw ${String(thrown)}`, { cause: thrown });
     return new PausedCallError(

@@ -178,6 +178,10 @@ export class ItemLedger extends Ledger {
     if (packed !== this.#packed(id)) this.#changeProps(id, packed);
   }
 
+  override hasGoods(player: number): boolean {
+    return super.hasGoods(player) || this.stacks.of(player).length > 0;
+  }
+
   override lock(id: number, offer: number): void {
     if (offer !== 0) this.equipment.takeOff(id);
     super.lock(id, offer);

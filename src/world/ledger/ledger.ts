@@ -129,6 +129,12 @@ export class Ledger {
     return row === undefined ? undefined : itemView(row, this.rows);
   }
 
+  /** Returns whether a player has anything in this log, free or locked. */
+  hasGoods(player: number): boolean {
+    const balance = this.#balances.get(player);
+    return balance !== undefined && sumOf(balance) + this.#items.count('owner', player) > 0;
+  }
+
   allItems(): Iterable<HeldItem> {
     return this.#items;
   }

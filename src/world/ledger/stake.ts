@@ -18,6 +18,12 @@ export interface Stake {
   readonly stacks?: Stacks | undefined;
 }
 
+/** Names a player's goods that one row of a stock feature has locked. */
+export interface Lock extends Stake {
+  /** The items have this number as their `lockedIn`. */
+  readonly number: number;
+}
+
 /** A purse holds gold and items in transit. */
 export interface Purse {
   readonly gold: number;
@@ -60,6 +66,8 @@ export interface OtherShards {
   fetch<Args>(needed: Needed, event: EventShape<Args>, args: Args, from: number | undefined): boolean;
   /** Returns how much a visiting player has in their home shard, while this shard decides their command. */
   atHome(player: number): { readonly gold: number; readonly items: number };
+  /** Returns whether a player lives in another shard, and the current rule hasn't asked for their goods. */
+  isAbsent?(player: number): boolean;
   /** Returns whether a player's goods are in another shard. Only a world with a catalogue has it. */
   livesElsewhere?(player: number): boolean;
   /** Returns a local player's equipped items that are visiting another shard. Only a world with a catalogue has it. */

@@ -11,6 +11,7 @@ import type { EventContext, Travel } from '../feature.ts';
 import { partsOf } from '../log-parts.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import type { Shards } from './state.ts';
+import { wholeIfRevised } from './whole-goods.ts';
 
 /** The event travels together with 16 items. */
 const SPENDING_EVENT_BYTES_MAX = 1_200;
@@ -48,5 +49,10 @@ export function waitsForSpending<Value>(
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
   const shards = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards;
-  return shards.fetch({ ...needed, stacks: shards.stacksOf(travel) }, addressedEvent, { taker, body }, context.origin);
+  return shards.fetch(
+    { ...needed, stacks: shards.stacksOf(wholeIfRevised(travel, context.here)) },
+    addressedEvent,
+    { taker, body },
+    context.origin,
+  );
 }

@@ -6,13 +6,24 @@
 import { GOLD_MAX } from '../../wire/calls.ts';
 import type { EventShape } from '../../wire/events.ts';
 import type { Stack, Stacks } from '../../wire/goods.ts';
-import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields, carry } from '../../wire/journeys.ts';
-import { boolean, type Infer, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
+import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields } from '../../wire/journeys.ts';
+import { boolean, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
+import { widened } from '../../wire/wide-events.ts';
 import type { PurseItem, Stake } from '../ledger/stake.ts';
 
 const id = integer(0, Number.MAX_SAFE_INTEGER);
 const gold = integer(0, GOLD_MAX);
-const items = list(object({ id, kind: text(1, 128) }), CARRIED_ITEMS_MAX);
+const item = object({ id, kind: text(1, 128) });
+const items = list(item, CARRIED_ITEMS_MAX);
+const MANY = Number.MAX_SAFE_INTEGER;
+
+/** The wide forms of the events have these fields (`wire/wide-events.ts`). */
+export const widerFields = {
+  remoteCommand: { gold: id },
+  goodsReturned: { gold: id, goldStands: id },
+  goodsWanted: { gold: id, items: list(id, MANY), event: octets(MANY) },
+  goodsBrought: { gold: id, event: octets(MANY) },
+};
 
 /** How much its origin ever sent this way before. */
 const before = { goldBefore: id, itemsBefore: id };
@@ -49,22 +60,20 @@ const visit = {
   ...transfer,
 };
 export type RemoteCommand = CommandOf & Left & Transfer & { readonly command: Carried; readonly home: number };
-export const remoteCommand: EventShape<RemoteCommand> = { name: 'shards.visit', args: object(visit) };
+export const remoteCommand: EventShape<RemoteCommand> = widened('shards.visit', visit, widerFields.remoteCommand);
 
-export const answered = {
-  name: 'shards.answered',
-  args: object({
-    ...commandOf,
-    reply: carry.value,
-    /** It was not decided, and may be asked again. */
-    isUndone: boolean(),
-    /** No goods return with it: the answer may be given before this log has taken it. */
-    isAll: boolean(),
-    /** Of the command: lives where this comes from. */
-    partner: id,
-  }),
+const answer = {
+  ...commandOf,
+  reply: octets(CARRIED_BYTES_MAX),
+  /** It was not decided, and may be asked again. */
+  isUndone: boolean(),
+  /** No goods return with it: the answer may be given before this log has taken it. */
+  isAll: boolean(),
+  /** Of the command: lives where this comes from. */
+  partner: id,
 };
-export type Answer = Infer<typeof answered.args>;
+export type Answer = ObjectOf<typeof answer>;
+export const answered: EventShape<Answer> = widened('shards.answered', answer, { reply: octets(MANY) });
 
 const homecoming = {
   player: id,
@@ -82,7 +91,7 @@ export interface Returned extends Omit<ObjectOf<typeof homecoming>, 'items' | 's
   readonly stands: readonly PurseItem[];
   readonly stacksStand?: Stacks | undefined;
 }
-export const goodsReturned: EventShape<Returned> = { name: 'shards.homecoming', args: object(homecoming) };
+export const goodsReturned: EventShape<Returned> = widened('shards.homecoming', homecoming, widerFields.goodsReturned);
 
 /** To a log in which something of a resident may stand: what others pass on of it may be old. */
 export const newsWanted = { name: 'shards.newsWanted', args: object({ player: id }) };
@@ -93,14 +102,14 @@ export type Waiting = ObjectOf<typeof waiting>;
 /** `log`: the one that waits for the goods. */
 const wanted = { ...waiting, gold, items: list(id, CARRIED_ITEMS_MAX), log: id };
 export type GoodsRequest = ObjectOf<typeof wanted> & { readonly stacks?: Stacks | undefined };
-export const goodsWanted: EventShape<GoodsRequest> = { name: 'shards.goodsWanted', args: object(wanted) };
+export const goodsWanted: EventShape<GoodsRequest> = widened('shards.goodsWanted', wanted, widerFields.goodsWanted);
 const brought = { ...waiting, ...left, ...transfer };
 /** `locked` lists the wanted goods that are locked in other logs than the one that waits. */
 export type Brought = Waiting & Left & Transfer & { readonly locked?: Stake | undefined };
-export const goodsBrought: EventShape<Brought> = {
-  name: 'shards.goodsBrought',
-  args: object(brought),
-};
+export const goodsBrought: EventShape<Brought> = widened('shards.goodsBrought', brought, {
+  ...widerFields.goodsBrought,
+  items: list(item, MANY),
+});
 
 /** `item-events.ts` adds to these fields. */
 export const eventFields = {
@@ -113,3 +122,5 @@ export const eventFields = {
 /** To this log itself: the goods are here that a command of a service waits for. */
 export const commandDue = { name: 'shards.commandDue', args: object({ order: id }) };
 export const moveWanted = { name: 'shards.moveWanted', args: object({ player: id }) };
+/** To this log itself: guests with higher numbers may still have goods here (`stranded-goods.ts`). */
+export const returnDue = { name: 'shards.returnDue', args: object({ after: id }) };

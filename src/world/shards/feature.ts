@@ -18,10 +18,11 @@ import {
   underWay,
   whereLives,
 } from '../../wire/shard-calls.ts';
-import { command, type EntryContext, type Feature, query, taker } from '../feature.ts';
+import { type Piece, widePiece } from '../../wire/wide-events.ts';
+import { command, type EntryContext, type EventContext, type Feature, query, taker } from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
 import { ledgerOf } from '../ledger/ledger.ts';
-import { nestedContextOf } from '../nested-context.ts';
+import { nestedContextOf, redeliverOf } from '../nested-context.ts';
 import {
   answered,
   commandDue,
@@ -31,9 +32,12 @@ import {
   moveWanted,
   newsWanted,
   remoteCommand,
+  returnDue,
 } from './events.ts';
+import { lead, wrappedSum } from './flow-totals.ts';
 import { applyCarry, spoilRemoteCommand, takeAnswer, takeRemoteCommand } from './remote-commands.ts';
 import { type Flow, Shards } from './state.ts';
+import { returnStranded } from './stranded-goods.ts';
 import {
   takeReturned,
   refuseOverdue,
@@ -99,6 +103,8 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     taker(goodsWanted, takeGoodsWanted),
     taker(goodsBrought, takeGoodsBrought),
     { ...taker(commandDue, takeCommandDue), spoiled: spoilCommandDue },
+    taker(widePiece, takePiece),
+    taker(returnDue, returnStranded),
     taker(moveWanted, (state: Shards, { player }, { origin }) => {
       if (state.isResident(player)) state.leavesFor(player, origin);
     }),
@@ -130,6 +136,11 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   slices: ({ tables }) => tables.slices(),
 });
 
+export function takePiece(state: Shards, piece: Piece, context: EventContext): void {
+  const whole = state.joinPiece(context.origin, piece);
+  if (whole !== undefined) redeliverOf(context)(whole, context.origin);
+}
+
 /** By way of the hub, which asks the player's shard; false for players who live there, or have no holdings. */
 function move(state: Shards, player: number, to: number, context: EntryContext): boolean {
   const here = context.here.number;
@@ -142,7 +153,7 @@ function move(state: Shards, player: number, to: number, context: EntryContext):
 
 export function auditOf({ residents, tables }: Shards, nowMs: number): ShardsAudit {
   const flows = [...tables.flows];
-  const sum = (of: (flow: Flow) => number): number => flows.reduce((all, flow) => all + of(flow), 0);
+  const sum = (of: (flow: Flow) => number): number => flows.reduce((all, flow) => wrappedSum(all, of(flow)), 0);
   const remoteCommands = [...tables.remoteCommands].flatMap(({ open }) => open);
   const oldestMs = remoteCommands.reduce((oldest, { sinceMs }) => Math.max(oldest, nowMs - sinceMs), 0);
   return {
@@ -173,7 +184,8 @@ export interface Totals extends Audit {
  */
 export function inAllShards(books: readonly (Audit & Traffic)[]): Totals {
   const sum = (of: (books: Audit & Traffic) => number): number => books.reduce((all, each) => all + of(each), 0);
-  const goldOnItsWay = sum(({ goldSent, goldTaken }) => goldSent - goldTaken);
+  const total = (field: keyof Traffic): number => books.reduce((all, each) => wrappedSum(all, each[field]), 0);
+  const goldOnItsWay = lead(total('goldSent'), total('goldTaken'));
   const itemsOnTheirWay = sum(({ itemsSent, itemsTaken }) => itemsSent - itemsTaken);
   // The first shard gives items their numbers; each other one counts all up to the highest that it has seen as made, and
   // those that it has not as consumed.

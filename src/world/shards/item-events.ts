@@ -4,10 +4,11 @@
 // catalogue yet leaves them with their sender (`early-events.ts`).
 import type { EventShape } from '../../wire/events.ts';
 import { NO_STACKS } from '../../wire/goods.ts';
-import { CARRIED_BYTES_MAX, carriedFields } from '../../wire/journeys.ts';
-import { boolean, integer, list, object, octets, type Schema, text } from '../../wire/schema.ts';
+import { carriedFields } from '../../wire/journeys.ts';
+import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import { type Piece, widened, widePiece } from '../../wire/wide-events.ts';
 import { packedProps } from '../ledger/item-ledger.ts';
-import { eventFields, goodsBrought, goodsReturned, goodsWanted, remoteCommand } from './events.ts';
+import { eventFields, goodsBrought, goodsReturned, goodsWanted, remoteCommand, widerFields } from './events.ts';
 
 /** A long event travels in pieces, so its lists need no limit of their own. */
 const MANY = Number.MAX_SAFE_INTEGER;
@@ -36,18 +37,25 @@ const returned = { stands: items, stacksStand: stacks, serial: orElse(id, 0) };
 /** A shard's tables keep a purse in these columns. */
 export const itemPurse: Readonly<Record<string, Schema<unknown>>> = { gold: id, items, stacks };
 
-function withItems(name: string, fields: Readonly<Record<string, Schema<unknown>>>): [string, EventShape<unknown>] {
-  return [name, { name: `${name}WithItems`, args: object(fields) as Schema<unknown> }];
+type Fields = Readonly<Record<string, Schema<unknown>>>;
+
+function withItems(
+  { name }: { readonly name: string },
+  of: keyof typeof eventFields,
+  more: Fields,
+): [string, EventShape<unknown>] {
+  return [name, widened(`${name}WithItems`, { ...eventFields[of], ...more }, widerFields[of])];
 }
 
 const command = object({ ...carriedFields, stacks });
 /** A shard's tables keep a command that waits for a lent item in these columns. */
 export const delayedCommand = object({ entry: id, session: id, number: id, player: id, command });
 const ITEM_EVENTS: ReadonlyMap<string, EventShape<unknown>> = new Map([
-  withItems(remoteCommand.name, { ...eventFields.remoteCommand, ...transfer, command, ...left }),
-  withItems(goodsReturned.name, { ...eventFields.goodsReturned, ...transfer, ...returned }),
-  withItems(goodsWanted.name, { ...eventFields.goodsWanted, stacks }),
-  withItems(goodsBrought.name, { ...eventFields.goodsBrought, ...transfer, ...left, locked: stake }),
+  withItems(remoteCommand, 'remoteCommand', { ...transfer, command, ...left }),
+  withItems(goodsReturned, 'goodsReturned', { ...transfer, ...returned }),
+  withItems(goodsWanted, 'goodsWanted', { stacks }),
+  withItems(goodsBrought, 'goodsBrought', { ...transfer, ...left, locked: stake }),
+  [widePiece.name, { ...widePiece, name: `${widePiece.name}WithItems` }],
 ]);
 
 /** Returns the version of an event for worlds with a catalogue. An event without goods has only one version. */
@@ -55,12 +63,8 @@ export function itemVersionOf<Args>(event: EventShape<Args>): EventShape<Args> {
   return (ITEM_EVENTS.get(event.name) as EventShape<Args> | undefined) ?? event;
 }
 
-export const PIECE_BYTES_MAX: number = CARRIED_BYTES_MAX;
-/** Holds a part of an event that is too long. The pieces of one event follow each other without a gap. */
-export const piece: EventShape<{ readonly bytes: Uint8Array; readonly isMore: boolean }> = {
-  name: 'shards.piece',
-  args: object({ bytes: octets(PIECE_BYTES_MAX), isMore: boolean() }),
-};
+/** Holds a part of an event that is too long, in a log that isn't revised. */
+export const piece: EventShape<Piece> = { ...widePiece, name: 'shards.piece' };
 
 /** Tells a player's home that an item which it has lent doesn't return. */
 export const itemGone: EventShape<{ readonly player: number; readonly item: number }> = {

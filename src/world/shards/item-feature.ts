@@ -4,11 +4,11 @@
 // reaches the shards one by one.
 import { done } from '../../base/errors.ts';
 import { auditShards } from '../../wire/shard-calls.ts';
+import type { Piece } from '../../wire/wide-events.ts';
 import { type EntryContext, type EventTaker, type Feature, query, taker } from '../feature.ts';
 import { vouched } from '../idle-promise.ts';
 import { Ledger, ledgerOf } from '../ledger/ledger.ts';
-import { redeliverOf } from '../nested-context.ts';
-import { auditOf, shards } from './feature.ts';
+import { auditOf, shards, takePiece } from './feature.ts';
 import { itemGone, itemVersionOf, piece } from './item-events.ts';
 import { ItemShards } from './item-shards.ts';
 import { carryLater } from './remote-commands.ts';
@@ -35,10 +35,7 @@ export const itemShards: Feature<ItemShards> = vouched<Feature<ItemShards>>({
       return event === each.event ? [] : [{ ...each, event }];
     }),
     taker(itemGone, (state: ItemShards, { player, item }) => state.lent.end(player, item)),
-    taker(piece, (state: ItemShards, { bytes, isMore }, context) => {
-      const whole = state.joinPiece(context.origin, bytes, isMore);
-      if (whole !== undefined) redeliverOf(context)(whole, context.origin);
-    }),
+    taker<ItemShards, Piece>(piece, takePiece),
   ],
   create: (needed) => new ItemShards(ledgerOf(needed)),
   after(state, context) {

@@ -4,23 +4,23 @@
 // 1. For each kind, what all shards have sent and not yet taken is under way.
 // 2. Travel changes no property.
 // 3. Goods that come home are never refused. So a bag's places count travelling goods too.
-import { ByteWriter } from '../../base/bytes.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
 import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/goods.ts';
 import type { Carried } from '../../wire/journeys.ts';
-import { decodeWith, encodeWith, integer, list, object, octets, text } from '../../wire/schema.ts';
+import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
 import type { StackTraffic } from '../../wire/shard-calls.ts';
+import { wideFormOf } from '../../wire/wide-events.ts';
 import type { EntryContext, Travel } from '../feature.ts';
 import type { ItemLedger } from '../ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../ledger/ledger.ts';
 import type { PlacesElsewhere, Purse, PurseItem, Stake } from '../ledger/stake.ts';
-import { nestedContextOf } from '../nested-context.ts';
 import { compoundKey } from '../tables/compound-key.ts';
 import { createTable } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { type Before, type CommandOf, type GoodsRequest, goodsWanted, type Left, type Transfer } from './events.ts';
-import { delayedCommand, itemGone, itemPurse, itemVersionOf, piece, PIECE_BYTES_MAX } from './item-events.ts';
+import { wrappedSum } from './flow-totals.ts';
+import { delayedCommand, itemGone, itemPurse, itemVersionOf, piece } from './item-events.ts';
 import { LentItems } from './lent-items.ts';
 import { type Goods, type Guest, NO_GOODS, type Sending, Shards, type Visit } from './state.ts';
 import { summedPlaces, TravellingGoods } from './travelling-goods.ts';
@@ -57,26 +57,25 @@ export class ItemShards extends Shards {
   /** Lists the visiting items of the current entry that were equipped when they came. It's saved nowhere. */
   readonly #cameWorn: SingleRow<typeof cameWorn>;
   readonly #flows: Table<StackFlow>;
-  /** Holds the beginning of a long event, by its sender. */
-  readonly #pieces: Table<{ readonly log: number; readonly pieces: readonly Uint8Array[] }, number>;
   /** Lists the items that other shards have lent for the current entry. It's saved nowhere. */
   readonly #visitors: SingleRow<typeof visitors>;
 
   constructor(ledger: Ledger) {
     super(ledger, itemPurse);
     const { undoLog } = ledger;
-    const delayed = { player: id, requests: list(itemVersionOf<GoodsRequest>(goodsWanted).args, DELAYED_MAX) };
-    const pieces = { log: id, pieces: list(octets(PIECE_BYTES_MAX), MANY) };
+    const delayed = {
+      player: id,
+      requests: list(wideFormOf(itemVersionOf<GoodsRequest>(goodsWanted)).args, DELAYED_MAX),
+    };
     this.lent = new LentItems(this.ledger);
     this.delayed = createTable({ ...OWN, name: 'delayed', columns: delayed, key: 'player' }, undoLog);
     this.#flows = createTable({ ...OWN, name: 'stackFlows', columns: flows, key: FLOW_KEY }, undoLog);
-    this.#pieces = createTable({ ...OWN, name: 'pieces', columns: pieces, key: 'log' }, undoLog);
     this.#visitors = new SingleRow({ name: 'visitors', columns: visitors, first: { items: [] } }, undoLog);
     const commands = { player: id, commands: list(delayedCommand, DELAYED_COMMANDS_MAX) };
     this.delayedCommands = createTable({ ...OWN, name: 'delayedCommands', columns: commands, key: 'player' }, undoLog);
     this.#travelling = new TravellingGoods(undoLog);
     this.#cameWorn = new SingleRow({ name: 'cameWorn', columns: cameWorn, first: { items: [] } }, undoLog);
-    this.tables.further.push(this.lent.table, this.delayed, this.#flows, this.#pieces);
+    this.tables.further.push(this.lent.table, this.delayed, this.#flows, this.tables.pieces);
     this.tables.further.push(this.delayedCommands, ...this.#travelling.tables);
   }
 
@@ -97,8 +96,8 @@ export class ItemShards extends Shards {
     const byKind = Map.groupBy(this.#flows, ({ kind }) => kind);
     return Array.from(byKind, ([kind, rows]) => ({
       kind,
-      sent: rows.reduce((sum, { sent }) => sum + sent, 0),
-      taken: rows.reduce((sum, { taken }) => sum + taken, 0),
+      sent: rows.reduce((sum, { sent }) => wrappedSum(sum, sent), 0),
+      taken: rows.reduce((sum, { taken }) => wrappedSum(sum, taken), 0),
     }));
   }
 
@@ -290,7 +289,7 @@ export class ItemShards extends Shards {
     super.sent(log, purse);
     for (const { kind, count } of purse.stacks ?? NO_STACKS) {
       const flow = this.#flow(log, kind);
-      this.#flows.put({ ...flow, sent: flow.sent + count });
+      this.#flows.put({ ...flow, sent: wrappedSum(flow.sent, count) });
     }
   }
 
@@ -300,7 +299,7 @@ export class ItemShards extends Shards {
     for (const { kind, count, before = 0 } of transfer.stacks ?? []) {
       const flow = this.#flow(log, kind);
       if (flow.taken !== before) this.countMiscount();
-      this.#flows.put({ ...flow, taken: before + count });
+      this.#flows.put({ ...flow, taken: wrappedSum(before, count) });
     }
   }
 
@@ -308,27 +307,15 @@ export class ItemShards extends Shards {
     return true;
   }
 
-  override send<Args>(plain: EventShape<Args>, args: Args, sending: Sending): boolean {
-    const event = itemVersionOf(plain);
-    const bytes = encodeWith(event.args, args);
-    // Reading it back fills in absent fields, and throws for a value that the other shard couldn't read.
-    const whole = decodeWith(event.args, bytes);
-    const body = encodeEvent(event, whole);
-    if (body.length <= EVENT_BYTES_MAX) return super.send(event, whole, sending);
-    for (let at = 0; at < body.length; at += PIECE_BYTES_MAX) {
-      const next = { bytes: body.slice(at, at + PIECE_BYTES_MAX), isMore: at + PIECE_BYTES_MAX < body.length };
-      if (at > 0) nestedContextOf(sending.context).emitSurely(piece, next, sending.to);
-      else if (!super.send(piece, next, sending)) return false;
-    }
-    return true;
+  protected override versionOf<Args>(event: EventShape<Args>): EventShape<Args> {
+    return itemVersionOf(event);
   }
 
-  /** Returns the whole event once its last piece is here. */
-  joinPiece(log: number, bytes: Uint8Array, isMore: boolean): Uint8Array | undefined {
-    const pieces = [...(this.#pieces.get(log)?.pieces ?? []), bytes.slice()];
-    if (isMore) return void this.#pieces.put({ log, pieces });
-    this.#pieces.delete(log);
-    return pieces.reduce((writer, each) => writer.raw(each), new ByteWriter()).finish();
+  protected override sendWithinLimits<Args>(event: EventShape<Args>, args: Args, sending: Sending): boolean {
+    // Reading it back fills in absent fields, and throws for a value that the other shard couldn't read.
+    const whole = decodeWith(event.args, encodeWith(event.args, args));
+    const body = encodeEvent(event, whole);
+    return body.length <= EVENT_BYTES_MAX ? this.emit(event, whole, sending) : this.sendInPieces(piece, body, sending);
   }
 
   /** Leaves out the currencies. */

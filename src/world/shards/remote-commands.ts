@@ -4,13 +4,16 @@
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
+import { stackList } from '../../wire/goods.ts';
 import { type Carried, CARRIED_ITEMS_MAX, carryReply, type Journey, LATER, SHARDS } from '../../wire/journeys.ts';
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
 import { partsOf } from '../log-parts.ts';
 import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
+import { isRevised } from '../revision.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
 import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
+import { wholeIfRevised } from './whole-goods.ts';
 
 interface Destination {
   readonly to: number;
@@ -18,7 +21,7 @@ interface Destination {
   readonly isFromHome: boolean;
 }
 
-/** What was asked is done, and can be looked at. */
+/** Releases before 0.3.0 answer this for a command that was done. */
 const TOO_LONG: Uint8Array = refused('answer-too-long');
 
 /** What becomes of a command here: a reply, or that it has gone on, or found no room to. */
@@ -50,7 +53,7 @@ export function carryRequest(request: NestedCommand, context: EventContext): voi
   const state = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
   invariant(state !== undefined, 'a shard knows where players live');
   const { session, number, player, call, args } = request;
-  const travel = nestedContextOf(context).travelOf(request);
+  const travel = wholeIfRevised(nestedContextOf(context).travelOf(request), context.here);
   const { gold = 0, isAtMost = false, items = [] } = travel;
   const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
   const command: Carried = { ...journey, stacks: state.stacksOf(travel), call, args };
@@ -101,6 +104,7 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
   // It may be sent on, with other totals.
   if (
     !state.hasLongEvents &&
+    !isRevised(context.here) &&
     !isEvent(remoteCommand, { ...remote, goldBefore: Number.MAX_SAFE_INTEGER, itemsBefore: Number.MAX_SAFE_INTEGER })
   ) {
     const reply = refused('invalid-input', 'the command is too long for another shard');
@@ -169,9 +173,13 @@ function missingOf(
   context: EventContext,
 ): Carried | undefined {
   if (carried.gold > 0 || carried.items.length > 0 || state.stacksOf(carried).length > 0) return undefined;
-  const travel = nestedContextOf(context).travelOf({ session, number, player, ...carried });
+  const travel = wholeIfRevised(
+    nestedContextOf(context).travelOf({ session, number, player, ...carried }),
+    context.here,
+  );
   const { gold = 0, items = [] } = travel;
-  const stacks = state.stacksOf(travel);
+  // `stackList` throws for more kinds than can travel.
+  const stacks = state.stacksOf(isRevised(context.here) ? { stacks: stackList(travel.stacks) } : travel);
   if (gold === 0 && items.length === 0 && stacks.length === 0) return undefined;
   return { ...carried, log: context.here.number, gold, items: items.slice(0, CARRIED_ITEMS_MAX), stacks };
 }
@@ -198,7 +206,7 @@ export function takeAnswer(state: Shards, answer: Answer, context: EntryContext)
   const { entry, session, number, player, reply, isUndone } = answer;
   const within = nestedContextOf(context);
   state.closeRemote(player, answer);
-  if (entry !== context.here.number) return within.emitSurely(answered, { ...answer, partner: 0 }, entry);
+  if (entry !== context.here.number) return sendAnswer(state, { ...answer, partner: 0 }, entry, context);
   within.answerLate({ session, number, reply: isUndone ? reply : carryReply(reply), isUndone });
 }
 
@@ -212,9 +220,14 @@ function answerTo(
   const { reply, isAll } = fate.kind === 'decided' ? fate : { reply: refused('too-many-outstanding'), isAll: false };
   const partner = command.log === 0 && home !== 0 ? command.partner : 0;
   const whole = { entry, session, number, player, reply, isUndone: fate.kind === 'no-room', isAll, partner };
-  const answer = isEvent(answered, whole) ? whole : { ...whole, reply: TOO_LONG };
+  const answer = isRevised(context.here) || isEvent(answered, whole) ? whole : { ...whole, reply: TOO_LONG };
   const to = home === 0 ? entry : home;
   if (to === context.here.number) takeAnswer(state, answer, context);
+  else sendAnswer(state, answer, to, context);
+}
+
+function sendAnswer(state: Shards, answer: Answer, to: number, context: EntryContext): void {
+  if (isRevised(context.here)) state.send(answered, answer, { to, context });
   else nestedContextOf(context).emitSurely(answered, answer, to);
 }
 

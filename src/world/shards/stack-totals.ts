@@ -3,6 +3,7 @@
 // `status` and the simulator call it. Shards may be counted at different moments, as `inAllShards` explains. It's pure.
 import type { StackAudit } from '../../wire/goods.ts';
 import type { StackTraffic } from '../../wire/shard-calls.ts';
+import { lead, wrappedSum } from './flow-totals.ts';
 
 /** One shard's answers to `holdings.audit` and `shards.audit`. */
 export interface ShardStacks {
@@ -17,16 +18,18 @@ export interface StackTotals extends StackAudit {
 
 /** A stack that travels goes back to one shard's mint, and comes from another's. So it counts as minted meanwhile. */
 export function stacksInAllShards(shards: readonly ShardStacks[]): readonly StackTotals[] {
-  const parts = shards.flatMap(({ stacks = [], traffic = [] }): StackTotals[] => [
-    ...stacks.map((each) => ({ ...each, underWay: 0 })),
-    ...traffic.map(({ kind, sent, taken }) => ({
-      kind,
-      minted: sent - taken,
-      held: 0,
-      locked: 0,
-      underWay: sent - taken,
-    })),
-  ]);
+  const traffic = Map.groupBy(
+    shards.flatMap((shard) => shard.traffic ?? []),
+    ({ kind }) => kind,
+  );
+  const parts: StackTotals[] = [
+    ...shards.flatMap(({ stacks = [] }) => stacks.map((each) => ({ ...each, underWay: 0 }))),
+    ...Array.from(traffic, ([kind, some]) => {
+      const total = (field: 'sent' | 'taken'): number => some.reduce((all, each) => wrappedSum(all, each[field]), 0);
+      const underWay = lead(total('sent'), total('taken'));
+      return { kind, minted: underWay, held: 0, locked: 0, underWay };
+    }),
+  ];
   const totals = Array.from(
     Map.groupBy(parts, ({ kind }) => kind),
     ([kind, some]) => {

@@ -2,26 +2,40 @@
 //
 // `feature.ts` changes it with each command, event and entry. The first shard, the hub, knows where everybody lives;
 // the others know of those who lived or traded here, and ask the hub for all else.
-import { rejected } from '../../base/errors.ts';
+import { InvalidInputError, rejected } from '../../base/errors.ts';
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { playerId } from '../../base/id.ts';
 import { type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
 import { encodeReply } from '../../wire/command.ts';
-import { encodeEvent, type EventShape } from '../../wire/events.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
 import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/goods.ts';
 import type { Carried } from '../../wire/journeys.ts';
-import { integer, list, nullable, object, octets, type Schema, text } from '../../wire/schema.ts';
+import {
+  decodeWith,
+  encodeWith,
+  integer,
+  list,
+  nullable,
+  object,
+  octets,
+  type Schema,
+  text,
+} from '../../wire/schema.ts';
+import { type Piece, PIECE_BYTES_MAX, wideFormOf, widePiece } from '../../wire/wide-events.ts';
 import type { EntryContext, Surroundings, Travel } from '../feature.ts';
 import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
 import type { Stake } from '../ledger/stake.ts';
 import { nestedContextOf } from '../nested-context.ts';
+import { argsOf } from '../replies.ts';
+import { isRevised } from '../revision.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { Before, CommandOf, GoodsRequest, Transfer, Left } from './events.ts';
+import { lead, wrappedSum } from './flow-totals.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const id = integer(0, Number.MAX_SAFE_INTEGER);
@@ -44,6 +58,10 @@ const wanted = object({
 });
 /** `seenMoves`: of the ledger's moves in this entry, those that were looked at. */
 const underWay = { seenMoves: id, wanted: list(wanted, MANY) };
+
+const pieces = { log: id, pieces: list(octets(PIECE_BYTES_MAX), MANY) };
+/** Begins a state without a catalogue that has pieces. Any other state begins with its count of moves, which is far lower. */
+const WITH_PIECES: number = 2 ** 50;
 
 /** Of all that ever went between this shard and another. */
 export type Flow = RowOf<typeof flows>;
@@ -84,6 +102,8 @@ class ShardTables {
   readonly homes: Table<PlayerIn, number>;
   /** Where others were met that never lived nor were here; they may have moved since. */
   readonly hints: Table<PlayerIn, number>;
+  /** Holds the beginning of a long event, by its sender. */
+  readonly pieces: Table<RowOf<typeof pieces>, number>;
   /** A world with a catalogue saves these tables after the others. */
   readonly further: Saved[] = [];
 
@@ -102,32 +122,45 @@ class ShardTables {
     this.leaving = createTable({ ...OWN, name: 'leaving', columns: playersIn, key: 'player' }, undoLog);
     this.waiting = createTable({ ...OWN, name: 'waiting', columns: waiting, key: 'order' }, undoLog);
     this.homes = createTable({ ...OWN, name: 'homes', columns: playersIn, key: 'player' }, undoLog);
+    this.pieces = createTable({ ...OWN, name: 'pieces', columns: pieces, key: 'log' }, undoLog);
     this.hints = createTable({ ...OWN, name: 'hints', columns: playersIn, key: 'player' }, undoLog);
   }
 
   save(writer: ByteWriter): void {
-    this.counters.save(writer);
+    this.#saveHead(writer);
     for (const table of this.#inOrder()) table.save(writer);
   }
 
   slices(): Slices {
     const counted = new ByteWriter();
-    this.counters.save(counted);
+    this.#saveHead(counted);
     return savedTogether([savedInSlices(counted, [], () => {}), ...this.#inOrder().map((table) => table.slices())]);
   }
 
   *load(reader: ByteReader): Loading<undefined> {
     this.counters.load(reader);
+    if (this.counters.get().moves === WITH_PIECES) {
+      yield* this.pieces.load(reader);
+      this.counters.load(reader);
+    }
     for (const table of this.#inOrder()) yield* table.load(reader);
   }
 
   /** Fills these empty tables with the rows of `former`. */
   copy(former: ShardTables): void {
     this.counters.update(former.counters.get());
+    for (const row of former.pieces) this.pieces.insert(row);
     const tables = this.#inOrder() as readonly Table[];
     (former.#inOrder() as readonly Table[]).forEach((table, place) => {
       for (const row of table) tables[place]?.insert(row);
     });
+  }
+
+  #saveHead(writer: ByteWriter): void {
+    // The mark has the layout of the counters.
+    if (this.pieces.size > 0 && !this.further.includes(this.pieces))
+      this.pieces.save(writer.varint(WITH_PIECES).varint(0));
+    this.counters.save(writer);
   }
 
   #inOrder(): readonly Saved[] {
@@ -244,6 +277,10 @@ export class Shards implements OtherShards {
     return away.some(({ items }) => items.some(({ id }) => id === item));
   }
 
+  isAbsent(player: number): boolean {
+    return player !== this.#guest.player && this.tables.homes.has(player);
+  }
+
   atHome(player: number): Guest {
     return player === this.#guest.player ? this.#guest : NOBODY;
   }
@@ -340,7 +377,7 @@ export class Shards implements OtherShards {
 
   sent(log: number, { gold, items }: Purse): void {
     const { goldSent, itemsSent } = this.#flow(log);
-    this.tables.flows.update(log, { goldSent: goldSent + gold, itemsSent: itemsSent + items.length });
+    this.tables.flows.update(log, { goldSent: wrappedSum(goldSent, gold), itemsSent: itemsSent + items.length });
   }
 
   /** Counts events that bring something else than their origin had counted: 0, always. */
@@ -348,12 +385,23 @@ export class Shards implements OtherShards {
     const { flows } = this.tables;
     const flow = this.#flow(log);
     if (flow.goldTaken !== goldBefore || flow.itemsTaken !== itemsBefore) this.countMiscount();
-    flows.update(log, { goldTaken: goldBefore + gold, itemsTaken: itemsBefore + items.length });
+    flows.update(log, { goldTaken: wrappedSum(goldBefore, gold), itemsTaken: itemsBefore + items.length });
   }
 
-  protected countMiscount(): void {
+  /** Returns whether later events from this log were taken first. That happens if an operator retries a skipped event. */
+  isOvertaken(log: number, { goldBefore, itemsBefore }: Before): boolean {
+    const { goldTaken = 0, itemsTaken = 0 } = this.tables.flows.get(log) ?? {};
+    return lead(goldTaken, goldBefore) > 0 || itemsTaken > itemsBefore;
+  }
+
+  /** Takes the place of `taken` for an overtaken event. The next event has counted its goods, and a miscount. */
+  takenLate(): void {
+    this.countMiscount(-1);
+  }
+
+  protected countMiscount(more: 1 | -1 = 1): void {
     const { counters } = this.tables;
-    counters.update({ miscounts: counters.get().miscounts + 1 });
+    counters.update({ miscounts: Math.max(0, counters.get().miscounts + more) });
   }
 
   /** Whether an event of any length can be sent. */
@@ -361,8 +409,46 @@ export class Shards implements OtherShards {
     return false;
   }
 
-  /** Returns whether the event is on its way. */
-  send<Args>(event: EventShape<Args>, args: Args, { to, context, mayFail }: Sending): boolean {
+  /** Returns whether the event is on its way. In a revised log, no amount and no length is too much for it. */
+  send<Args>(plain: EventShape<Args>, args: Args, sending: Sending): boolean {
+    const event = this.versionOf(plain);
+    if (!isRevised(sending.context.here)) return this.sendWithinLimits(event, args, sending);
+    const bytes = encodeWith(event.args, args);
+    // Reading it back fills in absent fields.
+    const read = argsOf(event.args, bytes);
+    const isShort = 1 + event.name.length + bytes.length <= EVENT_BYTES_MAX;
+    if (isShort && !(read instanceof InvalidInputError)) return this.emit(event, read, sending);
+    const wide = wideFormOf(event);
+    return this.sendInPieces(this.versionOf(widePiece), encodeEvent(wide, decodeWith(wide.args, bytes)), sending);
+  }
+
+  /** Returns the whole event once its last piece is here. */
+  joinPiece(log: number, { bytes, isMore }: Piece): Uint8Array | undefined {
+    const table = this.tables.pieces;
+    const all = [...(table.get(log)?.pieces ?? []), bytes.slice()];
+    if (isMore) return void table.put({ log, pieces: all });
+    table.delete(log);
+    return all.reduce((writer, each) => writer.raw(each), new ByteWriter()).finish();
+  }
+
+  protected versionOf<Args>(event: EventShape<Args>): EventShape<Args> {
+    return event;
+  }
+
+  /** Sends an event as releases before 0.3.0 do. */
+  protected sendWithinLimits<Args>(event: EventShape<Args>, args: Args, sending: Sending): boolean {
+    return this.emit(event, args, sending);
+  }
+
+  protected sendInPieces(piece: EventShape<Piece>, body: Uint8Array, sending: Sending): boolean {
+    for (let at = 0; at < body.length; at += PIECE_BYTES_MAX) {
+      const next = { bytes: body.slice(at, at + PIECE_BYTES_MAX), isMore: at + PIECE_BYTES_MAX < body.length };
+      if (!this.emit(piece, next, at === 0 ? sending : { ...sending, mayFail: false })) return false;
+    }
+    return true;
+  }
+
+  protected emit<Args>(event: EventShape<Args>, args: Args, { to, context, mayFail }: Sending): boolean {
     if (mayFail === true) return context.emit(event, args, { to, keep: 'always' });
     nestedContextOf(context).emitSurely(event, args, to);
     return true;

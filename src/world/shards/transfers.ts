@@ -10,9 +10,10 @@ import { playerId } from '../../base/id.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import { GOLD_MAX } from '../../wire/calls.ts';
 import { CARRIED_ITEMS_MAX } from '../../wire/journeys.ts';
-import type { EntryContext, EventContext, Travel } from '../feature.ts';
+import type { EntryContext, EventContext, Surroundings, Travel } from '../feature.ts';
 import type { Purse } from '../ledger/ledger.ts';
 import { redeliverOf, nestedContextOf } from '../nested-context.ts';
+import { isRevised } from '../revision.ts';
 import {
   type Before,
   type Brought,
@@ -26,6 +27,7 @@ import {
   type Waiting,
 } from './events.ts';
 import { hubOf, isEmpty, NO_GOODS, refused, type Shards, type WaitingCommand } from './state.ts';
+import { wholeIfRevised } from './whole-goods.ts';
 
 const PART_BYTES_MAX = 1_800;
 const ITEM_BYTES = 10;
@@ -70,7 +72,7 @@ export function openAtHome(state: Shards, player: number, context: EntryContext)
 }
 
 /** False where there was nothing to send, and nothing to say. */
-function returnGoods(
+export function returnGoods(
   state: Shards,
   player: number,
   {
@@ -132,6 +134,8 @@ function send(state: Shards, to: number, coming: Omit<Returned, keyof Before>, c
 
 /** Taken where the player lives, or lived: then it is sent on. */
 export function takeReturned(state: Shards, coming: Returned, context: EventContext): void {
+  if (isRevised(context.here) && state.isOvertaken(context.origin, coming))
+    return takeOvertaken(state, coming, context);
   state.taken(context.origin, coming);
   const { player, log, goldStands: gold, stands: items, stacksStand: stacks, isAnew, isMoving, isMore } = coming;
   const { ledger, tables } = state;
@@ -147,6 +151,17 @@ export function takeReturned(state: Shards, coming: Returned, context: EventCont
   // Only a log's own word is taken, since these come in order.
   if (log === context.origin) state.stand(player, log, { gold, items, stacks, isAnew });
   else if (log !== context.here.number) nestedContextOf(context).emitSurely(newsWanted, { player }, log);
+}
+
+/** Takes goods that a release before 0.3.0 has skipped. Their news is old, and later parts of a move have arrived. */
+function takeOvertaken(state: Shards, coming: Returned, context: EventContext): void {
+  const { player, log, isMoving, isMore } = coming;
+  state.takenLate();
+  if (isMoving && !isMore) state.tables.homes.delete(player);
+  // If the player lives elsewhere by now, `returnAll` sends the goods on.
+  state.admit(state.guestOf(player), coming);
+  if (log !== context.here.number && state.isResident(player))
+    nestedContextOf(context).emitSurely(newsWanted, { player }, log);
 }
 
 /** Taken where something may be locked of a player who lives where this comes from. */
@@ -165,12 +180,14 @@ function inParts<Item extends Purse['items'][number]>(items: readonly Item[]): r
 /** Whether a command of a service has to wait for what it may spend; its place in the log is its name then. */
 export function waitsForGoods(
   state: Shards,
-  { player = 0, gold = 0, items = [], stacks }: Travel,
+  travel: Travel,
   command: Omit<WaitingCommand, 'order' | 'sinceMs'>,
-  { order, nowMs: sinceMs }: { readonly order: number; readonly nowMs: number },
+  { order, nowMs: sinceMs, here }: { readonly order: number; readonly nowMs: number; readonly here: Surroundings },
 ): boolean {
-  // Nobody has more gold, and what does not fit is missed by the command itself.
-  const needed = { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
+  const { player = 0, gold = 0, items = [], stacks } = wholeIfRevised(travel, here);
+  const needed = isRevised(here)
+    ? { player, gold, items }
+    : { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
   if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
   const { session, number, call, args } = command;
   state.tables.waiting.insert({ order, session, number, call, args, sinceMs });
@@ -182,7 +199,11 @@ export function sendForGoods(state: Shards, context: EntryContext): void {
   const { number: log } = context.here;
   for (const request of state.takeWanted()) {
     const to = state.homeOf(request.player) ?? log;
-    state.send(goodsWanted, { ...request, from: request.from ?? log, log }, { to, context });
+    state.send(
+      goodsWanted,
+      { ...wholeIfRevised(request, context.here), from: request.from ?? log, log },
+      { to, context },
+    );
   }
 }
 

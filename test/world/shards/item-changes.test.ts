@@ -12,10 +12,11 @@ import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
 import { CARRY, carry } from '../../../src/wire/journeys.ts';
 import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import { piece, PIECE_BYTES_MAX } from '../../../src/world/shards/item-events.ts';
+import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
 import { REVISE } from '../../../src/world/revision.ts';
+import { PIECE_BYTES_MAX } from '../../../src/wire/wide-events.ts';
 
 const [ANN, BOB] = [1, 2];
 const newPlayers = { gold: 100, items: ['axe'] };
