@@ -1,5 +1,6 @@
 // What a feature can do with a stock feature of its log: typed methods, and no state to break.
 import type { EventShape } from '../wire/events.ts';
+import type { Surroundings } from '../world/feature.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { Restriction } from '../wire/restriction-calls.ts';
 
@@ -24,10 +25,22 @@ export interface Capability<Api, Needs extends string> {
   look(state: unknown): Partial<Api>;
 }
 
+/** Says which of a studio's rules runs. */
+export interface RuleAuthor {
+  readonly feature: string;
+  /** The rule's name, for messages. */
+  readonly rule: string;
+  readonly apiLevel: number;
+}
+
 /** The running call, as a capability sees it. */
 export interface CallUnderWay {
   /** The position of the call's entry in the log. */
   readonly order: number;
+  /** Describes the log that runs the call. */
+  readonly here: Surroundings;
+  /** It's `undefined` for a rule of a stock feature. */
+  readonly author: RuleAuthor | undefined;
   /** Returns the shape of the calling feature's event with this name. */
   event(name: string): EventShape<unknown>;
   /** Returns why a player can't give gold or items away now, or `undefined` if they can. */

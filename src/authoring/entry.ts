@@ -13,7 +13,7 @@ import { nestedContextOf } from '../world/nested-context.ts';
 import { refusalOf, type Restriction } from '../wire/restriction-calls.ts';
 import { plain } from './answer.ts';
 import type { Answered } from './call.ts';
-import type { CallUnderWay } from './capability.ts';
+import type { CallUnderWay, RuleAuthor } from './capability.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
@@ -26,6 +26,8 @@ export interface RuleOptions {
   readonly pushes: SentPushes;
   readonly events: SentEvents;
   readonly isStock: boolean;
+  /** Only a studio's rule has it. */
+  readonly author?: RuleAuthor | undefined;
   /** Whether the rule is rejected if it takes the goods of a restricted owner. */
   readonly heedsOwners: boolean;
   /** Whether the rule must run in this log, though a row that it looks for has gone to another zone. */
@@ -154,6 +156,10 @@ export class Call implements CallUnderWay {
 
   get order(): number {
     return this.#now.order;
+  }
+
+  get author(): RuleAuthor | undefined {
+    return this.#rule.author;
   }
 
   get nowMs(): number {

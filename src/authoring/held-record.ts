@@ -4,7 +4,7 @@
 import type { Stacks } from '../wire/goods.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { GOLD, heldKey, type HeldRow, type HeldTable, STACKS } from '../world/held-rows.ts';
+import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';
 
 interface WholeStake {
   readonly gold: number;
@@ -17,24 +17,24 @@ export function noteHeld(rows: HeldTable, player: number, { gold, items }: Whole
   for (const item of items) rows.put({ player, item, held: order, beyond: 0 });
 }
 
-export function noteFreed(rows: HeldTable, player: number, { gold, items }: WholeStake): void {
-  addAmount(rows, { player, item: GOLD }, -gold);
-  for (const item of items) rows.delete(heldKey(player, item));
+type Key = Pick<HeldRow, 'player' | 'item'>;
+
+export function noteFreed(rows: HeldTable, key: Key, amount: number): void {
+  if (isAmount(key)) addAmount(rows, key, -amount);
+  else rows.delete(heldKey(key.player, key.item));
 }
 
-/** `sign` is 1 for stacks that were set aside, and -1 for those that were freed or passed on. */
+/** Notes stacks that were set aside. */
 export function noteStacks(
   { ledger, held }: { readonly ledger: ItemLedger; readonly held: HeldTable | undefined },
   player: number,
   stacks: Stacks,
-  sign: 1 | -1,
 ): void {
   if (held === undefined) return;
-  for (const { kind, count } of stacks)
-    addAmount(held, { player, item: STACKS + ledger.stacks.numberOf(kind) }, sign * count);
+  for (const { kind, count } of stacks) addAmount(held, { player, item: STACKS + ledger.stacks.numberOf(kind) }, count);
 }
 
-function addAmount(rows: HeldTable, { player, item }: Pick<HeldRow, 'player' | 'item'>, amount: number): void {
+function addAmount(rows: HeldTable, { player, item }: Key, amount: number): void {
   if (amount === 0) return;
   const key = heldKey(player, item);
   const before = rows.get(key);
@@ -46,7 +46,7 @@ function addAmount(rows: HeldTable, { player, item }: Pick<HeldRow, 'player' | '
 }
 
 /** Returns how much of the row's gold or stack its player has locked, whoever has locked it. */
-export function lockedAmount(ledger: Ledger, { player, item }: HeldRow): number {
+export function lockedAmount(ledger: Ledger, { player, item }: Key): number {
   if (item === GOLD) return ledger.holder(player)?.goldLocked.balance ?? 0;
   return ledger instanceof ItemLedger
     ? ledger.stacks.locked(player, ledger.stacks.kindNumbered(item - STACKS) ?? '')

@@ -5,6 +5,7 @@ import type { Catalogued } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
+import { unreadable } from './absent-goods.ts';
 import type { Capability } from './capability.ts';
 import { changeItems, type ItemHoldings, readItems } from './item-holdings.ts';
 import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
@@ -50,7 +51,11 @@ export const holdings: HoldingsPart = {
   open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
   look: (ledger) => ({
     ...ONLY_LOOKS,
-    of: (player) => heldBy(ledger as Ledger, player),
+    of(player) {
+      const view = heldBy(ledger as Ledger, player);
+      const isAbsent = (ledger as Ledger).others?.isAbsent?.(player) === true;
+      return view !== undefined && isAbsent ? unreadable(view, () => notInQuery('of', player)) : view;
+    },
     has: (player) => (ledger as Ledger).rows.balance(player) !== undefined,
     kindsOf: (items) => (ledger as Ledger).told(items),
     restriction: () => {
@@ -110,10 +115,7 @@ function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
   const read = readItems(state);
   const atHome = (method: string, player: number): number => {
     if (state.others?.livesElsewhere?.(player) !== true) return player;
-    throw new InvalidInputError(
-      `a query can't read holdings.${method}() of player ${player}, who lives in another shard: ` +
-        'call holdings.mine from the client, or read a mirror in a region',
-    );
+    throw notInQuery(method, player);
   };
   return {
     ...read,
@@ -121,6 +123,13 @@ function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
     item: (player, item) => read.item(atHome('item', player), item),
     equipped: (player) => read.equipped(atHome('equipped', player)),
   };
+}
+
+function notInQuery(method: string, player: number): InvalidInputError {
+  return new InvalidInputError(
+    `a query can't read holdings.${method}() of player ${player}, who lives in another shard: ` +
+      'call holdings.mine from the client, or read a mirror in a region',
+  );
 }
 
 /** The same as `ledger`, for stock features of a world with a catalogue. */

@@ -6,9 +6,12 @@ import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/g
 import type { Props } from '../wire/item-catalogue.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
+import { wholeIfRevised } from '../world/shards/whole-goods.ts';
+import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from './capability.ts';
 import { noteStacks } from './held-record.ts';
 import { type HeldItem, type Holdings, LedgerHoldings, type Stake, wholeStake } from './ledger-holdings.ts';
+import { mustOwnLocks, takeOffRecords } from './own-locks.ts';
 
 /** Names gold, items and stacks. A method handles all of them or none. */
 export interface ItemStake extends Stake {
@@ -76,9 +79,9 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   setProps(item: number, changes: Partial<P>): 'no-such-item' | 'item-locked' | undefined;
   /** Sets goods aside. The player still owns them, but can't spend them. */
   hold<const S extends ItemStake>(player: number, stake: S): Short<S> | If<S, 'items', 'item-equipped'> | undefined;
-  /** Makes goods that were set aside spendable again. Throws if they weren't set aside. */
+  /** Makes goods that were set aside spendable again. Throws unless this feature may free them. */
   free(player: number, stake: ItemStake): void;
-  /** Gives goods that were set aside to another player. Throws if they weren't set aside. */
+  /** Gives goods that were set aside to another player. Throws unless this feature may free them. */
   pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
   room(player: number, more: MoreGoods): 'not-open' | BagRefusal | undefined;
@@ -122,9 +125,9 @@ export function readItems(ledger: ItemLedger): Reading {
 /** Returns all methods. Rules may take them out of the object, so none uses `this`. */
 export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTable | undefined): ItemHoldings {
   const plain = new LedgerHoldings(ledger, call, held);
-  const tools = { ledger, call, held, plain };
+  const tools = { ledger, call, held, plain, absent: new AbsentGoods(ledger, call) };
   return {
-    ...readItems(ledger),
+    ...reading(tools),
     ...creating(tools),
     ...wearing(tools),
     ...settingAside(tools),
@@ -133,7 +136,8 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
     useUp: (player, items) => plain.useUp(player, items),
     spend: (player, gold) => plain.spend(player, gold),
     earn: (player, gold) => plain.earn(player, gold),
-    bring(player, { stacks, ...stake }, event, value) {
+    bring(player, given, event, value) {
+      const { stacks, ...stake } = wholeIfRevised(given, call.here);
       const needed = { player, ...stake, stacks: stackList(stacks) };
       return ledger.others?.fetch(needed, call.event(event), value, undefined) === true;
     },
@@ -146,9 +150,26 @@ interface Tools {
   readonly held: HeldTable | undefined;
   /** It handles the gold and the numbered items of a stake. */
   readonly plain: LedgerHoldings;
+  readonly absent: AbsentGoods;
 }
 
-function creating({ ledger, call }: Tools) {
+function reading({ ledger, absent }: Tools): Reading {
+  const read = readItems(ledger);
+  return {
+    ...read,
+    of: (player) => absent.guarded(read.of(player), player),
+    item(player, item) {
+      if (ledger.rows.item(item) === undefined) absent.mustBeHere('holdings.item', player);
+      return read.item(player, item);
+    },
+    equipped(player) {
+      absent.mustBeHere('holdings.equipped', player);
+      return read.equipped(player);
+    },
+  };
+}
+
+function creating({ ledger, call, absent }: Tools) {
   const room: ItemHoldings['room'] = (player, more) => {
     const holder = ledger.holder(player);
     return holder === undefined ? 'not-open' : ledger.bagRefusal(holder, { ...more, stacks: stackList(more.stacks) });
@@ -182,7 +203,7 @@ function creating({ ledger, call }: Tools) {
       const [holder, stake] = [ledger.holder(player), fullStake(given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
       const refusal = ledger.takeRefusal(holder, stake);
-      if (refusal !== undefined) return call.refuse('holdings.take', refusal);
+      if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
       if (stake.gold + stake.items.length + stake.stacks.length > 0) call.takesFrom(player, 'otherwise');
       ledger.move(holder.gold, ledger.mint, stake.gold);
       for (const id of stake.items) ledger.burn(id);
@@ -192,14 +213,14 @@ function creating({ ledger, call }: Tools) {
   };
 }
 
-function wearing({ ledger, call }: Tools): Pick<ItemHoldings, 'equip' | 'unequip' | 'setProps'> {
+function wearing({ ledger, call, absent }: Tools): Pick<ItemHoldings, 'equip' | 'unequip' | 'setProps'> {
   return {
     equip(player, item) {
       const holder = ledger.holder(player);
       if (holder === undefined) return call.refuse('holdings.equip', 'not-open');
       const refusal = ledger.takeRefusal(holder, { gold: 0, items: [item] });
       if (refusal !== undefined)
-        return call.refuse('holdings.equip', refusal === 'item-locked' ? refusal : 'not-yours');
+        return absent.refuse('holdings.equip', refusal === 'item-locked' ? refusal : 'not-yours', player);
       const slot = ledger.catalogue.slotOf(ledger.rows.item(item)?.kind ?? '');
       if (slot === undefined) return call.refuse('holdings.equip', 'not-equippable');
       ledger.equipment.putOn({ item, player, slot });
@@ -208,7 +229,7 @@ function wearing({ ledger, call }: Tools): Pick<ItemHoldings, 'equip' | 'unequip
     unequip(player, item) {
       const holder = ledger.holder(player);
       if (holder === undefined) return call.refuse('holdings.unequip', 'not-open');
-      if (ledger.rows.item(item)?.owner !== player) return call.refuse('holdings.unequip', 'not-yours');
+      if (ledger.rows.item(item)?.owner !== player) return absent.refuse('holdings.unequip', 'not-yours', player);
       if (ledger.equipment.slotOf(item) === undefined) return call.refuse('holdings.unequip', 'not-equipped');
       if (ledger.bagRefusal(holder, { items: 1 }) === 'bag-full') return call.refuse('holdings.unequip', 'bag-full');
       ledger.equipment.takeOff(item);
@@ -224,34 +245,35 @@ function wearing({ ledger, call }: Tools): Pick<ItemHoldings, 'equip' | 'unequip
   };
 }
 
-function settingAside({ ledger, call, held, plain }: Tools) {
+function settingAside(tools: Tools) {
+  const { ledger, call, held, plain, absent } = tools;
   const free = (player: number, given: ItemStake): void => {
-    const stake = lockedStake(ledger, player, given);
+    const stake = lockedStake(tools, player, given);
     plain.free(player, stake);
+    takeOffRecords(tools, player, stacksAlone(stake));
     ledger.stacks.unlock(player, stake.stacks);
-    noteStacks({ ledger, held }, player, stake.stacks, -1);
   };
   return {
     free,
     hold(player: number, given: ItemStake): GiveRefusal | 'not-open' | undefined {
       const [holder, stake] = [ledger.holder(player), fullStake(given)];
       const refusal = holder === undefined ? 'not-open' : ledger.giveRefusal(holder, stake);
-      if (refusal !== undefined) return call.refuse('holdings.hold', refusal);
+      if (refusal !== undefined) return absent.refuse('holdings.hold', refusal, player, stake.gold);
       plain.hold(player, stake);
       if (stake.stacks.length > 0) call.takesFrom(player, 'given');
       ledger.stacks.lock(player, stake.stacks);
-      noteStacks({ ledger, held }, player, stake.stacks, 1);
+      noteStacks({ ledger, held }, player, stake.stacks);
       return undefined;
     },
     pass(from: number, to: number, given: ItemStake) {
       if (from === to) return void free(from, given);
-      const [taker, stake] = [ledger.holder(to), lockedStake(ledger, from, given)];
+      const [taker, stake] = [ledger.holder(to), lockedStake(tools, from, given)];
       const refusal = taker && ledger.bagRefusal(taker, { ...stake, items: stake.items.length });
       const refused = refusal === undefined ? plain.pass(from, to, stake) : call.refuse('holdings.pass', refusal);
       if (refused !== undefined) return refused;
       if (stake.stacks.length > 0) call.takesFrom(from, 'otherwise');
+      takeOffRecords(tools, from, stacksAlone(stake));
       ledger.stacks.pass(from, to, stake.stacks);
-      noteStacks({ ledger, held }, from, stake.stacks, -1);
       return undefined;
     },
   };
@@ -264,15 +286,20 @@ function fullStake(stake: ItemStake): FullStake {
   return { ...wholeStake({ gold: gold ?? 0, items: items ?? [] }), stacks: stackList(stake.stacks) };
 }
 
-/** Throws for stacks that were never set aside. */
-function lockedStake(ledger: ItemLedger, player: number, given: ItemStake): FullStake {
+function stacksAlone({ stacks }: FullStake): FullStake {
+  return { gold: 0, items: [], stacks };
+}
+
+/** Throws for stacks that aren't set aside, or whose lock belongs to another feature. */
+function lockedStake(tools: Tools, player: number, given: ItemStake): FullStake {
   const stake = fullStake(given);
   for (const { kind, count } of stake.stacks) {
-    const locked = ledger.stacks.locked(player, kind);
+    const locked = tools.ledger.stacks.locked(player, kind);
     if (locked >= count) continue;
     throw new InvalidInputError(
       `player ${player} has ${locked} of "${kind}" set aside, and not ${count}: hold() it first`,
     );
   }
+  mustOwnLocks(tools, player, stacksAlone(stake));
   return stake;
 }

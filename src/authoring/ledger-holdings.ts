@@ -4,8 +4,10 @@ import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../world/ledger/ledger.ts';
 import type { HeldTable } from '../world/held-rows.ts';
+import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from './capability.ts';
-import { noteFreed, noteHeld } from './held-record.ts';
+import { noteHeld } from './held-record.ts';
+import { mustOwnLocks, takeOffRecords, type Unlocking } from './own-locks.ts';
 
 /** Names the gold and items that you pass to a method of `holdings`. The method handles all of them or none. */
 export interface Stake {
@@ -47,9 +49,9 @@ export interface Holdings {
     player: number,
     stake: S,
   ): 'not-open' | OfGold<S, 'not-enough-gold'> | OfItems<S, 'not-yours' | 'item-locked'> | undefined;
-  /** Makes gold and items that were set aside spendable again. Throws if they weren't set aside. */
+  /** Makes gold and items that were set aside spendable again. Throws unless this feature may free them. */
   free(player: number, stake: Stake): void;
-  /** Gives gold and items that were set aside to another player. Throws if they weren't set aside. */
+  /** Gives gold and items that were set aside to another player. Throws unless this feature may free them. */
   pass<const S extends Stake>(
     from: number,
     to: number,
@@ -92,15 +94,19 @@ export class LedgerHoldings {
   readonly #ledger: Ledger;
   readonly #call: CallUnderWay;
   readonly #held: HeldTable | undefined;
+  readonly #unlocking: Unlocking;
+  readonly #absent: AbsentGoods;
 
   constructor(ledger: Ledger, call: CallUnderWay, held: HeldTable | undefined) {
     this.#held = held;
     this.#ledger = ledger;
     this.#call = call;
+    this.#unlocking = { ledger, call, held };
+    this.#absent = new AbsentGoods(ledger, call);
   }
 
   of(player: number): ReturnType<Holdings['of']> {
-    return heldBy(this.#ledger, player);
+    return this.#absent.guarded(heldBy(this.#ledger, player), player);
   }
 
   has(player: number): boolean {
@@ -120,7 +126,7 @@ export class LedgerHoldings {
     const holder = this.#ledger.holder(player);
     if (holder === undefined) return this.#call.refuse('holdings.hold', 'not-open');
     const refusal = this.#ledger.stakeRefusal(holder, { gold, items });
-    if (refusal !== undefined) return this.#call.refuse('holdings.hold', refusal);
+    if (refusal !== undefined) return this.#absent.refuse('holdings.hold', refusal, player, gold);
     if (gold + items.length > 0) this.#call.takesFrom(player, 'given');
     this.#ledger.move(holder.gold, holder.goldLocked, gold);
     for (const id of items) this.#ledger.lock(id, this.#call.order);
@@ -131,9 +137,9 @@ export class LedgerHoldings {
   free(player: number, stake: Stake): void {
     const { gold, items } = wholeStake(stake);
     const holder = this.#heldAside(player, { gold, items });
+    takeOffRecords(this.#unlocking, player, { gold, items });
     this.#ledger.move(holder.goldLocked, holder.gold, gold);
     for (const id of items) this.#ledger.lock(id, 0);
-    if (this.#held !== undefined) noteFreed(this.#held, player, { gold, items });
   }
 
   pass(from: number, to: number, stake: Stake): Reason | undefined {
@@ -144,9 +150,9 @@ export class LedgerHoldings {
     if (refusal !== undefined) return this.#call.refuse('holdings.pass', refusal);
     // These goods were set aside while their owner could still give them.
     if (from !== to && gold + items.length > 0) this.#call.takesFrom(from, 'otherwise');
+    takeOffRecords(this.#unlocking, from, { gold, items });
     this.#ledger.move(giver.goldLocked, taker.gold, gold);
     for (const id of items) this.#ledger.pass(id, taker);
-    if (this.#held !== undefined) noteFreed(this.#held, from, { gold, items });
     return undefined;
   }
 
@@ -161,7 +167,7 @@ export class LedgerHoldings {
   pay(from: number, to: number, gold: number): 'not-open' | 'not-enough-gold' | 'too-much-gold' | undefined {
     const [giver, taker] = [this.#ledger.holder(from), this.#ledger.holder(to)];
     if (giver === undefined || taker === undefined) return this.#call.refuse('holdings.pay', 'not-open');
-    if (giver.gold.balance < amount(gold)) return this.#call.refuse('holdings.pay', 'not-enough-gold');
+    if (giver.gold.balance < amount(gold)) return this.#absent.refuse('holdings.pay', 'not-enough-gold', from, gold);
     if (this.#ledger.roomRefusal(taker, { gold, items: 0 }) !== undefined)
       return this.#call.refuse('holdings.pay', 'too-much-gold');
     if (from !== to && gold > 0) this.#call.takesFrom(from, 'given');
@@ -181,7 +187,7 @@ export class LedgerHoldings {
     // Equipped items can be used up too.
     const refusal =
       ledger instanceof ItemLedger ? ledger.takeRefusal(holder, stake) : ledger.stakeRefusal(holder, stake);
-    if (refusal !== undefined) return this.#call.refuse('holdings.useUp', refusal as Reason);
+    if (refusal !== undefined) return this.#absent.refuse('holdings.useUp', refusal as Reason, player);
     if (items.length > 0) this.#call.takesFrom(player, 'otherwise');
     for (const id of items) this.#ledger.burn(id);
     return undefined;
@@ -190,7 +196,8 @@ export class LedgerHoldings {
   spend(player: number, gold: number): Reason | undefined {
     const holder = this.#ledger.holder(player);
     if (holder === undefined) return this.#call.refuse('holdings.spend', 'not-open');
-    if (holder.gold.balance < amount(gold)) return this.#call.refuse('holdings.spend', 'not-enough-gold');
+    if (holder.gold.balance < amount(gold))
+      return this.#absent.refuse('holdings.spend', 'not-enough-gold', player, gold);
     if (gold > 0) this.#call.takesFrom(player, 'otherwise');
     this.#ledger.move(holder.gold, this.#ledger.mint, gold);
     return undefined;
@@ -212,7 +219,7 @@ export class LedgerHoldings {
     throw new InvalidInputError(`player ${player} can't take an item (${refusal}): ask holdings.room() first`);
   }
 
-  /** Throws for what was never set aside: its author has lost count. */
+  /** Throws for goods that aren't set aside, or whose lock belongs to another feature. */
   #heldAside(player: number, { gold, items }: Required<Stake>): Holder {
     const holder = this.#ledger.holder(player);
     if (holder === undefined)
@@ -222,8 +229,10 @@ export class LedgerHoldings {
       throw new InvalidInputError(`player ${player} has ${balance} gold set aside, and not ${gold}: hold() it first`);
     const { rows } = this.#ledger;
     const free = items.find((id) => rows.item(id)?.owner !== player || rows.item(id)?.lockedIn === 0);
-    if (free === undefined) return holder;
-    throw new InvalidInputError(`player ${player} has no item ${free} set aside: hold() it first`);
+    if (free !== undefined)
+      throw new InvalidInputError(`player ${player} has no item ${free} set aside: hold() it first`);
+    mustOwnLocks(this.#unlocking, player, { gold, items });
+    return holder;
   }
 }
 

@@ -67,6 +67,7 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
     pushes: sentPushes(name, plan.parts, isStock),
     events,
     isStock,
+    author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
     heedsOwners: plan.apiLevel >= CORRECTED_TABLES,
   };
 }

@@ -5,6 +5,7 @@ import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { PLOTS } from '../world/maps/terrain.ts';
+import type { KnowsItsSpending } from '../world/shards/missing-spends.ts';
 import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
@@ -13,6 +14,7 @@ import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from 
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
+import { rulesWithoutSpends } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommands } from './turns.ts';
@@ -33,7 +35,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     const state = tables.create(needed);
     return Object.assign(state, o.methods?.(state.reading as never));
   });
-  return vouched<Feature<FeatureState> & Correctable>({
+  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending>({
     ...ofState,
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
@@ -58,6 +60,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
+    rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     pushes: pushesOf(parts),
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),

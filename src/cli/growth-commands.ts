@@ -189,6 +189,11 @@ ${WISH_HELP}`,
     );
 }
 
+interface ShardOptions extends WishCommandOptions {
+  readonly members?: readonly string[];
+  readonly acceptMissingSpends?: true;
+}
+
 export function shardCommand(program: Command): void {
   const shard = program
     .command('shard')
@@ -198,6 +203,7 @@ export function shardCommand(program: Command): void {
   withWishOptions(
     shard.command('add').option('--members <nodes>', "its global nodes (default: the first shard's)", names),
   )
+    .option('--accept-missing-spends', 'add it although rules without `spends` may fail for its players')
     .summary('add a shard while players play')
     .description('Adds a shard to the economy. It takes new players, and `bluemarble move` gives it others.')
     .argument('[name]', 'the name of the next shard: economy-2, economy-3 and so on')
@@ -206,23 +212,27 @@ export function shardCommand(program: Command): void {
       `
 A shard can't be removed. Without a name, the command adds none while the newest one has no players.
 In scripts, give the name: a second run then never adds a second shard.
+The command refuses, and names the rules, if some may use players' goods without \`spends\`.
 
 Examples:
   bluemarble shard add
   bluemarble shard add economy-3 --members global-6,global-7,global-8
 ${WISH_HELP}`,
     )
-    .action(
-      async (given: string | undefined, options: WishCommandOptions & { readonly members?: readonly string[] }) => {
-        const { nextShardName } = await import('../host/growth/wish-command.ts');
-        const name = given ?? (await nextShardName({ folder: options.data, isJson: options.json }, openTerminal()));
-        if (name === undefined) process.exitCode = 1;
-        else
-          await sendWish(
-            { kind: 'add-shard', shard: name, nodes: options.members ?? null },
-            options,
-            `${name} takes players.`,
-          );
-      },
-    );
+    .action(async (given: string | undefined, options: ShardOptions) => {
+      const { nextShardName } = await import('../host/growth/wish-command.ts');
+      const name = given ?? (await nextShardName({ folder: options.data, isJson: options.json }, openTerminal()));
+      if (name === undefined) process.exitCode = 1;
+      else
+        await sendWish(
+          {
+            kind: 'add-shard',
+            shard: name,
+            acceptsMissingSpends: options.acceptMissingSpends ?? null,
+            nodes: options.members ?? null,
+          },
+          options,
+          `${name} takes players.`,
+        );
+    });
 }

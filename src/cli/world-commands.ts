@@ -56,6 +56,7 @@ interface UpOptions extends AskOptions {
   readonly world?: string;
   readonly defaultWorld?: string;
   readonly shards?: number;
+  readonly acceptMissingSpends?: true;
   readonly for?: number;
   readonly acceptLoss?: readonly string[];
   readonly wan: boolean;
@@ -108,6 +109,7 @@ export function upCommand(program: Command, script: string): void {
     )
     .addOption(new Option('--service <slot=address>').argParser(collected).default([]).hideHelp())
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
+    .option('--accept-missing-spends', 'with --shards: add them although rules without `spends` may fail')
     .option('--accept-loss <nodes>', "give these nodes up if they can't start, with all data that only they had", names)
     .option('--seed <n>', 'different seeds make different test players', wholeNumber(0, SEED_MAX), 1)
     .option('--wan', 'delay messages as between continents', false)
@@ -138,7 +140,6 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { systemEntropy: entropy } = await import('../adapters/node/secrets.ts');
   const { dryRun, runUp } = await import('../host/up.ts');
   const {
-    acceptLoss,
     backup,
     bots,
     data,
@@ -159,6 +160,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     defaultFile: options.defaultWorld,
     basePort: options.port,
     shards: options.shards,
+    acceptsMissingSpends: options.acceptMissingSpends,
     only,
     ...joinOptionsOf(options),
     isJson,
@@ -188,7 +190,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     letsOpenLinks: options.openLinks || options.allowPlaintext,
     playersPort,
     trustProxy,
-    acceptsLossOf: acceptLoss,
+    acceptsLossOf: options.acceptLoss,
   };
   process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, doors));
 }

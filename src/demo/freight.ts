@@ -31,6 +31,7 @@ import {
   RECOUNTED_AT_ONCE,
   recountWanted,
 } from './freight-events.ts';
+import { tableNamed } from '../world/counting.ts';
 import { type HeldItem, wireKind } from '../world/ledger/ledger.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
 
@@ -101,6 +102,10 @@ const calls = port
 export const freight: StockFeature<typeof calls> = {
   ...stockFeature('freight', calls),
   stockTraits: {
+    locks(state, _player, item) {
+      const berth = tableNamed<{ readonly passage: number }>(state, 'berths').get(item);
+      return berth === undefined ? [] : [{ number: berth.passage, gold: 0, items: [item] }];
+    },
     heldGoods: goodsInRows({
       table: 'berths',
       goods: ['1 item in a stash', '# items in stashes'],

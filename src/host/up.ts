@@ -206,6 +206,7 @@ export interface UpWish extends DefaultWorldWish {
   readonly engines?: Readonly<Record<string, string>> | undefined;
   /** How many shards the economy is to have; `undefined`: those that it has. */
   readonly shards?: number | undefined;
+  readonly acceptsMissingSpends?: boolean | undefined;
   /** The nodes of this machine, where the world has others; `undefined`: as before, or all. */
   readonly only?: readonly string[] | undefined;
   /** What `--join` has found out. */

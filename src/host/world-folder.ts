@@ -31,6 +31,7 @@ import {
 import { orRefuse } from './refusals.ts';
 import { planChange, type OwnFeatures } from './code/world-change.ts';
 import type { WorldFile } from './code/world-file.ts';
+import { missingSpendsRefusal } from '../world/shards/missing-spends.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
@@ -75,6 +76,8 @@ export interface WorldWish {
   readonly engines?: Readonly<Record<string, string>> | undefined;
   /** Of the economy; `undefined`: those that it has. */
   readonly shards?: number | undefined;
+  /** A stored world gets further shards although rules without `spends` may fail there. */
+  readonly acceptsMissingSpends?: boolean | undefined;
   readonly entropy: Entropy;
   /** The world as other machines know it by now, in place of what the folder says. */
   readonly former?: World | undefined;
@@ -106,6 +109,7 @@ export function planWorld(o: WorldWish): World {
   const world = former === undefined ? withLogsOutside(grown) : grown;
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
+  if (former !== undefined) refuseMissingSpends(former, world, o);
   const { file, here } = o;
   const stock = todaysStock(file?.features);
   return { ...world, stock, here, ...(file === undefined ? {} : { own: remembered(file), file }) };
@@ -335,6 +339,12 @@ function sharded(world: World, count: number | undefined): World {
       (why) => why,
     ),
   };
+}
+
+function refuseMissingSpends(former: World, next: World, { file, acceptsMissingSpends }: WorldWish): void {
+  const isAdding = shardsOf(next.topology).length > Math.max(1, shardsOf(former.topology).length);
+  const refusal = isAdding && acceptsMissingSpends !== true ? missingSpendsRefusal(file?.features ?? []) : undefined;
+  if (refusal !== undefined) throw new StartError(refusal);
 }
 
 function moved(world: World, basePort: number): World {

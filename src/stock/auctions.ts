@@ -30,8 +30,11 @@ import { NO_STACKS, stackCounts, type Stacks } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import { turnOf } from '../wire/journeys.ts';
 import type { Schema } from '../wire/schema.ts';
+import { tableNamed } from '../world/counting.ts';
 import type { NeededStates } from '../world/feature.ts';
 import { ledgerOf } from '../world/ledger/ledger.ts';
+import { isIntact, stillLocked } from '../world/ledger/locks.ts';
+import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 
@@ -154,7 +157,7 @@ function callsOf(goods: CarriedGoods) {
           ],
           spends: ({ gold }) => ({ gold, isAtMost: true }),
         },
-        ({ holdings, lots, player, now, tell }, { lot: number, gold }) => {
+        ({ holdings, lots, player, now, tell, here }, { lot: number, gold }) => {
           const lot = lots.get(number);
           if (!holdings.has(player)) return reject('not-open');
           if (!lot || lot.endsAtMs <= now || lot.roomUntilMs > 0) return reject('no-such-lot');
@@ -163,7 +166,7 @@ function callsOf(goods: CarriedGoods) {
           if (gold < lot.gold || (gold === lot.gold && bidder > 0)) return reject('too-low', `${lot.gold}`);
           if (bidder !== player && lots.countBy('bidder', player) >= LOTS_OF_A_PLAYER_MAX)
             return reject('too-many-lots');
-          if (bidder > 0) holdings.free(bidder, { gold: lot.gold });
+          if (bidder > 0) holdings.free(bidder, stillLocked(bidOf(lot), bidder, here));
           const refused = holdings.hold(player, { gold });
           if (refused) return reject(refused);
           const full = holdings.room(player, { items: lot.items.length, stacks: lot.stacks });
@@ -180,12 +183,12 @@ function callsOf(goods: CarriedGoods) {
       ),
       cancel: call(
         { takes: number, refuses: ['no-such-lot', 'not-yours', 'has-bids'], spends: () => ({}) },
-        ({ holdings, lots, player }, { lot: number }) => {
+        ({ holdings, lots, player, here }, { lot: number }) => {
           const lot = lots.get(number);
           if (!lot) return reject('no-such-lot');
           if (lot.seller !== player) return reject('not-yours');
           if (lot.bidder > 0) return reject('has-bids');
-          holdings.free(player, { items: idsOf(lot.items), stacks: lot.stacks });
+          holdings.free(player, stillLocked(waresOf(lot), player, here));
           lots.delete(number);
         },
       ),
@@ -208,7 +211,9 @@ function callsOf(goods: CarriedGoods) {
         [...lots.by('seller', player), ...lots.by('bidder', player)].map((each) => show(holdings, each)),
       ),
     })
-    .at('lots.endsAtMs', ({ holdings, lots, now, tell }, { lot, seller, bidder, gold, items, stacks, roomUntilMs }) => {
+    .at('lots.endsAtMs', ({ holdings, lots, now, tell, here }, ended) => {
+      const { lot, seller, bidder, gold, items, stacks, roomUntilMs } = ended;
+      const [bid, wares] = [bidOf(ended), waresOf(ended)];
       const isFull =
         bidder > 0 &&
         (holdings.room(bidder, { items: items.length, stacks }) ?? holdings.room(seller, { gold })) !== undefined;
@@ -216,13 +221,13 @@ function callsOf(goods: CarriedGoods) {
         lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
         return;
       }
-      const winner = isFull ? 0 : bidder;
+      const winner = isFull || !isIntact(bid, bidder, here) || !isIntact(wares, seller, here) ? 0 : bidder;
       if (winner > 0) {
         holdings.pass(winner, seller, { gold });
         holdings.pass(seller, winner, { items: idsOf(items), stacks });
       } else {
-        if (bidder > 0) holdings.free(bidder, { gold });
-        holdings.free(seller, { items: idsOf(items), stacks });
+        if (bidder > 0) holdings.free(bidder, stillLocked(bid, bidder, here));
+        holdings.free(seller, stillLocked(wares, seller, here));
         lots.update(lot, { bidder: 0 });
       }
       lots.delete(lot);
@@ -247,6 +252,10 @@ function auctionsOf(goods: CarriedGoods): StockFeature<Calls> {
         goods: ['the goods of 1 lot', 'the goods of # lots'],
         advice: 'Run `bluemarble close auctions.open --why closing`, and wait until the lots have ended',
       }),
+      locks(state, player) {
+        const lots = tableNamed<KeptLot>(state, 'auctions');
+        return [...lots.by('seller', player).map(waresOf), ...lots.by('bidder', player).map(bidOf)];
+      },
       personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
     },
   };
@@ -259,6 +268,14 @@ function archived(
 ): Readonly<Record<string, number | string>> {
   const row = { seller, items: idsOf(items).join(' '), gold, bidder, state };
   return stacks.length === 0 ? row : { ...row, stacks: JSON.stringify(stackCounts(stacks)) };
+}
+
+function waresOf({ lot, items, stacks }: KeptLot): Lock {
+  return { number: lot, gold: 0, items: idsOf(items), stacks };
+}
+
+function bidOf({ lot, gold }: KeptLot): Lock {
+  return { number: lot, gold, items: [] };
 }
 
 function idsOf(items: Lot['items']): readonly number[] {

@@ -23,6 +23,9 @@ import {
 } from '../system/carried-goods.ts';
 import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
+import { tableNamed } from '../world/counting.ts';
+import { stillLocked } from '../world/ledger/locks.ts';
+import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
 
@@ -62,7 +65,7 @@ export function mailParts(goods: CarriedGoods): Definition['parts'] {
 
 type Definition = ReturnType<typeof definitionOf>;
 type Calls = ReturnType<typeof callsOf>;
-type Office = Pick<ContextOf<Definition>, 'holdings' | 'letters' | 'tell'>;
+type Office = Pick<ContextOf<Definition>, 'holdings' | 'letters' | 'tell' | 'here'>;
 type Sent = ReturnType<Office['letters']['insert']>;
 type Letter = ObjectOf<ReturnType<typeof letterOf>>;
 interface Looked {
@@ -118,15 +121,16 @@ function callsOf(goods: CarriedGoods) {
           refuses: ['no-such-letter', 'too-much-gold', 'too-many-items', ...goods.bagRefusals],
           spends: () => ({}),
         },
-        ({ holdings, letters, player, tell }, { letter: asked }) => {
+        ({ holdings, letters, player, tell, here }, { letter: asked }) => {
           const sent = letters.get(asked);
           if (sent?.to !== player) return reject('no-such-letter');
-          const refused = holdings.pass(sent.from, player, sent);
+          const { gold, items, stacks = sent.stacks } = stillLocked(lockOf(sent), sent.from, here);
+          const refused = holdings.pass(sent.from, player, { gold, items, stacks });
           // Nobody without holdings gets a letter.
           if (refused) return reject(refused === 'no-such-player' ? 'no-such-letter' : refused);
           letters.delete(asked);
           tell(sent.from, 'taken', sent);
-          return withKinds(holdings, sent);
+          return withKinds(holdings, { ...sent, gold, items, stacks });
         },
       ),
       /** Returns the attachments to the sender. The recipient or the sender can call it until the letter is taken. */
@@ -175,13 +179,18 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
         goods: ['gold or items in 1 letter', 'gold or items in # letters'],
         advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
       }),
+      locks: (state, player) => tableNamed<Sent>(state, 'mail').by('from', player).map(lockOf),
       personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
     },
   };
 }
 
-function returnLetter({ holdings, letters, tell }: Office, sent: Sent): void {
-  holdings.free(sent.from, sent);
+function lockOf({ letter: number, gold, items, stacks }: Sent): Lock {
+  return { number, gold, items, stacks };
+}
+
+function returnLetter({ holdings, letters, tell, here }: Office, sent: Sent): void {
+  holdings.free(sent.from, stillLocked(lockOf(sent), sent.from, here));
   letters.delete(sent.letter);
   tell(sent.from, 'returned', sent);
 }

@@ -24,6 +24,7 @@ import {
   type NeededStates,
   query,
   type QueryContext,
+  type Surroundings,
   type Tell,
   travelling,
 } from '../world/feature.ts';
@@ -41,6 +42,9 @@ import {
   type StakeRefusal,
   stakeRefusals,
 } from '../world/ledger/ledger.ts';
+import { isIntact, stillLocked } from '../world/ledger/locks.ts';
+import type { Lock } from '../world/ledger/stake.ts';
+import { isRevised } from '../world/revision.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -126,7 +130,7 @@ type Rule<Call> =
     ? (state: Trade, args: Args, context: CommandContext) => Decision<Value, Refusal>
     : never;
 
-export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, { player, tell }) => {
+export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & Stake, { player, tell, here }) => {
   const { to, gold, items } = stake;
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
@@ -138,7 +142,7 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   for (const id of items) ledger.pass(id, taker);
   const received: TradePushes['received'] = { from: player, gold, items };
   tell(taker.player, 'trade.received', terms.showGift?.(received, stake) ?? received);
-  return done({ gold: ledger.goldOf(giver) });
+  return done(goldLeft(ledger.goldOf(giver), here));
 };
 
 export const applyOffer: Rule<typeof makeOffer> = (
@@ -165,11 +169,12 @@ export const applyOffer: Rule<typeof makeOffer> = (
 export const applyAccept: Rule<typeof acceptOffer> = (
   { ledger, offers, terms },
   { offer: number },
-  { player, nowMs, tell },
+  { player, nowMs, tell, here },
 ) => {
   const offer = openOffer(offers, number, nowMs);
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.to !== player) return rejected('not-for-you');
+  if (!isIntact(lockOf(offer), offer.from, here)) return rejected('no-such-offer', 'its goods are no longer set aside');
   const giver = holderOf(ledger, offer.from);
   const taker = holderOf(ledger, offer.to);
   const refusal =
@@ -185,14 +190,14 @@ export const applyAccept: Rule<typeof acceptOffer> = (
   terms.stacks?.pass(offer.from, offer.to, offer.give.stacks);
   terms.stacks?.give(offer.to, offer.from, offer.want.stacks);
   tellSettled(tell, offer.from, { offer: number, result: 'accepted' });
-  return done({ gold: taker.gold.balance });
+  return done(goldLeft(taker.gold.balance, here));
 };
 
-const applyWithdraw: Rule<typeof withdrawOffer> = (state, { offer: number }, { player, nowMs, tell }) => {
+const applyWithdraw: Rule<typeof withdrawOffer> = (state, { offer: number }, { player, nowMs, tell, here }) => {
   const offer = openOffer(state.offers, number, nowMs);
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.from !== player && offer.to !== player) return rejected('not-for-you');
-  returnStake(state, offer);
+  returnStake(state, offer, here);
   const other = offer.from === player ? offer.to : offer.from;
   tellSettled(tell, other, { offer: number, result: 'withdrawn' });
   return done(null);
@@ -209,7 +214,10 @@ export function listOffers(
 export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   name: 'trade',
   stockName: 'trade',
-  stockTraits: { personal: { rowsOf: offerRowsOf } },
+  stockTraits: {
+    personal: { rowsOf: offerRowsOf },
+    locks: ({ offers }, player) => offers.by('from', player).map(lockOf),
+  },
   promise: 'linearizable',
   version: 1,
   isSharded: true,
@@ -270,21 +278,31 @@ export function* loadOffers(state: Trade, reader: ByteReader): Loading<Trade> {
   return state;
 }
 
-function expireOffers(state: Trade, nowMs: number, tell: Tell): void {
+function expireOffers(state: Trade, nowMs: number, tell: Tell, here?: Surroundings): void {
   for (let count = 0; count < EXPIRED_PER_COMMAND_MAX; count++) {
     const offer = state.offers.oldest;
     if (offer === undefined || offer.expiresAtMs > nowMs) return;
-    returnStake(state, offer);
+    returnStake(state, offer, here);
     for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
   }
 }
 
-function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer): void {
+function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer, here: Surroundings | undefined): void {
+  const locked = stillLocked(lockOf(offer), offer.from, here);
   const giver = holderOf(ledger, offer.from);
   offers.delete(offer.offer);
-  ledger.move(giver.goldLocked, giver.gold, offer.give.gold);
-  for (const id of offer.give.items) ledger.lock(id, 0);
-  terms.stacks?.unlock(offer.from, offer.give.stacks);
+  ledger.move(giver.goldLocked, giver.gold, locked.gold);
+  for (const id of locked.items) ledger.lock(id, 0);
+  terms.stacks?.unlock(offer.from, locked.stacks);
+}
+
+function lockOf({ offer: number, give: { gold, items, stacks } }: KeptOffer): Lock {
+  return { number, gold, items, stacks };
+}
+
+/** Gold from other shards can take a player above the limit, and no gateway could read that answer. */
+function goldLeft(gold: number, here: Surroundings): GoldLeft {
+  return { gold: gold > GOLD_MAX && isRevised(here) ? GOLD_MAX : gold };
 }
 
 function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {

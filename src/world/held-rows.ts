@@ -73,7 +73,7 @@ export function loadHeldTable(feature: string, state: Uint8Array): HeldRows {
 }
 
 /** Returns whether the row records gold or a stack, which have no identity. */
-export function isAmount({ item }: HeldRow): boolean {
+export function isAmount({ item }: Pick<HeldRow, 'item'>): boolean {
   return item === GOLD || item > STACKS;
 }
 

@@ -9,10 +9,13 @@ import type { CommandEnvelope } from '../wire/command.ts';
 import { type GoodsCount, type HeldByFeature, releaseGoods } from '../wire/held-goods.ts';
 import type { DisabledFeature } from './disabled-feature.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
-import { type Command, command, type Feature } from './feature.ts';
+import { type Command, command, type Feature, type Surroundings } from './feature.ts';
 import { END_OF_PASS, GOLD, type GoodsRecord, heldKey, type HeldRow, type HeldTable, isAmount } from './held-rows.ts';
+import { Ledger } from './ledger/ledger.ts';
+import { claimedBy, stockClaims } from './ledger/locks.ts';
 import type { Part, Parts } from './parts.ts';
 import { argsOf } from './replies.ts';
+import { isRevised } from './revision.ts';
 
 /** Balances and items that one entry frees. Each becomes a move in one line of the audit log. */
 export const RELEASED_MAX = 2_000;
@@ -73,10 +76,10 @@ function releaseOf(releasing: Releasing, parts: Parts): Omit<Release, 'part'> {
   // A scope without undo logs may run the call again later, when the records have changed.
   const batch = rows.map((row) => ({ row, ...claimsOfOthers(row, releasing.others) }));
   let left: readonly HeldRow[] = [];
-  const call = command('operator', releaseGoods, (keeperState: unknown) => {
+  const call = command('operator', releaseGoods, (keeperState: unknown, _args, { here }) => {
     const freed = { gold: 0, items: 0 };
     left = batch.map((each) => {
-      const { given, kept } = giveBack(keeperState, each, releasing);
+      const { given, kept } = giveBack(keeperState, each, releasing, here);
       freed[each.row.item === GOLD ? 'gold' : 'items'] += given;
       return { ...each.row, held: kept };
     });
@@ -135,11 +138,15 @@ function giveBack(
   keeperState: unknown,
   { row, claimed, doubtful }: Claims & { readonly row: HeldRow },
   { goods, isForced }: Releasing,
+  here: Surroundings,
 ): { readonly given: number; readonly kept: number } {
   if (!isAmount(row)) return { given: goods.giveBack(keeperState, row), kept: 0 };
-  const certain = Math.max(0, row.held - doubtful);
+  const knowsOwners = keeperState instanceof Ledger && isRevised(here);
+  const ofStock = knowsOwners ? claimedBy(stockClaims(keeperState, here, row.player, row.item)) : 0;
+  const locked = goods.lockedAmount(keeperState, row) - ofStock;
+  const certain = Math.max(0, Math.min(locked, row.held - doubtful));
   // This feature may have freed gold that the others still have on record.
-  const unexplained = goods.lockedAmount(keeperState, row) - certain - Math.max(0, claimed - row.beyond);
+  const unexplained = locked - certain - Math.max(0, claimed - row.beyond);
   const rest = Math.max(0, Math.min(row.held - certain, unexplained));
   const given = goods.giveBack(keeperState, { ...row, held: isForced ? certain + rest : certain });
   return { given, kept: isForced ? 0 : rest };

@@ -3,6 +3,7 @@
 // Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
 import type { LatLon } from '../base/earth.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
+import type { Lock } from './ledger/stake.ts';
 import type { PersonalRules } from './personal/personal-rules.ts';
 import type { RegionTask } from './region-task.ts';
 
@@ -20,6 +21,11 @@ export interface StockTraits<State = unknown> {
   readonly keepsStacks?: true;
   /** Returns the players' gold and items that the feature holds, if any. Its log then refuses to remove it. */
   heldGoods?(state: State): HeldGoods | undefined;
+  /**
+   * Returns the feature's locks on a player's goods. No studio's rule can free those. The caller asks about one `item`,
+   * named as in `HeldRow`, so the feature may leave out the locks without it.
+   */
+  locks?(state: State, player: number, item: number): readonly Lock[];
   /** The primary of each region runs this task regularly. */
   readonly regionTask?: RegionTask;
   /**

@@ -112,11 +112,11 @@ export const inAnswers: readonly PlantedFault[] = [
       {
         file: 'system/trade.ts',
         from: `  offers.delete(offer.offer);
-  ledger.move(giver.goldLocked, giver.gold, offer.give.gold);
-  for (const id of offer.give.items) ledger.lock(id, 0);`,
+  ledger.move(giver.goldLocked, giver.gold, locked.gold);
+  for (const id of locked.items) ledger.lock(id, 0);`,
         to: `  offers.delete(offer.offer);
-  ledger.move(giver.goldLocked, ledger.mint, offer.give.gold);
-  for (const id of offer.give.items) ledger.lock(id, 0);`,
+  ledger.move(giver.goldLocked, ledger.mint, locked.gold);
+  for (const id of locked.items) ledger.lock(id, 0);`,
       },
     ],
   },

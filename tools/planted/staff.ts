@@ -46,7 +46,7 @@ export const inStaffLimits: readonly PlantedFault[] = [
     changes: [
       {
         file: 'authoring/ledger-holdings.ts',
-        from: `if (holder.gold.balance < amount(gold)) return this.#call.refuse('holdings.spend', 'not-enough-gold');`,
+        from: `if (holder.gold.balance < amount(gold))\n      return this.#absent.refuse('holdings.spend', 'not-enough-gold', player, gold);`,
         to: ``,
       },
     ],

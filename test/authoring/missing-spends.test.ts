@@ -1,0 +1,97 @@
+// A rule that needs goods from another shard and lacks `spends` is named: before a shard is added, and when it runs.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type ContextOf, event, feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
+import { addShard } from '../../src/services/map/added-shards.ts';
+import { simulate } from '../../src/sim/simulate/index.ts';
+import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+import { reasonOf } from '../support/asked-group.ts';
+import { LinkedShards, SECOND, threeShards } from '../support/linked-shards.ts';
+import { unrevisedMachine } from '../support/unrevised-logs.ts';
+import { worldFeatures } from '../../src/presets/catalogue.ts';
+
+const unless = (refused: string | undefined) => (refused === undefined ? undefined : reject(refused));
+const parts = feature('linearizable', {
+  holdings,
+  houses: table({ player: t.player.key, rentAt: t.time, taxAt: t.time }),
+  due: event({ player: t.player }),
+  fined: event({ player: t.player }),
+});
+const charge = (context: Pick<ContextOf<typeof parts>, 'holdings'>, player: number) =>
+  unless(context.holdings.spend(player, 5));
+const shop = parts
+  .commands({
+    buy: ({ holdings: goods, player }) => unless(goods.spend(player, 5)),
+    alms: (c) =>
+      (c.holdings.of(c.player)?.gold ?? 0) >= 10 ? reject('not-poor') : unless(c.holdings.earn(c.player, 50)),
+    helped: ({ player, ...rest }) => charge(rest, player),
+    stingy: takes({}, (c) => charge(c, c.player), { spends: () => ({ gold: 1 }) }),
+    declared: takes({}, (c) => charge(c, c.player), { spends: () => ({ gold: 5 }) }),
+    prize: ({ holdings: goods, player }) => unless(goods.earn(player, 1)),
+    count: (c) => c.houses.count,
+  })
+  .queries({ gold: (c) => c.holdings.of(c.player)?.gold ?? 0, nothing: () => null })
+  .at('houses.rentAt', (c, { player }) =>
+    c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player),
+  )
+  .at('houses.taxAt', (c, { player }) => charge(c, player))
+  .on(parts, 'due', (c, { player }) => charge(c, player))
+  .on(parts, 'fined', (c, { player }) => charge(c, player));
+const OPTIONS = { stock: [], newPlayers: { gold: 100, items: [] } } as const;
+const file = world({ shop }, OPTIONS);
+
+test('the list names the rules that read or take goods, also through helpers, and no others', () => {
+  const named = [
+    'shop.buy',
+    'shop.alms',
+    'shop.helped',
+    'the query shop.gold',
+    'shop at houses.taxAt',
+    'shop on fined',
+  ];
+  assert.deepEqual(missingSpends(file), named);
+});
+
+test('a shard is added only with consent, and a second run needs none', () => {
+  const now = threeShards();
+  const facts = { running: now.nodes.map(({ name }) => name), code: { features: worldFeatures(file) } };
+  const wish = { kind: 'add-shard', shard: 'economy-4', nodes: null } as const;
+  assert.match(addShard.edit(now, wish, facts) as string, /shop\.buy, shop\.alms.*--accept-missing-spends/);
+  const next = addShard.edit(now, { ...wish, acceptsMissingSpends: true }, facts);
+  assert.ok(typeof next !== 'string', next as string);
+  assert.equal(addShard.edit(next, wish, facts), next);
+});
+
+test('such a rule fails by its name for a player of another shard, and changes nothing', () =>
+  simulate(file, { shards: 2 }, async (game) => {
+    const [ann, inHub] = [await game.player('ann'), await game.player('bob')];
+    await assert.rejects(async () => ann.shop.buy(), /shop\.buy lacks `spends`: holdings\.spend/);
+    await assert.rejects(async () => ann.shop.alms(), /shop\.alms lacks `spends`: holdings\.of/);
+    await assert.rejects(async () => ann.shop.stingy({}), /shop\.stingy lacks `spends`/);
+    await assert.rejects(async () => ann.shop.gold(), /a query can't read holdings\.of/);
+    await inHub.shop.buy().orThrow();
+    await ann.shop.prize().orThrow();
+    await ann.shop.declared({}).orThrow();
+    assert.equal((await ann.holdings.mine().orThrow()).gold, 96);
+  }));
+
+test('so does a rule that needs stacks or equipment', () => {
+  const goods = holdings.with({ kinds: [{ kind: 'sword', slot: 'hand' }], currencies: ['gems'] });
+  const smith = feature('linearizable', { goods }).commands({
+    take: (c) => unless(c.goods.take(c.player, { stacks: { gems: 1 } })),
+    equip: (c) => unless(c.goods.equip(c.player, 1)),
+    item: (c) => c.goods.item(c.player, 1) !== undefined,
+    equipped: (c) => c.goods.equipped(c.player).hand !== undefined,
+  });
+  return simulate(world({ smith }, OPTIONS), { shards: 2 }, async (game) => {
+    const ann = await game.player('ann');
+    for (const call of ['take', 'equip', 'item', 'equipped'] as const)
+      await assert.rejects(async () => ann.smith[call](), /lacks `spends`/);
+  });
+});
+
+test('entries of release 0.2.0 keep their refusal', () => {
+  const shards = new LinkedShards(world({ shop }), unrevisedMachine);
+  shards.enter(1, SECOND);
+  assert.equal(reasonOf(shards.hub.ask(1, 'shop.buy')), 'not-enough-gold');
+});
