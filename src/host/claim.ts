@@ -18,6 +18,7 @@ import { toType } from './refusals.ts';
 import { pauseUntil } from './waits.ts';
 import { isHere, KEY_FILE, leftInPlace, livingNodes, publishWorld, setNodeAside, type World } from './world-folder.ts';
 import { hideFromProject } from './code/kept-code.ts';
+import { removeWorkFolder } from './publish/work-folder.ts';
 
 /** A node ends within three seconds of its supervisor. */
 const LEFTOVERS_MS_MAX = 4_000;
@@ -54,6 +55,7 @@ export async function claimWorld(
     await prepare?.();
     for (const node of [...(world.gone ?? []), ...leftInPlace(world)]) setNodeAside(world, node);
     hideFromProject(folder);
+    removeWorkFolder(folder);
     publishWorld(world);
     // A folder that has a key and no world would not be taken for one of ours.
     const keyFile = `${folder}/${KEY_FILE}`;

@@ -458,7 +458,7 @@ class FeatureMachine implements StateMachine {
     this.#factsBefore = before.factsOfRows();
     try {
       checkStockChange(to, before, this.#rules);
-      const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number });
+      const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
       checkZonedChange(before, next, this.#here);
       this.#parts = next;
       this.#scopes.close();

@@ -6,6 +6,11 @@ import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
 
 const WORK_FOLDER = '.publish';
 
+/** Removes the copies that a killed command has left. */
+export function removeWorkFolder(folder: string): void {
+  removeFolder(`${folder}/${WORK_FOLDER}`);
+}
+
 /** `work` gets a path below `folder` that doesn't exist yet. Throws `StartError` while another command uses it. */
 export async function withWorkFolder<Result>(
   folder: string,
