@@ -10,7 +10,7 @@
 #     --add $(seq 0 31 | sed 's/.*/gateway-&@gateway-&.bluemarble/' | paste -s -d , -)
 #   kubectl create configmap bluemarble-topology --from-file=topology.json
 #   kubectl create secret generic bluemarble-keys --from-file=keys/world.key --from-file=keys/authority.crt \
-#     $(printf -- '--from-file=%s ' keys/*.bluemarble/certs/*-[0-9]*)
+#     --from-file=keys/gateway.key $(printf -- '--from-file=%s ' keys/*.bluemarble/certs/*-[0-9]*)
 #   kubectl create secret tls bluemarble-players --cert fullchain.pem --key privkey.pem
 #   kubectl apply -f kubernetes.yaml
 #
@@ -196,7 +196,7 @@ spec:
           args:
             - |
               mkdir -p /data/certs
-              cp -L /keys/world.key /data/
+              cp -L /keys/gateway.key /data/world.key
               cp -L /keys/authority.crt /keys/$(POD).crt /keys/$(POD).key /data/certs/
               chmod 600 /data/world.key /data/certs/$(POD).key
               # Links follow the secret when it is renewed.

@@ -72,6 +72,8 @@ import { stockFeatures, worldFeatures } from '../presets/catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { version } from './version.ts';
 import { keepFolderOutOfGit } from '../adapters/node/keep-out-of-git.ts';
+import { sharedHalfOf } from '../adapters/node/world-key.ts';
+import { validGeneration } from '../services/topology/revocations.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -366,7 +368,9 @@ async function changeMap(
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: WishMessage & { readonly number: number },
 ): Promise<void> {
-  const answer = await node.changeMap((now) => withWish(now, asked.wish, { running: asked.running, code }));
+  const { wish, running } = asked;
+  const facts = { running, code };
+  const answer = await node.changeMap((now) => withWish(now, wish, facts), { by: 'operator', change: wish.kind });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 
@@ -404,7 +408,7 @@ function openLinks(o: {
   return openPeers({
     self: plan.id,
     world: topology.world,
-    key,
+    key: sharedHalfOf(key),
     listen: { host: plan.host, port: plan.peerPort },
     nodes: plansOf(topology),
     dial: wanted.map(({ id }) => id),
@@ -416,10 +420,17 @@ function openLinks(o: {
 }
 
 /** Whoever is lost is let in by nobody. */
-function plansOf({ nodes, lost = [] }: Topology): readonly PeerPlan[] {
+function plansOf(topology: Topology): readonly PeerPlan[] {
+  const { nodes, lost = [] } = topology;
   return nodes
     .filter(({ id }) => !lost.includes(id))
-    .map(({ id, name, host, peerPort }) => ({ id, name, host, port: peerPort }));
+    .map(({ id, name, host, peerPort }) => ({
+      id,
+      name,
+      host,
+      port: peerPort,
+      generationMin: validGeneration(topology, name),
+    }));
 }
 
 interface DataFolder {

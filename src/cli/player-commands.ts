@@ -138,7 +138,8 @@ export function auditCommand(program: Command): void {
     .addHelpText(
       'after',
       `
-It reads the audit logs of the nodes on this machine. The world may run or not.
+It reads the audit logs of all machines. The world may run or not. If a part of the history is missing, it says so
+and exits with 1.
 
 Examples:
   bluemarble audit item 77
@@ -151,6 +152,10 @@ ${EXIT_HELP}`,
     .description('Lists every call that staff made, with its reason.')
     .addHelpText('after', `\nExample:\n  bluemarble audit staff --json\n${EXIT_HELP}`)
     .action((options: AskOptions) => audit({ kind: 'staff', of: undefined }, options));
+  withJson(withData(command.command('topology')), 'print one line of JSON')
+    .description("Lists every change of the world's nodes, logs and addresses, with its author.")
+    .addHelpText('after', `\nExample:\n  bluemarble audit topology --json\n${EXIT_HELP}`)
+    .action((options: AskOptions) => audit({ kind: 'topology', of: undefined }, options));
 }
 
 async function audit(wish: AuditWish, { data, json: isJson }: AskOptions): Promise<void> {

@@ -2,7 +2,7 @@
 //
 // `page-broadcaster.ts` and `operator.ts` read it. A node answers with `forSupervisors`.
 import { getJson } from '../adapters/node/http-json.ts';
-import { supervisorWord } from '../adapters/node/world-key.ts';
+import { sharedHalfOf, supervisorWord } from '../adapters/node/world-key.ts';
 import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -82,7 +82,8 @@ export function forSupervisors(
       return encodeReadings(queries.flatMap((each) => read(log, each) ?? []));
     });
   }
-  return { word: supervisorWord(key), answers };
+  // Gateways check the word for players' places, so that word must not open the copies of logs.
+  return { word: supervisorWord(read === undefined ? sharedHalfOf(key) : key), answers };
 }
 
 // What is in the logs of a running world: who is called how, whose land is where. Whichever member of the group answers is good

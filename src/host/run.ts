@@ -40,13 +40,16 @@ import type { NodeFacts, WorldView } from './status/view.ts';
 import { pauseUntil, repeat, waitFor } from './waits.ts';
 import { wanDelays } from './faults/wan.ts';
 import { RATE_MS_MIN, Watch } from './status/watch.ts';
-import { isHere, nodeCommand, type NodeWishes, type RetiredNode, type World } from './world-folder.ts';
+import { isHere, KEY_FILE, nodeCommand, type NodeWishes, type RetiredNode, type World } from './world-folder.ts';
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
 import { drainOwnGateway } from './growth/own-gateway.ts';
 import { PlayersPorts } from './growth/players-ports.ts';
 import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/wish-desk.ts';
+import { loadWorldKey } from '../adapters/node/world-key.ts';
+import { withMovedRevoked } from '../services/topology/revocations.ts';
+import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const STALE_MS = 5_000;
@@ -153,7 +156,9 @@ export class Run {
     this.#stops.onSecond(() => this.#abort());
     this.#backup.start();
     try {
-      await this.#apart?.openDoor((question) => this.answer(question).catch((cause) => this.#failed(cause)));
+      await this.#apart?.openDoor((question, holder) =>
+        answerHolder(this.#guarded(), question, holder).catch((cause) => this.#failed(cause)),
+      );
       const report = await this.#live();
       if (this.#stops.isAtOnce) return EXIT_AT_ONCE;
       if (report === undefined) return EXIT_OK;
@@ -208,6 +213,12 @@ export class Run {
     return answer;
   }
 
+  #guarded(): GuardedSupervisor {
+    const { folder, topology } = this.#world;
+    const worldKey = (): string => Buffer.from(loadWorldKey(`${folder}/${KEY_FILE}`)).toString('base64');
+    return { topology, worldKey, answer: (question) => this.answer(question) };
+  }
+
   #changeable(watch: Watch): FinishableWorld & WishedWorld {
     return {
       clock: this.#doors.clock,
@@ -216,7 +227,9 @@ export class Run {
       latest: () => watch,
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
-      adopt: (topology, retired) => {
+      adopt: (replaced, retired) => {
+        const isRevised = watch.statuses.values().some((status) => status.isRevised === true);
+        const topology = isRevised ? withMovedRevoked(this.#world.topology, replaced, retired.name) : replaced;
         this.#local.adoptReplaced(topology, [retired]);
         return this.#announceReplaced(topology, retired);
       },

@@ -397,6 +397,11 @@ export interface Secrets {
   sign(bytes: Uint8Array): Uint8Array;
   /** Returns whether `tag` is the signature of `bytes`. */
   verify(bytes: Uint8Array, tag: Uint8Array): boolean;
+  /**
+   * Signs the keys of operators and programs, which gateways must not make. It's `null` on a gateway's machine. If it's
+   * absent, `sign` does this too.
+   */
+  readonly staff?: Pick<Secrets, 'sign' | 'verify'> | null;
   /** Returns the SHA-256 of a text as base64url. The world stores this in place of an unguessable secret. */
   digest(text: string): string;
 }

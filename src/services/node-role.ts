@@ -177,7 +177,7 @@ export interface NodeSetting extends GivenSetting {
   /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
   readonly map?: Pick<WorldMap, 'change' | 'watch'> | undefined;
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
-  readonly links?: Pick<NodeLinks, 'pushes' | 'subscriptions' | 'search'> | undefined;
+  readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */

@@ -10,7 +10,7 @@ import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { DrainFinisher } from './map/drain-finisher.ts';
-import { type MapEdit, type MapResult, WorldMap } from './map/world-map.ts';
+import { type MapAuthor, type MapEdit, type MapResult, WorldMap } from './map/world-map.ts';
 import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
@@ -19,7 +19,7 @@ import { nodeSizes } from './node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
-import { Releases, type ReleasesOptions } from './releases.ts';
+import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
 import { NodeLinks } from './links/node-links.ts';
@@ -72,7 +72,7 @@ export interface WorldNode {
   /** Returns the topology that the node uses now. */
   topology(): Topology;
   /** Changes the world's map through its log, for all nodes. The first change creates the map. */
-  changeMap(edit: MapEdit): Promise<MapResult>;
+  changeMap(edit: MapEdit, author?: MapAuthor): Promise<MapResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
   /** Performs one step of moving a group's log to or from an external service. Only global nodes have it. */
@@ -152,7 +152,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     worldEnds: () => role.worldEnds?.(),
     adopt,
     topology: () => known.now,
-    changeMap: (edit) => map.change(edit),
+    changeMap: (edit, author) => map.change(edit, author),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
       for (const part of [drains, map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
@@ -300,6 +300,7 @@ function statusOf(
     ...links.status(),
     replaced: ageOf(now),
     revision: now.revision,
+    isRevised: isWorldRevised(setting),
     staleLogIns: role.staleLogIns?.() ?? 0,
     groups: role.groups(),
     gateway: role.gateway(),

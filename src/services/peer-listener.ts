@@ -10,6 +10,7 @@ import type { WorldMap } from './map/world-map.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import { nodeName } from './topology/topology.ts';
+import { forbiddenIn, isLimitedGateway } from './gateway-rights.ts';
 
 interface ListeningParts {
   readonly setting: NodeSetting;
@@ -27,6 +28,8 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
       try {
         const message = decodePeerMessage(frame);
         probe.received?.(from, message);
+        const forbidden = forbiddenIn(setting, from, message);
+        if (forbidden !== undefined) return logger.log('warn', 'gateway-refused', { from, sent: forbidden });
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);
@@ -35,7 +38,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
         else if (message.kind === 'map') {
           map.hinted(message.revision);
-          links.mapCopies.hinted(from, message.revision);
+          if (!isLimitedGateway(setting, from)) links.mapCopies.hinted(from, message.revision);
         } else if (message.kind !== 'ask' || setting.releases?.refuses(from, message) !== true)
           role.received(from, message);
       } catch (cause) {

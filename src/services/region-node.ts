@@ -51,6 +51,7 @@ import {
 import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
 import type { ZoneRouting } from './zones/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
+import { withForwardedCalls } from './outside/forwarded-calls.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
@@ -312,11 +313,8 @@ function openGateway(
     subscriptions: setting.links?.subscriptions,
     sanctions,
   });
-  return {
-    gateway,
-    identities,
-    fromOutside: { call: (asked) => outside.ask(asked), logInPages: (request) => browser.answer(request) },
-  };
+  const call = withForwardedCalls(setting, (asked) => outside.ask(asked));
+  return { gateway, identities, fromOutside: { call, logInPages: (request) => browser.answer(request) } };
 }
 
 function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {

@@ -16,6 +16,7 @@ import {
   type FollowedPage,
   followMap,
   type FoundedRegion,
+  type Foundation,
   foundRegions,
   leaveRegion,
   movePrimary,
@@ -48,6 +49,8 @@ import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts
 import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
+import type { Fact } from '../wire/audit-log.ts';
+import { TOPOLOGY_CHANGES } from '../wire/world-map.ts';
 import { isRevised } from '../world/revision.ts';
 
 /** Pushes to player 0 go to the nodes themselves. */
@@ -60,11 +63,14 @@ export const placement: Feature<Placement> = {
   promise: 'linearizable',
   version: 2,
   needs: [],
+  facts: ({ noted }) => noted.splice(0),
   commands: {
     /** A topology that is older than the known one changes nothing. Its nodes will restart soon. */
     found: command('service', foundRegions, (state: Placement, { version, witnesses, regions }, context) => {
       if (state.hasEnlisted) return done(null);
       const isNewer = state.witnesses.length === 0 || version > state.version;
+      if (isNewer && state.witnesses.length > 0 && isRevised(context.here))
+        state.noted.push(changeOfNodes(state, { version, witnesses, regions }, context.nowMs));
       if (isNewer) {
         state.version = version;
         state.setWitnesses(witnesses);
@@ -354,4 +360,15 @@ function change(state: Placement, region: SoughtRegion, context: CommandContext)
 
 function push({ tell, here }: CommandContext, regions: PushedChanges['regions']): void {
   tell(NODES, PLACEMENT_PUSH, { group: here.number, regions });
+}
+
+/** A world without a map replaces nodes and gives them up outside its logs. This is the first entry that knows of it. */
+function changeOfNodes(state: Placement, { version, witnesses, regions }: Foundation, atMs: number): Fact {
+  const part = (key: string, ...lists: readonly unknown[]) => [key, ...lists.map((ids) => JSON.stringify({ ids }))];
+  const parts = [
+    part('global nodes', state.witnesses, witnesses),
+    ...regions.map(({ number, copies }) => part(`regions ${number}`, state.regions.get(number)?.copies, copies)),
+  ].filter(([, before, after]) => before !== after);
+  const author = JSON.stringify({ by: 'operator', change: 'repair' });
+  return { of: TOPOLOGY_CHANGES, key: `repair ${version}`, row: { atMs, author, parts: JSON.stringify(parts) } };
 }

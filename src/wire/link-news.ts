@@ -14,6 +14,8 @@ export const SOUGHT_MAX = 1_000;
 export const MAP_PIECE_BYTES_MAX: number = 256 * 1024;
 /** The largest map fits several times. */
 const MAP_PIECES_MAX = 256;
+/** Limits a request, and each piece of its reply. */
+export const REQUEST_BYTES_MAX: number = 512 * 1024;
 const RELAYED_BYTES_MAX: number = 128 * 1024;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -53,6 +55,9 @@ const BODIES = {
   }),
   /** As `relay`, from a relay that can't reach these gateways. It's only for them. */
   detour: object({ ...relayed, gateways: nodes }),
+  /** Belongs to `services/links/node-requests.ts`. Releases before 0.3.0 get neither this nor its reply. */
+  request: object({ number: count, topic: text(1, 32), body: octets(REQUEST_BYTES_MAX) }),
+  reply: object({ number: count, at: count, isLast: boolean(), bytes: octets(REQUEST_BYTES_MAX) }),
 } as const;
 
 type Kind = keyof typeof BODIES;

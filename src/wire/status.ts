@@ -307,6 +307,8 @@ export interface NodeStatus {
   readonly replaced?: number | undefined;
   /** The revision of the world's map that this node has. It's absent if the world has no map. */
   readonly revision?: number | undefined;
+  /** Whether this node knows that all nodes run release 0.3.0 or a later one. */
+  readonly isRevised?: boolean | undefined;
   /**
    * How many log-ins from before an accepted loss are still waiting. It's absent in releases whose sessions outlive a
    * loss.

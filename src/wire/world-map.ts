@@ -5,6 +5,10 @@ import { type Shape, shape } from './call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, text } from './schema.ts';
 
 export const MAP = '$map';
+/** The audit log has a row of this table for each change of the topology. */
+export const TOPOLOGY_CHANGES = 'topology.changes';
+/** A write names its author in a part with this key. Readers of the map ignore that part. */
+export const AUTHOR_PART = 'author';
 export const NODES_MAX = 2_048;
 /** Released calls refuse higher numbers, and their old entries must replay alike. Number 1,001 is the store's. */
 export const LOG_NUMBER_MAX = 1_000;

@@ -6,6 +6,8 @@
 import { done, rejected } from '../base/errors.ts';
 import { integer } from '../wire/schema.ts';
 import {
+  AUTHOR_PART,
+  TOPOLOGY_CHANGES,
   firstPage,
   MAP,
   type MapPage,
@@ -16,6 +18,8 @@ import {
   writeMap,
 } from '../wire/world-map.ts';
 import { command, type Feature, query } from './feature.ts';
+import type { Fact } from '../wire/audit-log.ts';
+import { isRevised } from './revision.ts';
 
 interface StoredPart extends MapPart {
   /** The revision that wrote the part. */
@@ -30,6 +34,8 @@ interface MapState {
   wholeAt: number;
   /** The parts of whole maps that wait for their last pages. Several nodes may write different revisions at once. */
   readonly staged: Map<string, StoredPart>;
+  /** The current entry's rows for the audit log. They aren't saved. */
+  readonly noted: Fact[];
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
@@ -40,8 +46,9 @@ export const mapFeature: Feature<MapState> = {
   version: 1,
   needs: [],
   commands: {
-    write: command('service', writeMap, (state: MapState, write) => {
+    write: command('service', writeMap, (state: MapState, write, { here, nowMs }) => {
       if (write.from !== state.revision || write.to <= write.from) return rejected('outdated');
+      if (isRevised(here)) state.noted.push(factOf(state, write, nowMs));
       applyWrite(state, write);
       return done(null);
     }),
@@ -49,7 +56,8 @@ export const mapFeature: Feature<MapState> = {
   queries: {
     since: query('service', mapSince, (state: MapState, { revision, after }) => done(pageOf(state, revision, after))),
   },
-  create: () => ({ revision: 0, wholeAt: 0, parts: new Map(), staged: new Map() }),
+  create: () => ({ revision: 0, wholeAt: 0, parts: new Map(), staged: new Map(), noted: [] }),
+  facts: ({ noted }) => noted.splice(0),
   advance() {},
   due: () => undefined,
   save({ revision, wholeAt, parts, staged }, writer) {
@@ -65,9 +73,20 @@ export const mapFeature: Feature<MapState> = {
     const readParts = (): StoredPart[] => Array.from({ length: count.decode(reader) }, readPart);
     const [revision, wholeAt] = [count.decode(reader), count.decode(reader)];
     const parts = new Map(readParts().map((part) => [part.key, part]));
-    return { revision, wholeAt, parts, staged: new Map(readParts().map((part) => [stagedKey(part), part])) };
+    return { revision, wholeAt, parts, noted: [], staged: new Map(readParts().map((part) => [stagedKey(part), part])) };
   },
 };
+
+/** Lists each part as `[key, before, after]`. */
+function factOf(state: MapState, { to, isWhole, parts }: MapWrite, atMs: number): Fact {
+  const author = parts.find(({ key }) => key === AUTHOR_PART)?.json ?? '';
+  const changed = parts
+    .filter(({ key }) => key !== AUTHOR_PART)
+    .map(({ key, json }) => [key, state.parts.get(key)?.json ?? null, json]);
+  // A whole map may have several pages.
+  const key = isWhole ? `${to} ${parts[0]?.key}` : String(to);
+  return { of: TOPOLOGY_CHANGES, key, row: { atMs, author, parts: JSON.stringify(changed) } };
+}
 
 function stagedKey({ revision, key }: StoredPart): string {
   return `${revision} ${key}`;

@@ -3,6 +3,7 @@
 // Nodes open theirs for their links, supervisors for their doors. The files lie in `certs` beside the world's topology
 // file: the authority's certificate, and one with its key for each node that runs here. `bluemarble certs` makes them.
 // Renewed files are taken up by the next connection.
+import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -42,6 +43,21 @@ export function certifiedName(name: string, world: string): string {
 export function holderOf(altName: string | undefined): Pick<CertificatesOf, 'name' | 'world'> | undefined {
   const [, name, world] = /^DNS:([a-z0-9-]+)\.([a-z0-9-]+)\.bluemarble$/.exec(altName ?? '') ?? [];
   return name === undefined || world === undefined ? undefined : { name, world };
+}
+
+/** Who has shown a certificate. A certificate that follows a revoked one has a higher generation. */
+export interface CertificateHolder {
+  readonly name: string;
+  readonly generation: number;
+}
+
+/** Returns a certificate's common name. Releases before 0.3.0 don't read it, and issued only generation 0. */
+export function certifiedTitle({ name, generation }: CertificateHolder, world: string): string {
+  return `${name} of ${world}${generation === 0 ? '' : ` (generation ${generation})`}`;
+}
+
+export function generationOf(certificate: X509Certificate | undefined): number {
+  return Number(/ \(generation (\d+)\)$/.exec(certificate?.subject ?? '')?.[1] ?? 0);
 }
 
 /** Returns the world that issued the certificate of this name. Throws `StartError` if the file can't be read. */
@@ -92,6 +108,10 @@ export class Certificates {
   /** For a connection that is made now: the same object until they are renewed. */
   get credentials(): Credentials {
     return this.#files.held;
+  }
+
+  get generation(): number {
+    return generationOf(new X509Certificate(this.credentials.cert));
   }
 
   /** What an operator has to do about them; `undefined` where nothing is wrong. */

@@ -4,9 +4,16 @@
 // has none gets no answer, and reads nothing. A question is JSON, and so is its answer; what it means is the host's.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Agent, createServer, request, type Server } from 'node:https';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { checkServerIdentity, type PeerCertificate, type TLSSocket } from 'node:tls';
 
-import { type Certificates, certifiedName, holderOf, OPERATOR } from './certificates.ts';
+import {
+  type CertificateHolder,
+  type Certificates,
+  certifiedName,
+  generationOf,
+  holderOf,
+  OPERATOR,
+} from './certificates.ts';
 import type { ControlAnswer } from './control.ts';
 import { listen } from './listen.ts';
 
@@ -19,6 +26,9 @@ const IDLE_MS_MAX = 30_000;
 const JSON_TYPE = 'application/json';
 
 type Shown = Pick<Certificates, 'credentials'>;
+
+/** `holder` has an empty name if the certificate names no node. */
+export type AnswerHolder = (question: unknown, holder: CertificateHolder) => Promise<unknown>;
 
 export interface MachineServerPlan {
   /** The addresses of this machine at which others know nodes of it. */
@@ -34,7 +44,7 @@ export interface MachineServer {
 /** `answer` never rejects. Throws `StartError` when the port can't be opened. */
 export async function openMachineServer(
   { hosts, port, certificates }: MachineServerPlan,
-  answer: (question: unknown) => Promise<unknown>,
+  answer: AnswerHolder,
 ): Promise<MachineServer> {
   const servers: Server[] = [];
   const close = async (): Promise<void> => {
@@ -56,7 +66,7 @@ export async function openMachineServer(
   return { close };
 }
 
-function serverWith(certificates: Shown, answer: (question: unknown) => Promise<unknown>): Server {
+function serverWith(certificates: Shown, answer: AnswerHolder): Server {
   let shown = certificates.credentials;
   const strict = { minVersion: VERSION, requestCert: true, rejectUnauthorized: true } as const;
   const server = createServer({ ...shown, ...strict, keepAliveTimeout: IDLE_MS_MAX }, (question, response) => {
@@ -74,14 +84,12 @@ function serverWith(certificates: Shown, answer: (question: unknown) => Promise<
   return server;
 }
 
-async function serveOne(
-  question: IncomingMessage,
-  response: ServerResponse,
-  answer: (question: unknown) => Promise<unknown>,
-): Promise<void> {
+async function serveOne(question: IncomingMessage, response: ServerResponse, answer: AnswerHolder): Promise<void> {
+  const shown = (question.socket as TLSSocket).getPeerX509Certificate();
+  const holder = { name: holderOf(shown?.subjectAltName)?.name ?? '', generation: generationOf(shown) };
   const asked = await jsonIn(question, QUESTION_BYTES_MAX);
   response.writeHead(asked.kind === 'json' ? 200 : 400, { 'Content-Type': JSON_TYPE });
-  response.end(asked.kind === 'json' ? JSON.stringify((await answer(asked.value)) ?? null) : '');
+  response.end(asked.kind === 'json' ? JSON.stringify((await answer(asked.value, holder)) ?? null) : '');
 }
 
 export interface MachineAddress {

@@ -3,10 +3,11 @@
 // `peers` dials and accepts through one. Both ends must show a certificate of the world's authority before a byte of the
 // handshake passes, and whoever names himself in it must have shown that node's.
 // Each connection is made with the certificates of its moment: renewed ones need no new start.
+import { X509Certificate } from 'node:crypto';
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { checkServerIdentity, connect as connectTls, createServer, TLSSocket } from 'node:tls';
 
-import { type Certificates, certifiedName } from './certificates.ts';
+import { type Certificates, certifiedName, generationOf } from './certificates.ts';
 
 const VERSION = 'TLSv1.3';
 /** How a connection begins that is to become TLS: a record of its handshake. */
@@ -22,8 +23,8 @@ export interface Wire {
    * is called, unless the connection ends before.
    */
   accept(socket: Socket, heard: (socket: Socket) => void, refused: (cause: string) => void): void;
-  /** Whether the other end has shown that it is this node, as far as connections can tell. */
-  isOf(socket: Socket, name: string): boolean;
+  /** Whether the other end has shown that it is this node, as far as connections can tell. Lower generations are revoked. */
+  isOf(socket: Socket, name: string, generationMin?: number): boolean;
 }
 
 export const PLAIN: Wire = {
@@ -78,9 +79,11 @@ export function secureWire({ world, certificates, letsPlain, handshakeMs }: Secu
         else heard(socket);
       });
     },
-    isOf(socket, name) {
+    isOf(socket, name, generationMin = 0) {
       if (!(socket instanceof TLSSocket)) return letsPlain;
-      return checkServerIdentity(certifiedName(name, world), socket.getPeerCertificate()) === undefined;
+      const certificate = socket.getPeerCertificate();
+      if (checkServerIdentity(certifiedName(name, world), certificate) !== undefined) return false;
+      return generationOf(new X509Certificate(certificate.raw)) >= generationMin;
     },
   };
 }

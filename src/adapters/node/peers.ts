@@ -66,6 +66,8 @@ export interface PeersOptions {
 export interface PeerPlan {
   readonly id: NodeId;
   readonly name?: string;
+  /** The node's certificates of lower generations are revoked. */
+  readonly generationMin?: number;
   readonly host: string;
   readonly port: number;
 }
@@ -99,6 +101,7 @@ export interface OpenedPeers extends Peers {
 interface Peer {
   readonly id: NodeId;
   readonly name: string;
+  readonly generationMin: number;
   readonly host: string;
   readonly port: number;
   dialled: boolean;
@@ -224,10 +227,10 @@ class TcpPeers implements Peers {
     await ended.promise;
   }
 
-  #know({ id, name = '', host, port }: PeerPlan, o: Pick<Peer, 'dialled' | 'wasThere'>): void {
+  #know({ id, name = '', generationMin = 0, host, port }: PeerPlan, o: Pick<Peer, 'dialled' | 'wasThere'>): void {
     if (id === this.#options.self) return;
     const fresh = { link: undefined, attempt: undefined, redial: undefined, failures: 0, stood: false };
-    this.#peers.set(id, { id, name, host, port, soughtSinceMs: performance.now(), ...fresh, ...o });
+    this.#peers.set(id, { id, name, generationMin, host, port, soughtSinceMs: performance.now(), ...fresh, ...o });
   }
 
   #want(peer: Peer | undefined): boolean {
@@ -386,9 +389,10 @@ class TcpPeers implements Peers {
 
   #join(socket: Socket, proved: Extract<Introduction, { kind: 'proved' }>, dialled: boolean): void {
     const peer = this.#peers.get(proved.node);
-    if (peer !== undefined && !this.#wire.isOf(socket, peer.name)) {
+    if (peer !== undefined && !this.#wire.isOf(socket, peer.name, peer.generationMin)) {
       this.#refuse('other-certificate', proved.node);
       socket.destroy();
+      this.#redialLater(peer);
       return;
     }
     const { folders } = this.#options;

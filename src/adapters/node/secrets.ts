@@ -8,6 +8,7 @@ import { argon2, createHmac, hash, randomFillSync, timingSafeEqual } from 'node:
 
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';
+import { sharedHalfOf, staffHalfOf } from './world-key.ts';
 
 const FORMAT_ARGON2ID = 1;
 const SALT_BYTES = 16;
@@ -39,6 +40,7 @@ interface Cost {
  */
 export function openSecrets(key: Uint8Array): Secrets {
   const line = new Line(RUNNING_MAX);
+  const staff = staffHalfOf(key);
   return {
     async hashPassword(password) {
       const salt = randomFillSync(new Uint8Array(SALT_BYTES));
@@ -62,10 +64,16 @@ export function openSecrets(key: Uint8Array): Secrets {
       const tag = reader.raw(TAG_BYTES);
       return timingSafeEqual(await line.run(() => argon2id(password, salt, cost)), tag);
     },
-    sign: (bytes) => signature(key, bytes),
-    verify: (bytes, tag) =>
-      tag.length === SIGNATURE_BYTES && timingSafeEqual(signature(key, bytes), tag),
+    ...signerWith(sharedHalfOf(key)),
+    ...(staff === undefined ? {} : { staff: staff && signerWith(staff) }),
     digest,
+  };
+}
+
+function signerWith(key: Uint8Array): Pick<Secrets, 'sign' | 'verify'> {
+  return {
+    sign: (bytes) => signature(key, bytes),
+    verify: (bytes, tag) => tag.length === SIGNATURE_BYTES && timingSafeEqual(signature(key, bytes), tag),
   };
 }
 

@@ -1,8 +1,8 @@
-// A world's keys: 32 secret bytes each, in files that only their user can read.
+// A world's keys, in files that only their user can read.
 //
-// The host makes the world's own when a world is created; every node reads it. With it nodes prove themselves to
-// each other and tokens are signed, so whoever reads it can be any node and any player. The operator's opens the
-// drills of the page, and nothing else.
+// `world.key` has two halves. With the shared half, nodes prove themselves and sign players' tokens. The staff half
+// signs the keys of operators and programs, and a gateway's file has zeros in its place. A key from before 0.3.0 has
+// one half, which does both jobs. `operator.key` opens the dashboard's buttons, and nothing else.
 import { createHash, createHmac, randomBytes, randomFillSync, timingSafeEqual } from 'node:crypto';
 import {
   closeSync,
@@ -27,6 +27,7 @@ const OPERATOR_DOMAIN = 'bluemarble operator 1\0';
 /** 128 bits, which is short enough to be typed if need be. */
 const OPERATOR_WORD_LENGTH = 22;
 const KEY_BYTES = 32;
+const WORLD_KEY_BYTES: number = 2 * KEY_BYTES;
 const MARK_LENGTH = 16;
 const OWNER_ONLY = 0o600;
 const OTHERS = 0o077;
@@ -66,26 +67,50 @@ export function loadWorldKey(file: string): Uint8Array {
   );
 }
 
-/** Tells one key from another, and nothing else of it. */
-export function markOfKey(key: Uint8Array): string {
-  return createHmac('sha256', key).update('bluemarble mark of a key').digest('hex').slice(0, MARK_LENGTH);
+/** Returns the half that gateways have too. */
+export function sharedHalfOf(key: Uint8Array): Uint8Array {
+  return key.subarray(0, KEY_BYTES);
 }
 
-/** Puts the key into another file, unless it is there. Throws `StartError` where another key is. */
-export function copyWorldKey(from: string, to: string): void {
-  const [key, found] = [loadWorldKey(from), readKey(to)];
-  if (found === undefined) publishFile(to, [key], OWNER_ONLY);
-  else if (!timingSafeEqual(found, key)) {
-    throw new StartError(`${to} is another key than ${from}: remove the one that is not the world's.`);
-  }
+/** Returns `null` for a gateway's key, and `undefined` for a key from before 0.3.0. */
+export function staffHalfOf(key: Uint8Array): Uint8Array | null | undefined {
+  if (key.length !== WORLD_KEY_BYTES) return undefined;
+  const half = key.subarray(KEY_BYTES);
+  return half.some((byte) => byte !== 0) ? half : null;
+}
+
+export function gatewayKeyOf(key: Uint8Array): Uint8Array {
+  return Uint8Array.from(key).fill(0, KEY_BYTES);
+}
+
+/** Works like `loadWorldKey`, and also throws `StartError` for a gateway's key. */
+export function loadWholeKey(file: string): Uint8Array {
+  const key = loadWorldKey(file);
+  if (staffHalfOf(key) !== null) return key;
+  throw new StartError(
+    `${file} is a gateway's key, which can't operate the world. Use the folder keys/operator, or a machine that stores data.`,
+  );
+}
+
+/** Tells one key from another, and nothing else of it. */
+export function markOfKey(key: Uint8Array): string {
+  return createHmac('sha256', sharedHalfOf(key)).update('bluemarble mark of a key').digest('hex').slice(0, MARK_LENGTH);
+}
+
+/** Writes a key with or without its staff half. Throws `StartError` if the file has another world's key. */
+export function writeWorldKey(file: string, key: Uint8Array): void {
+  const found = readKey(file);
+  if (found !== undefined && markOfKey(found) !== markOfKey(key))
+    throw new StartError(`${file} is another key than the world's: remove it, and run the command again.`);
+  if (found === undefined || Buffer.compare(found, key) !== 0) publishFile(file, [key], OWNER_ONLY);
 }
 
 /** Writes one new key into all these files. Throws `StartError` if one can't be written. */
-export function replaceWorldKeys(files: readonly string[]): void {
-  const key = randomFillSync(new Uint8Array(KEY_BYTES));
+export function replaceWorldKeys(files: readonly string[], isWhole: (file: string) => boolean = () => true): void {
+  const key = randomFillSync(new Uint8Array(WORLD_KEY_BYTES));
   for (const file of files) {
     try {
-      publishFile(file, [key], OWNER_ONLY);
+      publishFile(file, [isWhole(file) ? key : gatewayKeyOf(key)], OWNER_ONLY);
     } catch (cause) {
       throw new StartError(`${file} can't be written. Make room or allow it, and run the command again.`, { cause });
     }
@@ -113,19 +138,23 @@ function readKey(file: string, whose: string = 'world'): Uint8Array | undefined 
       throw new StartError(`Other users can read the ${whose}'s key: run \`chmod 600 ${shellWord(file)}\`.`);
     }
     const key = new Uint8Array(readFileSync(descriptor));
-    if (key.length === KEY_BYTES) return key;
+    if (key.length === KEY_BYTES || key.length === bytesOfKey(whose)) return key;
   } finally {
     closeSync(descriptor);
   }
   throw new StartError(
-    `${file} is not the ${whose}'s key of ${KEY_BYTES} bytes: put the right file back from a backup.`,
+    `${file} is not the ${whose}'s key of ${bytesOfKey(whose)} bytes: put the right file back from a backup.`,
   );
+}
+
+function bytesOfKey(whose: string): number {
+  return whose === 'world' ? WORLD_KEY_BYTES : KEY_BYTES;
 }
 
 /** Linking a finished file into place shows others the whole key or none, and replaces nobody's. */
 function createKey(file: string, whose: string): Uint8Array {
   const draft = `${file}.${randomBytes(8).toString('hex')}.new`;
-  const key = randomFillSync(new Uint8Array(KEY_BYTES));
+  const key = randomFillSync(new Uint8Array(bytesOfKey(whose)));
   try {
     writeFileSync(draft, key, { flag: 'wx', mode: OWNER_ONLY, flush: true });
     linkSync(draft, file);

@@ -13,8 +13,8 @@ import { findWorld, isHere } from '../world-folder.ts';
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
 
-/** `staff` selects everything that the studio's people and programs did. `id` is ignored then. */
-export type Subject = { readonly kind: 'player' | 'item' | 'staff'; readonly id: number };
+/** `staff` selects everything that the studio's people and programs did, and `topology` its changes. Both have `id` 0. */
+export type Subject = { readonly kind: 'player' | 'item' | 'staff' | 'topology'; readonly id: number };
 
 /** A line with the group that decided it. */
 export interface GroupAuditLine extends AuditLine {

@@ -5,9 +5,11 @@
 import type { Fact } from '../../wire/audit-log.ts';
 import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff-records.ts';
 import { plainText } from '../lines.ts';
+import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
+import { THE_WORLD, TOPOLOGY_CALL, topologyChangeIn } from './topology-changes.ts';
 
 export interface StaffCall {
-  /** The call's number, or 0 if the staff member only viewed a player. */
+  /** The call's number, or 0 for a look at a player or a change of the topology. */
   readonly staffCall: number;
   readonly atMs: number;
   readonly call: string;
@@ -37,12 +39,13 @@ export class StaffHistory {
 
   /** Records a row. Deletions are ignored, so calls that a log has dropped stay here. */
   note({ of, key, row }: Fact): void {
+    if (row !== null && of === TOPOLOGY_CHANGES) return this.add({ ...lookIn(row), ...topologyChangeIn(row) });
     if (row === null || (of !== STAFF_CALLS && of !== LOOKS)) return;
     this.add(of === LOOKS ? lookIn(row) : callIn(Number(key), row));
   }
 
   add(call: StaffCall): void {
-    const key = call.staffCall === 0 ? `${call.by} ${call.player} ${call.atMs}` : String(call.staffCall);
+    const key = call.staffCall === 0 ? `${call.by} ${call.args} ${call.atMs}` : String(call.staffCall);
     const known = this.#calls.get(key);
     if (known === undefined || STATES.indexOf(call.state) >= STATES.indexOf(known.state)) this.#calls.set(key, call);
   }
@@ -65,7 +68,9 @@ export class StaffHistory {
     { kind, id }: { readonly kind: string; readonly id: number },
     story: readonly { readonly commandId: string }[],
   ): readonly StaffCall[] {
-    if (kind === 'staff') return this.all;
+    const isChange = ({ staffCall, call }: StaffCall): boolean => staffCall === 0 && call.startsWith(TOPOLOGY_CALL);
+    if (kind === 'topology') return this.all.filter(isChange);
+    if (kind === 'staff') return this.all.filter((call) => !isChange(call) || call.by !== THE_WORLD);
     const commands = new Set(story.flatMap(({ commandId }) => commandId.split(' ')));
     return this.all.filter(
       ({ command, player }) => (kind === 'player' && player === id) || (command !== '' && commands.has(command)),

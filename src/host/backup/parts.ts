@@ -15,6 +15,7 @@ import { toType } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { findWorld, livingNodes, type World } from '../world-folder.ts';
 import { BackupPart, type PartAnswer, type PartQuestion, PIECE_BYTES } from './part.ts';
+import { trustedReports } from '../machines/certificate-rights.ts';
 
 /** For the last segments of a machine's journals to be copied: longer than its nodes may stand still. */
 const STEP_MS_MAX = 10_000;
@@ -99,7 +100,13 @@ async function askedHere(world: World, clock: Clock): Promise<BackupPeer> {
 
 function openApart(folder: string, others: Others, question: (step: PartQuestion['step']) => PartQuestion): Parts {
   const { caller, machines, topology } = others;
-  const [shared] = machines.reports.values();
+  const [shared] = trustedReports(topology, machines.reports).values();
+  if (shared?.limit !== undefined) {
+    caller.close();
+    throw new StartError(
+      "This folder's certificate can't take a backup. Use the folder keys/operator, or a machine that stores data.",
+    );
+  }
   const { own, stock, published } = shared ?? {};
   return {
     world: { folder, topology, own, stock, inForce: published?.former, basePort: basePortOf(topology.nodes) },

@@ -17,6 +17,8 @@ import { withNeighbours } from '../mapped-world.ts';
 import { waitFor } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
 import type { WishAnswer } from './wish-desk.ts';
+import { revokedSentence } from '../../services/topology/revocations.ts';
+import { speakerOf } from '../machines/certificate-rights.ts';
 
 const AGAIN_MS = 1_000;
 const REPORT_MS_MAX = 2_000;
@@ -53,9 +55,19 @@ export async function joinWorld(options: JoinOptions, { clock, terminal }: Comma
 }
 
 /** Returns a sentence that says what is missing, if a later attempt may succeed. */
-async function askToJoin({ folder, join = [], gateway }: JoinOptions): Promise<Joined | string> {
-  const certified = gateway?.nodes ?? certifiedIn(folder).filter((name) => name !== OPERATOR);
-  const [name] = certified;
+async function askToJoin(options: JoinOptions): Promise<Joined | string> {
+  const certified = options.gateway?.nodes ?? certifiedIn(options.folder).filter((name) => name !== OPERATOR);
+  // Only the certificate of a node that the world has added gets the whole topology.
+  let joined = await askAs(certified[0], certified, options);
+  for (const name of certified.slice(1)) if (typeof joined === 'string') joined = await askAs(name, certified, options);
+  return joined;
+}
+
+async function askAs(
+  name: string | undefined,
+  certified: readonly string[],
+  { folder, join = [], gateway }: JoinOptions,
+): Promise<Joined | string> {
   const world = name && certifiedWorld(folder, name);
   if (name === undefined || world === undefined) {
     throw new StartError(
@@ -72,7 +84,8 @@ async function askToJoin({ folder, join = [], gateway }: JoinOptions): Promise<J
       if (report?.kind === 'machine') {
         const found = findWorld(folder);
         if (found !== undefined) refuseAcrossRestore(found, report.topology, machine.host);
-        return await joinAt(caller, machine, { report, certified, gateway });
+        if (report.limit === 'revoked' && gateway === undefined) return revokedSentence(name);
+        return await joinAt(caller, machine, { report, name, certified, gateway });
       }
       tried.push(`${address} (${reply.why ?? 'no answer'})`);
     }
@@ -84,6 +97,8 @@ async function askToJoin({ folder, join = [], gateway }: JoinOptions): Promise<J
 
 interface Applicant extends Pick<JoinOptions, 'gateway'> {
   readonly report: MachineReport;
+  /** Whose certificate asks. */
+  readonly name: string;
   readonly certified: readonly string[];
 }
 
@@ -103,7 +118,8 @@ async function joinAt(caller: MachineCaller, machine: MachineAddress, o: Applica
   for (const node of topology.nodes.filter((each) => certified.includes(each.name) && !isDrained(topology, each))) {
     if ((await whyNotListen(node.host, 0)) === undefined) own.push(node.name);
   }
-  if (own.length > 0) return { topology, here: [...new Set([...own, ...withNeighbours(topology, own)])] };
+  if (speakerOf(topology, own) === o.name)
+    return { topology, here: [...new Set([...own, ...withNeighbours(topology, own)])] };
   return `The world has no node ${listed(certified)} at an address of this machine yet. Add it with \`bluemarble node add\`.`;
 }
 

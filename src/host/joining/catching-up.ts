@@ -14,6 +14,7 @@ import type { MachineAnswer, MachineReport } from '../machines/machine-questions
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
 import { giveToNodes, prepareNodes, startingAt } from '../publish/publishing.ts';
+import { trustedReports } from '../machines/certificate-rights.ts';
 
 interface LearningMachine {
   topology(): Topology;
@@ -51,7 +52,7 @@ export class TopologyAdopter {
 /** Adopts a newer topology from another machine. Does nothing if this machine is up to date. */
 export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter): Promise<void> {
   const mine = world.topology();
-  const later = [...(world.machines?.reports.values() ?? [])].find(
+  const later = [...trustedReports(mine, world.machines?.reports).values()].find(
     ({ topology }) => lineageOf(mine, topology).kind === 'earlier' && !isAcrossRestore(mine, topology),
   );
   if (later === undefined) return;
@@ -117,7 +118,9 @@ export async function keepUp(world: ChangeableWorld): Promise<void> {
   const { home, inHand, machines } = world;
   if (home === undefined || inHand.work !== undefined || world.isEnding()) return;
   const { own, published } = home.world();
-  const later = [...(machines?.reports ?? [])].find(([, report]) => isLater(report.published, published));
+  const later = [...trustedReports(world.topology(), machines?.reports)].find(([, report]) =>
+    isLater(report.published, published),
+  );
   if (later !== undefined) return void (await takeOver(world, later[0]));
   const latest = world.latest?.();
   // Gateways keep the previous calls on purpose while a log refuses to remove a stock feature.

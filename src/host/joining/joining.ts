@@ -15,6 +15,8 @@ import type { MachineReport, SharedWorld } from '../machines/machine-questions.t
 import { MultiMachineSupervisor } from '../machines/machines.ts';
 import { basePortOf } from '../topology-file.ts';
 import type { World } from '../world-folder.ts';
+import { trustedReports } from '../machines/certificate-rights.ts';
+import { completeWorldKey } from './whole-key.ts';
 
 /** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
@@ -174,10 +176,12 @@ export function askOthers(folder: string): AskOthers {
     try {
       const { keyMark, machines } = apart;
       await machines.look(JOIN_MS_MAX);
-      const known = knownWorld({ folder, here, found, given, keyMark, heard: machines.reports });
+      const heard = trustedReports(topology, machines.reports);
+      const known = knownWorld({ folder, here, found, given, keyMark, heard });
+      await completeWorldKey(folder, machines, heard);
       // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);
-      for (const host of isNews ? machines.reports.keys() : []) await fetchCode(folder, machines, host);
+      for (const host of isNews ? heard.keys() : []) await fetchCode(folder, machines, host);
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest)) return known;
       throw new StartError(

@@ -10,7 +10,7 @@ import { whyNotListen } from '../../adapters/node/listen.ts';
 import { PLAIN, secureWire, type Wire } from '../../adapters/node/peer-wire.ts';
 import { PlayersCertificate } from '../../adapters/node/players-certificate.ts';
 import { isArriving, StartError } from '../../adapters/node/start-error.ts';
-import { loadOrCreateWorldKey, loadWorldKey } from '../../adapters/node/world-key.ts';
+import { loadOrCreateWorldKey, loadWorldKey, staffHalfOf } from '../../adapters/node/world-key.ts';
 import { isLoopback } from '../../base/host.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { engineFiles } from '../../services/topology/engines.ts';
@@ -18,6 +18,7 @@ import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls.ts';
 import { createLand } from '../../world/space/land.ts';
 import { waitFor } from '../waits.ts';
+import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 
 /** DHCP, DNS and a time server need a few seconds each. */
 export const BOOT_MS_MAX = 30_000;
@@ -88,6 +89,12 @@ export function loadNodeCredentials(o: {
   // Links that leave this machine can be intercepted.
   const isFar = topology.nodes.some(({ host }) => !isLoopback(host));
   const key = isFar ? loadWorldKey(file) : loadOrCreateWorldKey(file);
+  if (staffHalfOf(key) === null && topology.nodes.some((node) => node.name === name && node.isGateway !== true)) {
+    throw new StartError(
+      `${name} stores data, but ${file} is a gateway's key. Run \`bluemarble certs\` again, and copy this machine's folder here.`,
+      { mayPass: true },
+    );
+  }
   const players = PlayersCertificate.in(folder);
   const engines = engineFiles(topology.engines ?? {}).map(watchTlsFiles);
   const trouble = (own: string | undefined): string | undefined => {
@@ -97,6 +104,8 @@ export function loadNodeCredentials(o: {
   if (!hasCertificates(folder, name))
     return { key, wire: PLAIN, players, trouble: () => trouble(isFar ? OPEN_LINKS : undefined) };
   const certificates = new Certificates({ folder, name, world });
+  if (isRevoked(topology, { name, generation: certificates.generation }))
+    throw new StartError(revokedSentence(name), { mayPass: true });
   const wire = secureWire({ world, certificates, letsPlain, handshakeMs: TLS_MS_MAX });
   return { key, wire, players, trouble: () => trouble(certificates.trouble()) };
 }

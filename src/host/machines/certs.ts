@@ -4,16 +4,30 @@
 // key. It sends the files nowhere: the operator copies each folder to its machine.
 //
 //   OUT/authority.key, authority.crt   sign certificates; nobody else needs the key
-//   OUT/world.key                      the same for all machines
+//   OUT/world.key                      for the machines that store data
+//   OUT/gateway.key                    the world.key of all other machines
 //   OUT/10.0.0.1/                      for the world's folder on that machine: world.key and certs/
 //   OUT/operator/                      for an operator on a machine without nodes
-import { AUTHORITY_FILE, CERTS_FOLDER, certifiedName, OPERATOR } from '../../adapters/node/certificates.ts';
+import {
+  AUTHORITY_FILE,
+  CERTS_FOLDER,
+  certifiedName,
+  certifiedTitle,
+  generationOf,
+  OPERATOR,
+} from '../../adapters/node/certificates.ts';
 import { keepOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
 import { certificatesIn, endOfCertificate, readPem, writePem } from '../../adapters/node/tls-files.ts';
 import { makeFolder, namesIn, publishJson, readJson, readTopologyFile } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { copyWorldKey, loadOrCreateWorldKey } from '../../adapters/node/world-key.ts';
+import {
+  gatewayKeyOf,
+  loadOrCreateWorldKey,
+  loadWholeKey,
+  staffHalfOf,
+  writeWorldKey,
+} from '../../adapters/node/world-key.ts';
 import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
@@ -23,8 +37,14 @@ import { openOthers } from './far-world.ts';
 import { printResult } from '../lines.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
+import { validGeneration } from '../../services/topology/revocations.ts';
+import { storingHosts } from './certificate-rights.ts';
 
 const AUTHORITY_KEY_FILE = 'authority.key';
+export const GATEWAY_KEY_FILE = 'gateway.key';
+const OLD_KEY =
+  "This world's key is from before 0.3.0, so a gateway's folder can still make staff keys with it. " +
+  'To end that, see "Limit the gateways of an older world" in docs/operate/security.md.\n';
 const DAY_MS = 86_400_000;
 /** The authority lasts longer than any world will need it. */
 const AUTHORITY_DAYS = 7_300;
@@ -60,19 +80,29 @@ export async function makeCertificates(wish: CertsOptions, terminal: Terminal): 
   const topology = await latestOf(given, { ...wish, out }, terminal);
   const machines = machinesOf(topology, wish.added ?? []);
   const hosts = [...machines.keys()].map((host) => folderOf(out, host).slice(out.length + 1));
-  keepOutOfGit(out, [KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
+  keepOutOfGit(out, [KEY_FILE, GATEWAY_KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
   const authority = await authorityIn(out, topology.world);
   loadOrCreateWorldKey(`${out}/${KEY_FILE}`);
+  const key = loadWholeKey(`${out}/${KEY_FILE}`);
+  const storing = storingHosts(topology);
+  writeWorldKey(`${out}/${GATEWAY_KEY_FILE}`, gatewayKeyOf(key));
+  if (staffHalfOf(key) === undefined && storing.size < machines.size) terminal.note(OLD_KEY);
   const made: Certified[] = [];
   for (const [host, nodes] of machines) {
     const folder = makeFolder(folderOf(out, host));
-    copyWorldKey(`${out}/${KEY_FILE}`, `${folder}/${KEY_FILE}`);
+    writeWorldKey(`${folder}/${KEY_FILE}`, storing.has(host) ? key : gatewayKeyOf(key));
     for (const { name } of nodes) made.push(await certify(authority, name, { ...wish, folder, topology }));
   }
   const folder = makeFolder(`${out}/${OPERATOR}`);
   made.push(await certify(authority, OPERATOR, { ...wish, folder, topology }));
   publishJson(folder, TOPOLOGY_FILE, topology);
   printResult(terminal, wish.isJson, made, linesOf(made));
+}
+
+/** Returns the files in `out` that get the whole key, by the operator's last topology. Throws `StartError` without one. */
+export function wholeKeyFiles(out: string): readonly string[] {
+  const hosts = storingHosts(topologyIn(`${out}/${OPERATOR}/${TOPOLOGY_FILE}`));
+  return [out, ...[...hosts].map((host) => folderOf(out, host))].map((folder) => `${folder}/${KEY_FILE}`);
 }
 
 /** Returns the present and future nodes by host. Throws `StartError` if a name would belong to two machines. */
@@ -110,7 +140,7 @@ async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, te
   const folder = `${out}/${OPERATOR}`;
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
-  if (lineageOf(given, known).kind !== 'earlier') return given;
+  if (lineageOf(given, known).kind !== 'earlier') return { ...given, ...(known.revoked && { revoked: known.revoked }) };
   // The file only founds a world with a map, so nobody needs to update it.
   if (hasMap(known)) return known;
   const moved = known.nodes.filter(({ host, name }) =>
@@ -161,13 +191,18 @@ async function certify(
   const files = { certificate: `${folder}/${name}.crt`, key: `${folder}/${name}.key` };
   const found = readPem(files);
   const endsAtMs = found === undefined ? 0 : endOfCertificate(found, authority);
-  const isNew = renewsAll || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
+  const generation = validGeneration(topology, name);
+  const isRevoked =
+    found !== undefined &&
+    endsAtMs > 0 &&
+    generationOf(certificatesIn(found.certificate, files.certificate)[0]) < generation;
+  const isNew = renewsAll || isRevoked || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
   const reported = (endMs: number): Certified => {
     return { name, folder: o.folder, endsAt: new Date(endMs).toISOString(), isNew };
   };
   if (!isNew) return reported(endsAtMs);
   const dnsName = certifiedName(name, topology.world);
-  const issued = await issue(authority, { title: `${name} of ${topology.world}`, dnsName, days });
+  const issued = await issue(authority, { title: certifiedTitle({ name, generation }, topology.world), dnsName, days });
   writePem(files, issued);
   return reported(endOfCertificate(issued, authority));
 }

@@ -14,6 +14,7 @@ import { parseTopology, type Topology } from '../../services/topology/topology.t
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
 import { findWorld, TOPOLOGY_FILE } from '../world-folder.ts';
+import { speakerOf, trustedReports } from './certificate-rights.ts';
 
 const LOOK_MS_MAX = 2_000;
 /** This matches the timeout for a local supervisor. */
@@ -35,10 +36,13 @@ export async function askRemoteSupervisor(folder: string, question: object): Pro
   const { machines, topology, caller } = others;
   const all = addressesOf(topology);
   // A machine that is cut off from the others has an older map.
-  const answering = all.filter(({ host }) => machines.reports.has(host));
+  const trusted = trustedReports(topology, machines.reports);
+  const answering = all.filter(({ host }) => trusted.has(host));
   const there =
     answering.find(({ host }) => machines.reports.get(host)?.topology.revision === topology.revision) ?? answering[0];
-  const tried = all.map(({ host, port }) => `${atHost(host, port)} (${machines.whySilent(host)})`);
+  const tried = all.map(
+    ({ host, port }) => `${atHost(host, port)} (${machines.whySilent(host) ?? 'it runs only gateways'})`,
+  );
   const reply = there && (await caller.ask(there, question, ANSWER_MS_MAX));
   caller.close();
   if (reply === undefined) return { kind: 'nobody', tried };
@@ -60,14 +64,20 @@ export async function openOthers(folder: string, here?: readonly string[]): Prom
   const certified = certifiedIn(folder);
   const world = findWorld(folder);
   // Nobody renews the certificate of a drained node.
-  const name = certified.find((each) => world?.here?.includes(each)) ?? certified[0];
+  const name =
+    (world &&
+      speakerOf(
+        world.topology,
+        certified.filter((each) => world.here?.includes(each)),
+      )) ??
+    certified[0];
   if (name === undefined || (world !== undefined && world.here === undefined)) return undefined;
   let topology = world?.topology ?? parseTopology(readTopologyFile(`${folder}/${TOPOLOGY_FILE}`));
   const caller = new MachineCaller(new Certificates({ folder, name, world: topology.world }));
   const own = here ?? world?.here ?? [];
   const machines = new Machines({ caller, topology: () => topology, here: () => own });
   await machines.look(LOOK_MS_MAX);
-  const heard = [...machines.reports.values()]
+  const heard = [...trustedReports(topology, machines.reports).values()]
     .map((report) => report.topology)
     .filter((each) => !predatesRestore(each, topology))
     .toSorted((a, b) => (b.revision ?? 0) - (a.revision ?? 0));

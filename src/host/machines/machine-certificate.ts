@@ -1,4 +1,4 @@
-// Chooses the certificate that a supervisor shows to other machines: that of its first node.
+// Chooses the certificate that a supervisor shows to other machines: that of its first node that stores data.
 //
 // `machines.ts` has one. The first node may be drained while the supervisor runs, and nobody renews its certificate then.
 import { Certificates, type Credentials } from '../../adapters/node/certificates.ts';
@@ -7,7 +7,8 @@ import { StartError } from '../../adapters/node/start-error.ts';
 interface MachineOfWorld {
   readonly folder: string;
   readonly world: string;
-  here(): readonly string[];
+  /** Returns the node whose certificate is shown now. */
+  speaker(): string | undefined;
 }
 
 export class MachineCertificate {
@@ -19,13 +20,13 @@ export class MachineCertificate {
   constructor(machine: MachineOfWorld) {
     const { folder, world } = machine;
     this.#machine = machine;
-    this.#name = machine.here()[0] ?? '';
+    this.#name = machine.speaker() ?? '';
     this.#certificates = new Certificates({ folder, world, name: this.#name });
   }
 
   get credentials(): Credentials {
     const { folder, world } = this.#machine;
-    const [name = this.#name] = this.#machine.here();
+    const name = this.#machine.speaker() ?? this.#name;
     try {
       if (name !== this.#name) this.#certificates = new Certificates({ folder, world, name });
       this.#name = name;

@@ -129,6 +129,8 @@ export interface MachineReport extends SharedWorld {
   readonly finishes?: boolean | undefined;
   /** Whether the machine answers the requests in `relayed-questions.ts`. Earlier releases don't send it. */
   readonly relays?: boolean | undefined;
+  /** Says why the asker's certificate gets only a part of the report. */
+  readonly limit?: 'gateway' | 'revoked' | undefined;
 }
 
 export interface AskedMachine {

@@ -5,6 +5,7 @@
 // Invariant: facts about remote nodes date from the latest `look`. A machine that doesn't answer has no report.
 import type { ControlAnswer } from '../../adapters/node/control.ts';
 import {
+  type AnswerHolder,
   type MachineAddress,
   MachineCaller,
   type MachineServer,
@@ -22,6 +23,7 @@ import type { MachineAck, MachineQuestion, MachineReport } from './machine-quest
 import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
 import { KEY_FILE } from '../world-folder.ts';
+import { speakerOf } from './certificate-rights.ts';
 
 /** A status poll waits just as long for a node. */
 const LOOK_MS_MAX = 400;
@@ -125,7 +127,7 @@ export class Machines {
         const reply = await this.#options.caller.ask(machine, { kind: 'machine' }, answerMs);
         const { host } = machine;
         const answer = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : undefined;
-        const report = answer?.kind === 'machine' ? answer : this.#lastOf(host, reply);
+        const report = answer?.kind === 'machine' ? this.#completed(answer) : this.#lastOf(host, reply);
         if (report !== undefined) reports.set(host, report);
         else silences.set(host, silenceOf(reply));
         if (answer?.kind === 'machine') this.#misses.delete(host);
@@ -183,6 +185,13 @@ export class Machines {
       return [machine.host, await this.#ask(machine, question, limitMs)] as const;
     });
     return new Map(await Promise.all(answers));
+  }
+
+  /** A limited report lacks external services, and this machine must not lose its own by adopting that topology. */
+  #completed(report: MachineReport): MachineReport {
+    const { engines } = this.#options.topology();
+    if (report.limit === undefined || engines === undefined) return report;
+    return { ...report, topology: { ...report.topology, engines } };
   }
 
   /** Counts a missed poll, and returns the machine's last report while it only counts as slow. */
@@ -248,13 +257,17 @@ export class MultiMachineSupervisor {
     const { world } = options.topology();
     this.#options = options;
     this.keyMark = markOfKey(loadWorldKey(`${folder}/${KEY_FILE}`));
-    this.#certificates = new MachineCertificate({ folder, world, here: options.here });
+    this.#certificates = new MachineCertificate({
+      folder,
+      world,
+      speaker: () => speakerOf(options.topology(), options.here()),
+    });
     this.#caller = new MachineCaller(this.#certificates);
     this.machines = new Machines({ ...options, caller: this.#caller });
   }
 
   /** Starts the server for other machines and remote operators. Throws `StartError` if the port can't be opened. */
-  async openDoor(answer: (question: unknown) => Promise<unknown>): Promise<void> {
+  async openDoor(answer: AnswerHolder): Promise<void> {
     const here = this.#options.here();
     const own = addressesOf(this.#options.topology()).filter(({ names }) => names.some((name) => here.includes(name)));
     const [first] = own;

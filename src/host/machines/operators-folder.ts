@@ -12,6 +12,7 @@ import { readJsonOf } from '../ask-node.ts';
 import type { NodePage, RelayedAnswer, RelayedQuestion } from './relayed-questions.ts';
 import { basePortOf, readPlaces } from '../topology-file.ts';
 import { findWorld, TOPOLOGY_FILE, type World } from '../world-folder.ts';
+import { trustedReports } from './certificate-rights.ts';
 
 /** Allows for the round trip to the supervisor. */
 const TRAVEL_MS = 2_000;
@@ -41,9 +42,10 @@ export async function relay(folder: string, question: RelayedQuestion, answerMs:
   if (others === undefined) return { kind: 'nobody' };
   const { caller, machines, topology } = others;
   try {
-    if (machines.reports.size === 0) return { kind: 'nobody' };
+    const reports = trustedReports(topology, machines.reports);
+    if (reports.size === 0) return { kind: 'nobody' };
     // Pick the first machine in topology order, like `askFar`.
-    const host = addressesOf(topology).find((each) => machines.reports.get(each.host)?.relays === true)?.host;
+    const host = addressesOf(topology).find((each) => reports.get(each.host)?.relays === true)?.host;
     if (host === undefined) {
       throw new StartError(
         `The world runs an earlier release, which doesn't take this command from ${folder}. Run it on a machine of the world.`,

@@ -3,7 +3,13 @@
 // `run.ts` opens it once the world is ready and closes it with the world. What can't be opened is said and left
 // out: a world runs without its page.
 import { bearer } from '../../adapters/node/bearer.ts';
-import { loadOrCreateKey, loadOrCreateWorldKey, operatorWord, supervisorWord } from '../../adapters/node/world-key.ts';
+import {
+  loadOrCreateKey,
+  loadOrCreateWorldKey,
+  operatorWord,
+  sharedHalfOf,
+  supervisorWord,
+} from '../../adapters/node/world-key.ts';
 import { loadPage, openPageServer } from '../../adapters/node/page-server.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { Clock, PlayerListener } from '../../runtime/ports.ts';
@@ -58,7 +64,8 @@ export function openBroadcaster(o: {
         ...(o.isOneProcess === true && { isOneProcess: true }),
       };
     },
-    authorization: authorizationIn(folder),
+    authorization: bearer(supervisorWord(sharedHalfOf(keyIn(folder)))),
+    copies: openCopies(o.world),
   });
 }
 
@@ -70,11 +77,14 @@ function featuresNow({ folder, file, own }: World): readonly Feature[] {
 
 /** What is in the copies of a running world, for its operator. Throws `StartError` where its key can't be read. */
 export function openCopies(world: () => World): CopyReader {
-  return new CopyReader({ topology: () => world().topology, authorization: authorizationIn(world().folder) });
+  return new CopyReader({
+    topology: () => world().topology,
+    authorization: bearer(supervisorWord(keyIn(world().folder))),
+  });
 }
 
-function authorizationIn(folder: string): string {
-  return bearer(supervisorWord(loadOrCreateWorldKey(`${folder}/${KEY_FILE}`)));
+function keyIn(folder: string): Uint8Array {
+  return loadOrCreateWorldKey(`${folder}/${KEY_FILE}`);
 }
 
 /** Throws `StartError` where a key can't be read or made, or no port is to be had. */

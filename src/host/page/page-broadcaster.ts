@@ -28,7 +28,7 @@ import type { NodeView, Sample } from '../status/view.ts';
 import { mostAdvancedCopies, isSagas } from '../status/audits.ts';
 import type { Watch } from '../status/watch.ts';
 import { repeat } from '../waits.ts';
-import { askNode, CopyReader, SHARE_EVERY_MS, Shares } from '../ask-node.ts';
+import { askNode, type CopyReader, SHARE_EVERY_MS, Shares } from '../ask-node.ts';
 import { happenedElsewhere, Happenings, RecentActions } from './happenings.ts';
 import { LiveInvariants } from './live-invariants.ts';
 import { MapFeed } from './map-feed.ts';
@@ -49,6 +49,7 @@ export interface BroadcasterOptions {
   here?(): readonly string[] | undefined;
   /** What nodes know the supervisor by, as `Authorization`. */
   readonly authorization: string;
+  readonly copies: CopyReader;
 }
 
 interface Latest {
@@ -86,7 +87,7 @@ export class PageBroadcaster implements PlayerListener {
     this.#recentActions = new RecentActions((number) => {
       return this.#topology.regions.find((region) => region.number === number)?.name;
     });
-    this.#copies = new CopyReader(options);
+    this.#copies = options.copies;
     this.#shares = new Shares({
       ...options,
       players: () => [...new Set([...this.#pages.values()].map(({ near }) => near))].filter((near) => near > 0),

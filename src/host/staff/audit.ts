@@ -28,6 +28,7 @@ import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../world-folder.ts';
+import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
 
 /** One entry may hold a batch of many commands. */
 const IDS_SHOWN_MAX = 4;
@@ -64,7 +65,7 @@ export async function showAudit(
     { folder, others, topology: world?.topology ?? others?.topology },
     terminal,
   );
-  const none = `The audit log has nothing about ${kind}${subject.kind === 'staff' ? '' : ` ${subject.id}`}.`;
+  const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
   printResult(terminal, isJson, told, told.length === 0 ? [none] : told.map(textOf));
   return reportSilentMachines(silent, terminal);
 }
@@ -111,7 +112,7 @@ async function subjectOf(
   world: World | undefined,
   doors: CommandPorts,
 ): Promise<Subject | number> {
-  if (kind === 'staff') return { kind, id: 0 };
+  if (kind === 'staff' || kind === 'topology') return { kind, id: 0 };
   const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
   if (number > 0) return { kind, id: number };
   if (kind === 'player' && of !== '' && world !== undefined) {
@@ -172,7 +173,12 @@ async function archivedStory(
   const archive = await openArchive(address, { folder, world: topology.world });
   try {
     const places = await archive.places();
-    const story = places.kind !== 'done' ? places : kind === 'staff' ? done([]) : await archive.story({ kind, id });
+    const story =
+      places.kind !== 'done'
+        ? places
+        : kind === 'staff' || kind === 'topology'
+          ? done([])
+          : await archive.story({ kind, id });
     const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value) : undefined;
     if (places.kind === 'done' && story.kind === 'done' && staff !== undefined) {
       const after = Object.fromEntries([...places.value].map(([log, { place }]) => [log, place]));
@@ -200,6 +206,7 @@ async function archivedStaff(
   const all = [
     [STAFF_CALLS, 'by', ['']],
     [LOOKS, 'by', ['']],
+    [TOPOLOGY_CHANGES, 'parts', ['']],
   ] as const;
   const ofPlayer = [
     [STAFF_CALLS, 'shownArgs', [`"player":${id}`]],
@@ -208,7 +215,7 @@ async function archivedStaff(
   const history = new StaffHistory();
   for (const [of, column, texts] of [
     [STAFF_CALLS, 'command', commands] as const,
-    ...(kind === 'staff' ? all : kind === 'player' ? ofPlayer : []),
+    ...(id === 0 ? all : kind === 'player' ? ofPlayer : []),
   ]) {
     const found = texts.length === 0 ? done([]) : await archive.things(of, column, texts);
     if (found.kind !== 'done') return undefined;

@@ -6,7 +6,7 @@
 import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
 import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
-import { loadWorldKey } from '../../adapters/node/world-key.ts';
+import { loadWholeKey, sharedHalfOf } from '../../adapters/node/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
 import { rejected } from '../../base/errors.ts';
@@ -115,7 +115,7 @@ export function callAsOperator(
   if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...wish, id })], clock);
   return retryUntilDecided(
     world.topology.nodes
-      .filter(({ kind }) => kind === 'region')
+      .filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true)
       .map((node) => () => askNode(world.folder, node, requestOf({ ...wish, id }, ANSWER_MS_MAX), clock)),
     clock,
   );
@@ -227,13 +227,9 @@ export async function serviceKeyOf(
   { folder }: Pick<World, 'folder'>,
   key: Parameters<typeof issueKey>[1],
 ): Promise<string> {
-  if (!isOperatorsFolder(folder)) return keyOf({ folder }, key);
+  if (!isOperatorsFolder(folder)) return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key);
   const { name, endsAtMs, calls = null } = key;
   return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
-}
-
-function keyOf({ folder }: Pick<World, 'folder'>, key: Parameters<typeof issueKey>[1]): string {
-  return issueKey(openSecrets(loadWorldKey(`${folder}/${KEY_FILE}`)), key);
 }
 
 function isJsonText(text: string | undefined): boolean {
@@ -290,11 +286,14 @@ async function askNode(
 /** Signs the call with this folder's `world.key`, and sends it. Returns `undefined` if the node wasn't reached. */
 export function postSigned(
   folder: string,
-  { host, httpPort }: NodePlan,
+  { host, httpPort, isGateway }: NodePlan,
   { call, query, id, body, answerMs }: UnsignedCall,
   clock: Clock,
 ): Promise<StaffAnswer | undefined> {
-  const key = keyOf({ folder }, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
+  const whole = loadWholeKey(`${folder}/${KEY_FILE}`);
+  // A gateway could use an operator's key itself. It gets one that only shows where its players are.
+  const secrets = openSecrets(isGateway === true ? sharedHalfOf(whole) : whole);
+  const key = issueKey(secrets, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
   return post(`http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`, { key, id, body }, answerMs);
 }
 

@@ -2,7 +2,7 @@
 //
 // The key's text is created here and printed once. The world gets only its name and its number.
 import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
-import { loadWorldKey } from '../../adapters/node/world-key.ts';
+import { loadWholeKey } from '../../adapters/node/world-key.ts';
 import { makeCallerKey } from '../../services/outside/caller-key.ts';
 import { CALLS_PATH } from '../../wire/outside-call.ts';
 import { ADD_CALLER } from '../../wire/staff-calls.ts';
@@ -106,7 +106,7 @@ type NewKey = ReturnType<typeof makeCallerKey>;
 export async function newKey({ folder }: Pick<World, 'folder'>, name: string): Promise<NewKey> {
   if (isOperatorsFolder(folder))
     return (await relayedValue(folder, { kind: 'relay-caller-key', name }, SIGN_MS_MAX)) as NewKey;
-  return makeCallerKey(openSecrets(loadWorldKey(`${folder}/${KEY_FILE}`)), systemEntropy, name);
+  return makeCallerKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), systemEntropy, name);
 }
 
 export async function revokeKey(name: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {

@@ -11,6 +11,7 @@ import { callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { findWorld, KEY_FILE, livingNodes } from '../world-folder.ts';
+import { GATEWAY_KEY_FILE, wholeKeyFiles } from '../machines/certs.ts';
 
 const AFTERWARDS = [
   'When the world starts, all tokens and all keys of programs, people and services are refused. Players log in again.',
@@ -36,7 +37,9 @@ export interface KeyReplacement extends AskOptions {
 /** Throws `StartError`, and changes nothing, if the world is running or the folder has no key. */
 export async function replaceKey({ folder, certs, isJson }: KeyReplacement, terminal: Terminal): Promise<void> {
   const files = certs === undefined ? [await keyOfStoppedWorld(folder)] : keysOfMachines(certs);
-  replaceWorldKeys(files);
+  const whole = certs === undefined ? files : wholeKeyFiles(certs);
+  const all = certs === undefined ? files : [...files, `${certs}/${GATEWAY_KEY_FILE}`];
+  replaceWorldKeys(all, (file) => whole.includes(file));
   const next =
     certs === undefined
       ? `Start the world with ${toType('up', folder)}.`

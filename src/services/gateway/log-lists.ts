@@ -8,6 +8,7 @@ import { RowCalls } from '../outside/row-calls.ts';
 import { namedRegions, spreadPollMs } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './sanctions.ts';
+import { isLimitedGateway } from '../gateway-rights.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
@@ -47,7 +48,7 @@ export function openOutsideCalls(
   });
   return new OutsideCalls({
     ...options,
-    secrets,
+    secrets: isLimitedGateway(setting, setting.node) ? { ...secrets, staff: null } : secrets,
     logger,
     rows,
     get regions() {

@@ -3,7 +3,7 @@
 // `node.ts` has one, and hands in `link` messages and the changes of links. In a world that isn't sparse, its parts
 // send nothing and set no timer.
 import type { NodeId } from '../../base/id.ts';
-import type { Clock, Peers } from '../../runtime/ports.ts';
+import type { Clock, Logger, Peers } from '../../runtime/ports.ts';
 import type { LinkNews, NewsOf } from '../../wire/link-news.ts';
 import { linkFrame } from '../../wire/peer.ts';
 import type { NodeStatus } from '../../wire/status.ts';
@@ -18,10 +18,12 @@ import { OnDemandLinks } from './on-demand-links.ts';
 import { Pushes } from './pushes.ts';
 import { Relay } from './relay.ts';
 import { Subscriptions } from './subscriptions.ts';
+import { NodeRequests } from './node-requests.ts';
 
 export interface NodeLinksOptions {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly logger?: Logger;
   readonly peers: Peers;
   readonly known: Pick<KnownTopology, 'now' | 'others'>;
   adopt(later: Topology): void;
@@ -36,6 +38,7 @@ export class NodeLinks {
   readonly subscriptions: Subscriptions;
   readonly search: GatewaySearch;
   readonly mapCopies: MapCopies;
+  readonly requests: NodeRequests;
   readonly #o: NodeLinksOptions;
   readonly #links: OnDemandLinks;
   readonly #sender: BatchedSender;
@@ -51,6 +54,7 @@ export class NodeLinks {
     const relay = new Relay({ self, clock, sender });
     [this.peers, this.#sender, this.#relay] = [peers, sender, relay];
     const shared = { self, clock, peers, sender, relay };
+    this.requests = new NodeRequests({ clock, sender, logger: options.logger });
     this.pushes = new Pushes(shared);
     this.subscriptions = new Subscriptions({ ...shared, confirmed: () => this.search.askConfirmed() });
     this.search = new GatewaySearch({ ...shared, subscriptions: this.subscriptions });
@@ -103,6 +107,8 @@ export class NodeLinks {
     else if (news.kind === 'subscribed') this.subscriptions.heard(from, news.number);
     else if (news.kind === 'seek') this.#answer(from, news);
     else if (news.kind === 'found') this.search.found(news);
+    else if (news.kind === 'request') this.requests.asked(from, news);
+    else if (news.kind === 'reply') this.requests.replied(from, news);
     else if (news.kind === 'map-asked') this.mapCopies.asked(from);
     else if (news.kind === 'map-piece') this.mapCopies.received(from, news);
   }
@@ -113,12 +119,14 @@ export class NodeLinks {
   }
 
   lost(node: NodeId): void {
+    this.requests.lost(node);
     this.#relay.forget(node);
     this.pushes.lost(node);
     this.subscriptions.lost(node);
   }
 
   stop(): void {
+    this.requests.stop();
     for (const part of [this.subscriptions, this.search, this.mapCopies]) part.stop();
   }
 

@@ -22,6 +22,7 @@ import {
   noSuchNode,
 } from './unfinished-changes.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
+import { withRevoked } from '../topology/revocations.ts';
 
 export interface DrainNodes {
   readonly kind: 'drain-nodes';
@@ -39,8 +40,12 @@ export const drainNodes: WishKind<DrainNodes> = {
     const isKnown = (name: string): boolean => now.nodes.some((node) => node.name === name);
     const unknown = nodes.find((name) => !isKnown(name) && now.drained?.includes(name) !== true);
     if (unknown !== undefined) return noSuchNode(now, unknown);
-    const marked = now.nodes.map((node) => (nodes.includes(node.name) ? { ...node, isDraining: true } : node));
-    const next = withoutDraining({ ...now, nodes: marked }, facts);
+    const revokes = facts.isRevised === true && facts.mayReturn !== true;
+    const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
+    const marked = now.nodes.map((node) => (nodes.includes(node.name) ? { ...node, ...marks } : node));
+    // A gateway that has drained itself still has its certificate.
+    const gone = nodes.filter((name) => revokes && !isKnown(name));
+    const next = withoutDraining({ ...withRevoked(now, gone), nodes: marked }, facts);
     return typeof next === 'string' ? next : (majorityFault(now, next, facts) ?? next);
   },
   awaited(now, { nodes }) {
@@ -83,10 +88,11 @@ export function withoutDrained(now: Topology, ids: readonly NodeId[]): Topology 
   if (gone.length === 0) return now;
   const names = gone.map(({ name }) => name);
   const drained = [...(now.drained ?? []).filter((name) => !names.includes(name)), ...names].slice(-DRAINED_MAX);
-  return { ...now, nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
+  const revoked = gone.filter((node) => node.losesCertificate === true).map(({ name }) => name);
+  return { ...withRevoked(now, revoked), nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
 }
 
-function unmarked({ isDraining: _, ...node }: NodePlan): NodePlan {
+function unmarked({ isDraining: _, losesCertificate: _loses, handsOver: _logs, ...node }: NodePlan): NodePlan {
   return node;
 }
 

@@ -10,7 +10,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const WORLD = 'world';
 const LISTS = ['nodes', 'groups', 'regions', 'tiles', 'moves'] as const;
-type List = (typeof LISTS)[number];
+type List = (typeof LISTS)[number] | 'revoked';
 
 /** Returns the parts in which `next` differs from `now`. Without `now`, it returns all parts. */
 export function changedParts(next: Topology, now?: Topology): readonly MapPart[] {
@@ -43,15 +43,18 @@ export function withParts(now: Topology, changed: readonly MapPart[], revision: 
   const lists = Object.fromEntries(LISTS.map((list) => [list, itemsOf(list)]));
   // The part lacks these fields once the store has arrived.
   const { storeWanted: _wanted, storeChange: _change, ...lasting } = now;
-  return parseTopology({ ...lasting, ...parts.get(WORLD), ...lists, revision });
+  // Releases before 0.3.0 can't read this list, even if it's empty.
+  const revoked = itemsOf('revoked');
+  return parseTopology({ ...lasting, ...parts.get(WORLD), ...lists, ...(revoked.length > 0 && { revoked }), revision });
 }
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange } = topology;
+  const { store, storeWanted, storeChange, revoked = [] } = topology;
   return new Map<string, Fields>([
     [WORLD, { retired, highest, drained, store, storeWanted, storeChange }],
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
+    ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),
     ...regions.map((region) => [`regions ${region.number}`, { ...region }] as const),
     ...tiles.map((tile) => [`tiles ${tile.region} ${tileName(tile)}`, { ...tile }] as const),

@@ -6,6 +6,7 @@ import { nodeId } from '../../base/id.ts';
 import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import { replaceNode } from '../topology/replacement.ts';
 import type { WishKind } from './wish-kind.ts';
+import { withMovedRevoked } from '../topology/revocations.ts';
 
 export interface ReplaceNode {
   readonly kind: 'replace-node';
@@ -16,10 +17,11 @@ export interface ReplaceNode {
 
 export const replaceInMap: WishKind<ReplaceNode> = {
   schema: object({ kind: oneOf(['replace-node']), id: integer(1, 65_535), host: nullable(text(1, 255)) }),
-  edit(now, { id, host }) {
+  edit(now, { id, host }, { isRevised }) {
     const old = now.nodes.find((node) => node.id === id);
     if (old === undefined) return now.retired?.includes(nodeId(id)) === true ? now : 'That node has left the world.';
-    return replaceNode(now, old.id, host ?? undefined).topology;
+    const { topology } = replaceNode(now, old.id, host ?? undefined);
+    return isRevised === true ? withMovedRevoked(now, topology, old.name) : topology;
   },
   awaited: () => [],
 };

@@ -11,6 +11,10 @@ export interface WishFacts {
   readonly running: readonly string[];
   /** The code that the node runs, with which a new log begins. Only `edit` gets it. */
   readonly code?: WorldCode;
+  /** Whether all nodes run 0.3.0 or later, and so can read what that release adds to a map. */
+  readonly isRevised?: boolean | undefined;
+  /** Whether a gateway drains itself. It keeps its certificate for its next start. */
+  readonly mayReturn?: boolean | undefined;
 }
 
 export interface WishKind<Wish> {

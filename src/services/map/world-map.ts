@@ -10,7 +10,7 @@ import { nextTickMs } from '../../base/ticks.ts';
 import { type Clock, isLinked, type Logger, type Peers } from '../../runtime/ports.ts';
 import { type ServiceCall, serviceRequest } from '../../wire/command.ts';
 import { encodePeerMessage } from '../../wire/peer.ts';
-import { firstPage, MAP, type MapPart, mapSince, type MapWrite, writeMap } from '../../wire/world-map.ts';
+import { AUTHOR_PART, firstPage, MAP, type MapPart, mapSince, type MapWrite, writeMap } from '../../wire/world-map.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
@@ -35,6 +35,12 @@ const JOIN = { name: RULES_JOIN, shape: joinRules };
  * change has been made. It must then return a topology without differences.
  */
 export type MapEdit = (now: Topology) => Topology | string;
+
+/** Who wants a change, and its kind, for the audit log. A step that the nodes take by themselves has no author. */
+export interface MapAuthor {
+  readonly by: string;
+  readonly change: string;
+}
 
 export type MapResult =
   | { readonly kind: 'done'; readonly topology: Topology; readonly isChanged: boolean }
@@ -106,15 +112,15 @@ export class WorldMap {
   }
 
   /** Changes the map. The first change of a world creates its map. This node has the new topology when it resolves. */
-  change(edit: MapEdit): Promise<MapResult> {
+  change(edit: MapEdit, author?: MapAuthor): Promise<MapResult> {
     if (this.#changesWaiting >= CHANGES_WAITING_MAX) return Promise.resolve({ kind: 'unavailable' });
     this.#changesWaiting += 1;
-    const result = this.#changes.then(() => this.#change(edit)).finally(() => (this.#changesWaiting -= 1));
+    const result = this.#changes.then(() => this.#change(edit, author)).finally(() => (this.#changesWaiting -= 1));
     this.#changes = result.catch(() => undefined);
     return result;
   }
 
-  async #change(edit: MapEdit): Promise<MapResult> {
+  async #change(edit: MapEdit, author: MapAuthor | undefined): Promise<MapResult> {
     let hasWritten = false;
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const from = await this.#catchUp();
@@ -124,13 +130,14 @@ export class WorldMap {
       if (typeof next === 'string') return { kind: 'refused', sentence: next };
       const parts = changedParts(next, withFounding(now));
       if (parts.length === 0) return { kind: 'done', topology: now, isChanged: hasWritten };
-      const refusal = this.#refusalOf(now, parts);
+      const signed = author === undefined ? parts : [...parts, { key: AUTHOR_PART, json: JSON.stringify(author) }];
+      const refusal = this.#refusalOf(now, signed);
       if (refusal !== undefined) return { kind: 'refused', sentence: refusal };
       if (from !== now.revision) {
         await this.#writeWhole(from, now);
         continue;
       }
-      const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts });
+      const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
       hasWritten ||= kind === 'done' || kind === 'uncertain';
       if (kind !== 'done') continue;
       this.#adopt(now, parts, from + 1);

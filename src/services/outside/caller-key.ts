@@ -25,13 +25,16 @@ export function makeCallerKey(secrets: Secrets, entropy: Entropy, name: string):
   return {
     name,
     number,
-    text: KEY_BEGINS + seal(secrets, new ByteWriter().u8(KEY_VERSION).text(name).varint(number).finish()),
+    text:
+      KEY_BEGINS + seal(secrets.staff ?? secrets, new ByteWriter().u8(KEY_VERSION).text(name).varint(number).finish()),
   };
 }
 
 /** `undefined` for any text that `makeCallerKey` did not make with this world's key. */
 export function readCallerKey(secrets: Secrets, text: string): CallerKey | undefined {
-  const facts = isCallerKey(text) ? unseal(secrets, text.slice(KEY_BEGINS.length), 2 * NAME_MAX) : undefined;
+  const facts = isCallerKey(text)
+    ? unseal(secrets.staff ?? secrets, text.slice(KEY_BEGINS.length), 2 * NAME_MAX)
+    : undefined;
   if (facts === undefined) return undefined;
   try {
     const reader = new ByteReader(facts);

@@ -46,7 +46,7 @@ const AGAIN_MS = 250;
 /** Its feature says whether the world has stacks. */
 const HOLDINGS = 'holdings.of';
 /** Which gateways answer themselves. */
-const WHEREABOUTS = 'position.of';
+export const WHEREABOUTS = 'position.of';
 const WAITING = 'staff.waiting';
 const ERASURE = 'erasures.mine';
 /** An erasure that is due this soon could overtake a call. */

@@ -24,14 +24,18 @@ export interface ServiceKey {
 }
 
 export function issueKey(secrets: Secrets, { name, endsAtMs, calls }: ServiceKey): string {
-  const writer = new ByteWriter().u8(KEY_VERSION).text(name).varint(endsAtMs).u8(calls === undefined ? 1 : 0);
+  const writer = new ByteWriter()
+    .u8(KEY_VERSION)
+    .text(name)
+    .varint(endsAtMs)
+    .u8(calls === undefined ? 1 : 0);
   for (const call of calls ?? []) writer.text(call);
-  return seal(secrets, writer.finish());
+  return seal(secrets.staff ?? secrets, writer.finish());
 }
 
 /** `undefined` for any text that `issueKey` did not make with this world's key. */
 export function readKey(secrets: Secrets, text: string): ServiceKey | undefined {
-  const facts = unseal(secrets, text, KEY_BYTES_MAX);
+  const facts = unseal(secrets.staff ?? secrets, text, KEY_BYTES_MAX);
   if (facts === undefined) return undefined;
   try {
     const reader = new ByteReader(facts);

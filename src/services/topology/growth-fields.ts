@@ -41,6 +41,8 @@ const OF_WORLD: Schemas = {
   revision: count,
   highest: object({ node: count, log: count }),
   drained: list(text(1, 32), DRAINED_MAX),
+  // Each name has had a node ID of its own.
+  revoked: list(object({ name: text(1, 32), below: count }), 65_535),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),
@@ -54,6 +56,8 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     playersMax: integer(1, 1_000_000),
     isGateway: boolean(),
     isDraining: boolean(),
+    losesCertificate: boolean(),
+    handsOver: list(log, LOG_NUMBER_MAX),
     replaces: list(node, REPLACED_IDS_MAX),
   },
   groups: { wanted: nodes, admitted: nodes, isAdded: boolean(), isOpening: boolean(), site },

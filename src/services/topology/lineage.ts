@@ -69,7 +69,15 @@ export function withHistory(given: Topology, before: Topology): Topology {
   const logs = { groups: topology.groups.map(old), regions: topology.regions.map(old) };
   const { removed: _, ...rest } = topology;
   const { removed } = before;
-  return { ...rest, ...logs, ...(rewind === undefined ? {} : { rewind }), ...(removed && { removed }) };
+  // A topology file lacks the revocations.
+  const revoked = topology.revoked ?? before.revoked;
+  return {
+    ...rest,
+    ...logs,
+    ...(rewind === undefined ? {} : { rewind }),
+    ...(removed && { removed }),
+    ...(revoked && { revoked }),
+  };
 }
 
 /** Whether `old` has a map from before the other world was restored from a backup. Their revisions don't compare then. */

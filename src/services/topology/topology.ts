@@ -72,6 +72,10 @@ export interface NodePlan {
   readonly isGateway?: boolean;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
+  /** Whether the end of the drain revokes the node's certificate. */
+  readonly losesCertificate?: boolean;
+  /** The logs whose audit history this draining node has yet to hand over. */
+  readonly handsOver?: readonly number[];
   /** The last IDs that this node had before `replace`, once the world has a map. */
   readonly replaces?: readonly NodeId[];
 }
@@ -203,6 +207,8 @@ export interface Topology {
   readonly highest?: { readonly node: number; readonly log: number };
   /** The names of the nodes that were drained last. */
   readonly drained?: readonly string[];
+  /** The revoked certificates: those of each name whose generation is lower than `below`. */
+  readonly revoked?: readonly { readonly name: string; readonly below: number }[];
   /** The nodes with a copy of the CRDT store. The default is all nodes with a copy of a region. */
   readonly store?: readonly NodeId[];
   /** The nodes that the CRDT store is changing to. Only commands write it. */

@@ -26,6 +26,7 @@ import {
   type StampedRegion,
 } from '../../wire/placement-groups.ts';
 import { StampedRegions } from './stamps.ts';
+import type { Fact } from '../../wire/audit-log.ts';
 
 /** Added to the saved version if a group's state follows. Other features' bytes may follow too, so the length can't tell. */
 const WITH_GROUP: number = 2 ** 40;
@@ -42,6 +43,8 @@ interface PanelHistory {
 }
 
 export class Placement {
+  /** The current entry's rows for the audit log. They aren't saved. */
+  readonly noted: Fact[] = [];
   readonly regions: StampedRegions = new StampedRegions();
   /** The regions that go to a site, or have gone. They stay here, because a deposed primary may ask years later. */
   readonly handed: Map<number, HandedRegion> = new Map();
