@@ -21,6 +21,7 @@ import { type OpenedPeers, openPeers, type PeerPlan } from '../adapters/node/pee
 import { mayPass, StartError } from '../adapters/node/start-error.ts';
 import { openTap } from '../adapters/node/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
+import { takeReachedLimits } from '../base/reached-limits.ts';
 import { startArchiving } from '../host/archive/archiving.ts';
 import { startForgetting } from '../host/forgetting.ts';
 import {
@@ -229,6 +230,7 @@ function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodeDoors['m
     processorMs,
     workTimes: () => ({ loopMs: performance.eventLoopUtilization().active, processorMs: processorMs() }),
     heap: watchHeap(),
+    reachedLimits: takeReachedLimits,
     disk: () => diskRoom(data),
     trouble: () => proofs.trouble(),
   };

@@ -8,6 +8,7 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { takeReachedLimits } from '../base/reached-limits.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
@@ -180,7 +181,7 @@ export class DevWorld {
       logger: this.#logger,
       peers: this.#links.join(plan.id),
       incarnations: new Incarnations({ topology, self: plan.id, store: folder.incarnationsOf(plan), entropy }),
-      machine: { pid: process.pid, residentBytes: () => 0 },
+      machine: { pid: process.pid, residentBytes: () => 0, reachedLimits: takeReachedLimits },
     };
   }
 

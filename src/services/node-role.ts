@@ -2,6 +2,7 @@
 //
 // `node.ts` runs one of `global-node.ts` and `region-node.ts` behind it.
 import type { NodeId } from '../base/id.ts';
+import type { ReachedLimit } from '../base/reached-limits.ts';
 import type { Recovered } from '../protocols/raft/messages.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
 import type { CopyStorage } from '../runtime/copy-journal.ts';
@@ -95,6 +96,8 @@ export interface NodeDoors {
   readonly machine: {
     readonly pid: number;
     residentBytes(): number;
+    /** Returns the limits that have dropped or cut something in this process since the last call. */
+    readonly reachedLimits?: () => readonly ReachedLimit[];
     /** Returns the processor time of all threads so far. It's absent if several nodes share a process. */
     readonly processorMs?: () => number;
     /** Returns how long the process has worked. It's absent if several nodes share a process. */

@@ -15,6 +15,7 @@ import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
 import { OutcomeChecks } from './outcome-checks.ts';
+import { LimitReports } from './limit-reports.ts';
 import { nodeSizes } from './node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
@@ -128,6 +129,8 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
   const audit = doors.machine.disk && new AuditRoom({ clock, troubles, look: doors.machine.disk });
+  const take = doors.machine.reachedLimits;
+  const limits = take && new LimitReports({ ...doors, troubles, take });
   const adopt = (later: unknown): Topology | undefined => adoptIn(parts, role, later);
   listenToPeers(parts, role, probe);
   common.start();
@@ -157,7 +160,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     async stop() {
       for (const part of [drains, map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
       await role.stop();
-      for (const part of [outcomeChecks, links, setting.releases]) part?.stop();
+      for (const part of [outcomeChecks, limits, links, setting.releases]) part?.stop();
       await doors.peers.close();
     },
   };
