@@ -14,6 +14,7 @@ interface CallOptions extends AskOptions {
   readonly id?: string;
   readonly region?: string;
   readonly why?: string;
+  readonly as?: number;
   readonly preview: boolean;
 }
 interface KeyOptions extends AskOptions {
@@ -31,6 +32,7 @@ export function callCommands(program: Command): void {
     .option('--id <id>', 'a command ID: if you repeat the call with it, nothing happens twice')
     .option('--region <name>', 'the region, if the feature is regional')
     .option('--why <reason>', 'the reason, for the audit log')
+    .option('--as <player>', 'ask a query as the player with this number', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--preview', 'show what the call would change, and change nothing', false);
   withJson(call, 'print the whole outcome with its ID as one line of JSON')
     .addHelpText(
@@ -40,17 +42,18 @@ Examples:
   bluemarble call shop.grant '{"player":7,"gold":50}'
   bluemarble call shop.grant '{"player":7,"gold":50}' --id order-4711 --json
   bluemarble call holdings.give '{"player":7,"gold":50}' --why "ticket 812" --preview
+  bluemarble call holdings.mine --as 7 --why "ticket 812"
 ${EXIT_HELP}`,
     )
     .action(
       async (
         name: string,
         args: string | undefined,
-        { data, json: isJson, preview: isPreview, id, region, why }: CallOptions,
+        { data, json: isJson, preview: isPreview, id, region, why, as }: CallOptions,
       ) => {
         const { makeCall } = await import('../host/staff/calls.ts');
         process.exitCode = await makeCall(
-          { call: name, args, id, region, why, isPreview },
+          { call: name, args, id, region, why, isPreview, as },
           { folder: data, isJson },
           { terminal: openTerminal(), clock },
         );

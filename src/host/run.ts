@@ -5,7 +5,7 @@
 // Invariant: whatever happens in between, every child has ended when `toItsEnd` does.
 import { type Child, type ChildListener, startChild } from '../adapters/node/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { API_LEVEL } from '../base/api-level.ts';
+import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/map/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
@@ -318,7 +318,7 @@ export class Run {
           inHand,
           finishes: true,
           relays: true,
-          apiLevel: API_LEVEL,
+          apiLevel: NEWEST_API_LEVEL,
           topology,
           own,
           stock,

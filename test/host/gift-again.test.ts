@@ -1,8 +1,9 @@
 // `bluemarble gift` is run a second time, against a world in this process.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { feature, holdings, world as studioWorld } from 'bluemarble';
 import { declineCall } from '../../src/host/staff/confirm.ts';
-import { type GiftRequest, sendGift, withdrawGift } from '../../src/host/staff/gift/send-gift.ts';
+import { type GiftRequest, sendGift } from '../../src/host/staff/gift/send-gift.ts';
 import { type Ran, StaffedWorld } from '../support/staffed-world.ts';
 
 const wish: GiftRequest = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };
@@ -25,22 +26,41 @@ test('a waiting gift keeps its players, also if the record of its call is cut of
   assert.equal((await world.confirm(first.staffCall)).kind, 'done');
 });
 
-test('the sender of a declined gift learns how to send it again', async (t) => {
+test('a declined gift is gone, and can be sent again', async (t) => {
   const world = await StaffedWorld.open(t);
   await world.enter();
   const send = () => world.run((options, doors) => sendGift(wish, options, doors));
-  const { gift, staffCall } = sentIn(await send());
+  const { staffCall } = sentIn(await send());
   await world.run((options, doors) => declineCall({ staffCall, why: 'too early' }, options, doors));
-  const advice = new RegExp(`was declined or dropped.*gift --withdraw ${gift} `);
-  assert.match((await send()).err, advice);
-  await world.enter();
-  assert.match((await send()).err, advice, 'also once it has other players');
-  await world.run((options, doors) => withdrawGift(gift, 'declined', options, doors));
+  assert.deepEqual(await world.valueOf('gifts.sent', null), []);
   assert.equal((await world.confirm(sentIn(await send()).staffCall)).kind, 'done');
+});
+
+test('declining a second call for the same gift leaves the gift open', async (t) => {
+  const world = await StaffedWorld.open(t);
+  await world.enter();
+  const { gift, staffCall } = sentIn(await world.run((options, doors) => sendGift(wish, options, doors)));
+  const second = await world.ask('gifts.open', { gift, players: 1, text: '', gold: 1, items: [], days: 1 });
+  assert.ok(second.kind === 'waiting');
+  await world.confirm(staffCall);
+  await world.valueOf('staff.decline', { staffCall: second.staffCall });
+  assert.partialDeepStrictEqual(await world.valueOf('gifts.sent', null), [{ gift, isOpen: true }]);
+});
+
+test("a person without the world's files can give stacks, and hears of a wrong kind", async (t) => {
+  const goods = holdings.with({ kinds: [{ kind: 'sword' }], currencies: ['gems'] });
+  const world = await StaffedWorld.open(t, studioWorld({ smith: feature('linearizable', { goods }) }, { stock: [] }));
+  await world.enter();
+  const send = (kind: string) =>
+    world.run((options, doors) => sendGift({ ...wish, stacks: [{ kind, count: 5 }] }, options, doors));
+  assert.match((await send('jems')).err, /the catalogue has no kind "jems"/);
+  assert.deepEqual(await world.valueOf('gifts.sent', null), []);
+  assert.equal((await world.confirm(sentIn(await send('gems')).staffCall)).kind, 'done');
 });
 
 test('a gift with stacks is refused at once in a world without a catalogue', async (t) => {
   const world = await StaffedWorld.open(t);
+  await world.enter();
   const stacks = [{ kind: 'gems', count: 5 }];
   const { code, err } = await world.run((options, doors) => sendGift({ ...wish, stacks }, options, doors));
   assert.deepEqual([code, await world.valueOf('gifts.sent', null)], [2, []]);

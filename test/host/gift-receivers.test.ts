@@ -37,6 +37,7 @@ const ANN_AND_BEN: Readonly<Record<string, string>> = {
   'row numbers beside a clear heading': 'Id,username\n1,ann\n2,ben\n',
   'an unnamed column of row numbers': ',name\n1,ann\n2,ben\n',
   'numbers as data tools write them': 'rank,player_id,name\n1,4.0,A\n2,005,B\n',
+  'an id and a name that agree': 'id,name\n4,ann\n5,ben\n',
   'a repeated heading': 'player,score\nann,1\nplayer,score\nben,2\n',
   'empty columns and no heading': ';ann;;\n;ben;;\n',
 };
@@ -45,7 +46,8 @@ for (const [what, text] of Object.entries(ANN_AND_BEN)) {
 }
 
 const REFUSED: Readonly<Record<string, readonly [string, RegExp]>> = {
-  'both Id and Name': ['Id,Name,Score\n1,ann,90\n', /^line 1 doesn't say which column.*--column/],
+  'row numbers under Id, beside Name': ['Id,Name,Score\n1,ann,90\n', /^line 2, ann: isn't the player .*--column/],
+  'one row whose id and name differ': ['id,name\n4,ann\n,ben\n', /^line 3, ben: isn't the player/],
   'Id beside an unknown heading': ['Id,Nick\n1,ann\n', /^line 1 doesn't say which column/],
   'two columns of players': ['player,player\nann,ben\n', /^line 1 has two columns/],
   'several columns and no heading': ['4,100\n5,90\n', /^line 1 has several cells \(4 \| 100\)/],

@@ -48,6 +48,7 @@ const HOLDINGS = 'holdings.of';
 /** Which gateways answer themselves. */
 export const WHEREABOUTS = 'position.of';
 const WAITING = 'staff.waiting';
+const DECLINE = 'staff.decline';
 const ERASURE = 'erasures.mine';
 /** An erasure that is due this soon could overtake a call. */
 const ERASED_SOON_MS = 60_000;
@@ -164,12 +165,19 @@ export class OutsideCalls {
     const late = await this.#waiting.refusalOfCall(call.name, asked.args);
     if (late !== undefined) return (await this.#barred(caller, asked, call)) ?? late;
     const { scope, keyNumber } = caller;
+    const gift =
+      call.name === DECLINE
+        ? await this.#waiting.giftOf((asked.args as { readonly staffCall: number }).staffCall)
+        : undefined;
     const outcome = await (this.#staff.isThere
       ? followRow(log, (hop) => this.#recorded(call, asked, { ...prepared, ...caller }, hop))
       : followRow(log, (hop) => this.#command(call, hop, { args, session: this.#sessionOf(scope, asked) })));
     // People, not services: so few that each can have a line.
     if (keyNumber === 0)
       this.#o.logger.log('info', 'operator-call', { by: scope, call: call.name, id: asked.id, outcome: outcome.kind });
+    // A declined gift can never open. If this call fails, `status` names the gift.
+    if (gift !== undefined && outcome.kind === 'done')
+      await this.#askedByStaff({ ...asked, call: 'gifts.withdraw', args: { gift } }, caller);
     return outcome;
   }
 
@@ -182,7 +190,7 @@ export class OutsideCalls {
   }
 
   /** A studio's own feature may have the name of a stock one, and other rules. */
-  async #stockQuery(name: string, given: object): Promise<Outcome<unknown>> {
+  async #stockQuery(name: string, given: object | null): Promise<Outcome<unknown>> {
     const call = this.#o.calls.find(name);
     if (call?.group === undefined || isOwnFeature(call.feature)) return refused('unknown-call', name);
     const args = encodeWith(call.args, call.args.parse(given, 'args'));

@@ -6,6 +6,7 @@
 // 2. Nobody approves a plan of `undo` that would take the same gains as another one.
 // A call first waits, is then under way, and is then done. We look in that order, so we miss none that moves on meanwhile.
 import { type Outcome, rejected } from '../../base/errors.ts';
+import type { SentGift } from '../../system/gifts.ts';
 import type { StaffAnswer } from '../../wire/outside-call.ts';
 import type { StaffOutcome } from '../../wire/staff-calls.ts';
 import type { Plan } from '../../system/undo.ts';
@@ -14,10 +15,11 @@ import { refused } from './refusals.ts';
 import type { StaffCalls } from './staff-calls.ts';
 
 export const APPROVE = 'undo.approve';
+const OPEN_GIFT = 'gifts.open';
 const UNANSWERED: StaffAnswer = { kind: 'unavailable', retryAfterMs: 250 };
 
 /** Asks a query of a stock feature. It's refused if the world has no such feature. */
-export type StockQuery = (name: string, args: object) => Promise<Outcome<unknown>>;
+export type StockQuery = (name: string, args: object | null) => Promise<Outcome<unknown>>;
 
 /** A call that isn't done yet. It has a `staffCall` while it waits, and none once it's under way. */
 interface OpenCall<Args> {
@@ -39,7 +41,7 @@ export class WaitingGuard {
   /** Refuses a call that would change the receivers of a waiting gift. `args` fit the call's schema. */
   async refusalOfCall(call: string, args: unknown): Promise<StaffAnswer | undefined> {
     if (call !== 'gifts.address' || !this.#staff.hasWholeArgs) return undefined;
-    const sending = await this.#openCalls<{ readonly gift: number }>('gifts.open');
+    const sending = await this.#openCalls<{ readonly gift: number }>(OPEN_GIFT);
     if (sending === undefined) return UNANSWERED;
     if (sending.length === 0) return undefined;
     const changed = await this.#query('gifts.changedBy', args as object);
@@ -48,8 +50,18 @@ export class WaitingGuard {
     if (!sending.some((each) => each.args?.gift === gift)) return undefined;
     return refused(
       'not-allowed',
-      `gift ${gift} waits for a second person, so it keeps its receivers. Withdraw it with \`bluemarble gift --withdraw ${gift}\`, and send another`,
+      `gift ${gift} waits for a second person, so it keeps its receivers. Withdraw it with \`bluemarble gift --withdraw ${gift} --why …\`, and send another`,
     );
+  }
+
+  /** Returns the gift that this waiting call would open, unless another call would open it too. */
+  async giftOf(staffCall: number): Promise<number | undefined> {
+    const sending = (await this.#openCalls<{ readonly gift: number }>(OPEN_GIFT)) ?? [];
+    const gift = sending.find((each) => each.staffCall === staffCall)?.args?.gift;
+    if (gift === undefined || sending.filter(({ args }) => args?.gift === gift).length > 1) return undefined;
+    const sent = await this.#query('gifts.sent', null);
+    const all = sent.kind === 'done' ? (sent.value as readonly SentGift[]) : [];
+    return all.find((each) => each.gift === gift && !each.isOpen)?.gift;
   }
 
   /** Refuses the approval of a plan that overlaps another one. The call then still waits. */
@@ -109,7 +121,7 @@ function overlapOf(
   if (approved.length > deductedFrom(draft)) {
     return rejected(
       'plans-overlap',
-      `plan ${draft.plan} is out of date, because another plan for the same exploit was approved (approved: ${approved.join(', ')}). Run \`bluemarble decline ${staffCall}\`, and follow the exploit again`,
+      `plan ${draft.plan} is out of date, because another plan for the same exploit was approved (approved: ${approved.join(', ')}). Run \`bluemarble decline ${staffCall} --why …\`, and follow the exploit again`,
     );
   }
   // Two people could confirm two drafts at the same moment, so neither goes ahead while the other can.

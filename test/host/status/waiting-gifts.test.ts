@@ -22,7 +22,10 @@ test('a gift that waits for more than ten minutes is named, with the command tha
   const behind: GroupAudit = { ...copy, applied: 4, facts: { 'gifts.sent': [] } };
   const [trouble, ...others] = waitingGifts([behind, copy]);
   assert.equal(others.length, 0);
-  assert.match(trouble?.text ?? '', /gift to 1,000,000 players isn't open yet: .*`bluemarble gift --withdraw 7`/);
+  assert.match(
+    trouble?.text ?? '',
+    /gift to 1,000,000 players isn't open yet: .*`bluemarble gift --withdraw 7 --why …`/,
+  );
   // Nodes of an earlier release know no gifts.
   assert.deepEqual(
     waitingGifts([

@@ -5,21 +5,26 @@ import { catalogueGifts } from '../../../system/gifts.ts';
 import { sortByCatalogue } from '../../../system/new-goods.ts';
 import { NO_STACKS, type Stacks } from '../../../wire/goods.ts';
 import { CatalogueIndex } from '../../../wire/item-catalogue.ts';
+import type { StaffAnswer } from '../../../wire/outside-call.ts';
+import type { Preview } from '../../../wire/preview.ts';
 import { catalogueOf } from '../../../world/world-setup.ts';
 import { isCodeKept, keptFeatures } from '../../code/kept-code.ts';
 import { plainText } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
+
+const NO_CATALOGUE = 'Nothing was sent, because only a world with a catalogue has stacks. Use --gold or --items.';
 
 interface Kinds {
   readonly items: readonly string[];
   readonly stacks?: Stacks;
 }
 
-/** Returns a sentence for the operator if the world can't give these kinds. */
+/** Returns a sentence for the operator if the world's folder shows that it can't give these kinds. */
 export function kindFault({ items, stacks = NO_STACKS }: Kinds, { folder, own, stock }: World): string | undefined {
-  if (stock?.['gifts'] !== catalogueGifts().version) {
+  if (stock === undefined) return undefined;
+  if (stock['gifts'] !== catalogueGifts().version) {
     if (stacks.length === 0) return undefined;
-    return 'Nothing was sent, because only a world with a catalogue has stacks. Use --gold or --items.';
+    return NO_CATALOGUE;
   }
   if (own === undefined || !isCodeKept(folder, own.digest)) return undefined;
   const catalogue = catalogueOf(keptFeatures(folder, own.digest));
@@ -27,6 +32,18 @@ export function kindFault({ items, stacks = NO_STACKS }: Kinds, { folder, own, s
   const index = new CatalogueIndex(catalogue);
   const kind = (name: string) => (index.isStack(name) ? 'stack' : index.isItem(name) ? 'item' : undefined);
   const sorted = sortByCatalogue({ kind }, { gold: 0, items, stacks });
-  if (!('reason' in sorted)) return undefined;
-  return `Nothing was sent, because ${plainText(sorted.detail ?? 'the gift has too many stacks')}. Check --items and --stacks.`;
+  return 'reason' in sorted ? wrongKinds(sorted.detail) : undefined;
+}
+
+/** Returns the same sentences for a preview of `gifts.open`. A person with a staff key has no folder to look into. */
+export function kindFaultIn(preview: StaffAnswer, { stacks = NO_STACKS }: Kinds): string | undefined {
+  const outcome = preview.kind === 'done' ? (preview.value as Preview).outcome : preview;
+  if (outcome.kind !== 'rejected') return undefined;
+  if (outcome.reason === 'unknown-kind') return wrongKinds(outcome.detail);
+  if (outcome.reason !== 'bad-arguments' || stacks.length === 0) return undefined;
+  return `${wrongKinds(outcome.detail)} Note that only a world with a catalogue has stacks.`;
+}
+
+function wrongKinds(detail = 'the gift has too many stacks'): string {
+  return `Nothing was sent, because ${plainText(detail)}. Check --items and --stacks.`;
 }

@@ -31,8 +31,14 @@ export function matchPlayers({ entries, titles, digits }: PlayerList, known: Kno
     .map((title) => ({ ...title, fault: 'names a player above the heading, so move or delete the line' }));
   const players = new Set<number>();
   for (const entry of entries) {
-    const fits = fitting(entry.text, digits, known);
-    const fault = faultOf(entry.text, digits, fits, known);
+    const { text, number } = entry;
+    const fits = fitting(text, digits, known).filter(
+      (player) => number === undefined || player === numberIn(number, 'number'),
+    );
+    const fault =
+      number !== undefined && fits.length === 0
+        ? `isn't the player with the number "${plainText(number)}". Name the players' column with --column`
+        : faultOf(text, digits, fits, known);
     if (fault !== undefined) faults.push({ ...entry, fault });
     else for (const player of fits) players.add(player);
   }

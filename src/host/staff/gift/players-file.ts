@@ -34,6 +34,8 @@ export interface Entry {
   /** The line on which the row begins. */
   readonly line: number;
   readonly text: string;
+  /** In a table with a column of numbers beside the names, this cell must name the same player. */
+  readonly number?: string;
 }
 
 export interface PlayerList {
@@ -53,9 +55,22 @@ export function playersInFile(text: string, column?: string): PlayerList {
       : headingKey(cell) === headingKey(column);
   const { rows, head, fault } = chooseSheet(tablesIn(text), ({ cells }) => cells.some(isHeading));
   if (fault !== undefined) throw new InvalidInputError(fault);
+  const paired = head !== undefined && column === undefined ? pairedList(head, rows) : undefined;
+  if (paired !== undefined) return paired;
   if (head !== undefined) return listUnder(head, column === undefined ? columnIn(head) : only(head, column), rows);
   if (column === undefined) return plainList(rows);
   throw new InvalidInputError(`no column has the heading "${plainText(column)}". Correct --column`);
+}
+
+/** Reads a table such as `id,name`. Either column could mean the players, so it counts only if both agree. */
+function pairedList(head: Row, rows: readonly Row[]): PlayerList | undefined {
+  const keys = head.cells.map(headingKey);
+  const vague = keys.filter((key) => VAGUE.has(key));
+  const numbers = keys.findIndex((key) => VAGUE.get(key) === 'number');
+  const names = keys.findIndex((key) => VAGUE.has(key) && VAGUE.get(key) !== 'number');
+  if (keys.some((key) => CLEAR.has(key)) || vague.length !== 2 || numbers < 0 || names < 0) return undefined;
+  const [list, body] = [listUnder(head, names, rows), rowsUnder(head, rows)];
+  return { ...list, entries: list.entries.map((entry, at) => ({ ...entry, number: body[at]?.cells[numbers] ?? '' })) };
 }
 
 function columnIn(head: Row): number {

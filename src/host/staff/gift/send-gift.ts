@@ -10,7 +10,7 @@ import { callAsOperator, callOrReport, sentenceOf, worldIn } from '../calls.ts';
 import { count, grouped, plainText, printResult } from '../../lines.ts';
 import type { World } from '../../world-folder.ts';
 import { type Addressed, addressGift } from './addressing.ts';
-import { kindFault } from './gift-kinds.ts';
+import { kindFault, kindFaultIn } from './gift-kinds.ts';
 import { type Receivers, receiversOf } from './receivers.ts';
 import { PREVIEWED_MAX, receiverLines, SHOWN_MAX, withNames } from './shown-receivers.ts';
 
@@ -100,6 +100,7 @@ async function openGift(
     why,
     id: `gift-${gift}`,
   };
+  if (!isWaiting && (await withdrawIfUnfit(order, { gift, content }, world, { terminal, clock }))) return EXIT_USAGE;
   const outcome = await callAsOperator(world, order, clock);
   if (outcome.kind === 'rejected' && ENDED.includes(outcome.reason)) {
     terminal.note(
@@ -111,7 +112,7 @@ async function openGift(
     const cause =
       outcome.kind === 'uncertain' ? 'The world did not answer in time.' : sentenceOf(order.call, order.id, outcome);
     terminal.note(
-      `${cause}\nPlayers don't see the gift unless somebody has confirmed it. Run the same command again, or take it back with \`bluemarble gift --withdraw ${gift}\`.\n`,
+      `${cause}\nPlayers don't see the gift unless somebody has confirmed it. Run the same command again, or take it back with \`bluemarble gift --withdraw ${gift} --why …\`.\n`,
     );
     return EXIT_NOT_DONE;
   }
@@ -127,6 +128,20 @@ async function openGift(
     next,
   ]);
   return 0;
+}
+
+/** Previews the call that opens a gift. If the world can't give its kinds, it prints why and withdraws the gift. */
+async function withdrawIfUnfit(
+  order: Parameters<typeof callAsOperator>[1],
+  { gift, content }: { readonly gift: number; readonly content: Content },
+  world: World,
+  doors: CommandPorts,
+): Promise<boolean> {
+  const fault = kindFaultIn(await callAsOperator(world, { ...order, isPreview: true }, doors.clock), content);
+  if (fault === undefined) return false;
+  doors.terminal.note(`${fault}\n`);
+  await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why: order.why }, doors);
+  return true;
 }
 
 export async function withdrawGift(
