@@ -46,6 +46,7 @@ export const HOST_FOLDERS: readonly string[] = [
   'machines',
   'backup',
   'repair',
+  'hangs',
   'publish',
   'joining',
   'growth',

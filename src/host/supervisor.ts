@@ -25,6 +25,8 @@ export interface SupervisorOptions {
   readonly clock: Clock;
   start(node: NodePlan, listener: ChildListener): Child;
   notify(event: ProcessEvent): void;
+  /** Whether nodes have hung in a rule. The start doesn't give up on them then, so that an operator can skip it. */
+  awaitsOperator?(): boolean;
   /** Too few members of a group can run without these: gives them up where that is accepted, and returns whether it did. */
   giveUp?(names: readonly string[]): boolean;
 }
@@ -69,7 +71,9 @@ export class Supervisor {
       };
       // Nodes of one machine wait for those of the others, for as long as their operator needs.
       if (this.#options.here === undefined) {
-        this.#cancelStart = clock.wakeAt(clock.monotonicMs() + START_MS_MAX, () => settle(this.#lateness()));
+        this.#cancelStart = clock.wakeAt(clock.monotonicMs() + START_MS_MAX, () => {
+          if (this.#options.awaitsOperator?.() !== true) settle(this.#lateness());
+        });
       }
       this.#checkStart = () => {
         const fault = this.#startFault();
@@ -160,7 +164,7 @@ export class Supervisor {
         return `${name} can't run: ${cause}${cause?.endsWith(REPLAY_ADVICE) === true ? '' : this.#wayOn()}`;
       }
       const { failuresInRow: failures } = nodeControl;
-      if (condition === 'restarting' && failures >= START_EXITS_MAX) {
+      if (condition === 'restarting' && failures >= START_EXITS_MAX && this.#options.awaitsOperator?.() !== true) {
         return `${name} failed at ${failures} starts: ${cause}`;
       }
     }

@@ -25,6 +25,8 @@ export interface Entry {
 export interface AppliedEntry {
   /** The entry's place in the log. */
   readonly index: number;
+  /** The entry's term or epoch. It only names the entry in reports, and no decision may use it. */
+  readonly term?: number;
   /** Stamped once by the leader that appended it; never runs backwards within a log. Unix ms. */
   readonly timeMs: number;
   readonly command: Uint8Array;

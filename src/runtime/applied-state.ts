@@ -353,7 +353,7 @@ export class AppliedState {
     const { index, timeMs, data } = entry;
     this.passed(entry);
     if (entry.kind === 'command') {
-      const { reply, notices } = this.#o.machine.apply({ index, timeMs, command: data });
+      const { reply, notices } = this.#o.machine.apply({ index, term: entry.term, timeMs, command: data });
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);
     } else {

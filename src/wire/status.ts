@@ -319,6 +319,10 @@ export interface NodeStatus {
    * releases.
    */
   readonly code?: string | undefined;
+  /** The digests of all code that the node has loaded. It's absent in earlier releases. */
+  readonly loadedCode?: readonly string[] | undefined;
+  /** The node is handing over its work, to load published code. */
+  readonly isLoading?: boolean | undefined;
   /** The port that serves only players. It's absent if players share the operators' port, and in earlier releases. */
   readonly playersPort?: number | undefined;
   /** The groups of which this node is a member. */

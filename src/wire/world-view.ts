@@ -3,6 +3,7 @@
 // `host/status/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
 // the page in the browser read it. All times in milliseconds.
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
+import type { Hang } from './hangs.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -26,6 +27,8 @@ export interface NodeFacts {
   readonly cause: string | undefined;
   /** It is `away` since its machine did not answer in time: it may run all the same. */
   readonly isSlow?: boolean | undefined;
+  /** The rule that it hangs in, or has ended in. */
+  readonly hang?: Hang | undefined;
 }
 
 export interface NodeView extends NodeFacts {

@@ -39,6 +39,7 @@ import { ReducingLimits } from './step-limits.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import { type TriedCommand, triedInVain, type TriedOut, triedOut, unhindered } from './tried-out.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
+import { enterCall, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -211,6 +212,7 @@ export class EntryWork {
 
   #through({ event, take, spoiled }: EventTaker, feature: Feature): EventTaker {
     const name = isOwnFeature(feature) ? event.name : '';
+    const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
       if (spoiled === undefined) return this.#isChecked ? 'threw' : 'stock-threw';
       spoiled(...words);
@@ -225,6 +227,7 @@ export class EntryWork {
         this.#blame.taking = { event: event.name, place };
         const isTaken = this.#orNothing(() => {
           this.#reaches(feature);
+          this.#enter(feature, handler, 0);
           withinBudget(event.name, () => take(...words));
         });
         this.#blame.taking = outer;
@@ -237,6 +240,7 @@ export class EntryWork {
 
   #begin(step: Step): void {
     this.#step = step;
+    skipInEntry(step.idle);
     this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults(), step.timeMs);
     this.#blame.begin();
     this.#eventsTaken = 0;
@@ -260,6 +264,7 @@ export class EntryWork {
       if ((wakeMs > step.timeMs && watched?.changedAt === -1) || step.unfinished?.has(part.feature.name) === true)
         continue;
       this.#blame.finishing = part.feature;
+      this.#enter(part.feature, part.feature.name, NO_CALLER);
       part.feature.after?.(part.state, this.#contextOf(step, NO_COMMAND));
     }
     return reply;
@@ -296,6 +301,7 @@ export class EntryWork {
   }
 
   #advance({ part: { feature, state }, isRolledBack, takesContext }: Duties, step: Step): void {
+    this.#enter(feature, feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
     const context = takesContext ? this.#contextOf(step, NO_COMMAND) : undefined;
     if (this.#zones === undefined) feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
@@ -304,6 +310,11 @@ export class EntryWork {
         feature,
         feature.advance.bind(feature, state, step.timeMs, this.#notify, this.#o.here, context),
       );
+  }
+
+  /** Names the work for the watchdog. Throws if an operator has skipped it. */
+  #enter(feature: Feature, name: string, player: number): void {
+    enterCall(isOwnFeature(feature) ? name : '', player, this.#blame.taking?.place ?? 0);
   }
 
   /** A feature's own code runs next. */
@@ -395,6 +406,7 @@ export class EntryWork {
 
   #decide(step: Step, asked: LocatedCall<Command>, command: NestedCommand, place = 0): Uint8Array {
     const { part, call } = asked;
+    this.#enter(part.feature, command.call, command.player);
     this.#reaches(part.feature);
     const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);

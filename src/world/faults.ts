@@ -6,6 +6,7 @@
 // Bounded: who is as good as forgotten goes, and beyond a number the oldest.
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
+import { skipKey, SKIPPED } from '../base/running-rule.ts';
 
 /** How often a call of a player's may fail before it is refused without being run. */
 export const FAULT_PACE: Pace = { everyMs: 10_000, burst: 3 };
@@ -22,7 +23,7 @@ interface FailedCall {
 }
 
 export class Faults {
-  /** Features that are not advanced, until when. */
+  /** Features that are not advanced, and the keys of rules that are turned off, until when. */
   readonly #idleUntilMs = new Map<string, number>();
   /** By player and call: as `paidAtMs` of `base/pace`. */
   readonly #paidAtMs = new Map<string, number>();
@@ -39,7 +40,7 @@ export class Faults {
     }
   }
 
-  /** The features that are not to be advanced now. */
+  /** The features that are not to be advanced now, and the keys of the rules that are turned off. */
   get idle(): ReadonlySet<string> {
     return this.#idleUntilMs.size === 0 ? NONE : new Set(this.#idleUntilMs.keys());
   }
@@ -51,6 +52,15 @@ export class Faults {
 
   advanceFailed(feature: string, nowMs: number): void {
     this.#idleUntilMs.set(feature, nowMs + ADVANCE_AGAIN_MS);
+  }
+
+  /** The rule throws instead of running, until `turnAllOn`. */
+  turnOff(rule: string): void {
+    this.#idleUntilMs.set(skipKey(rule), Number.MAX_SAFE_INTEGER);
+  }
+
+  turnAllOn(): void {
+    for (const key of this.#idleUntilMs.keys()) if (key.startsWith(SKIPPED)) this.#idleUntilMs.delete(key);
   }
 
   isTooOften(asked: FailedCall, nowMs: number): boolean {

@@ -28,6 +28,7 @@ import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replie
 import { homeElsewhere, type Shards } from './shards/state.ts';
 import { ReducingLimits } from './step-limits.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
+import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -71,6 +72,7 @@ export class FeatureReads {
     this.#overruns.expire(timeMs);
     this.#limits.begin(this.#overruns.reducedRules(timeMs), this.#overruns, timeMs);
     const outerLimits = useStepLimits(this.#limits);
+    beginRun(this.#o.here.number, 0, 0, 0);
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
     } catch (cause) {
@@ -79,6 +81,7 @@ export class FeatureReads {
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
     } finally {
+      endRun();
       useStepLimits(outerLimits);
     }
   }
@@ -95,6 +98,7 @@ export class FeatureReads {
     const found = parts.query(query.call);
     if (found === undefined) return refusal('unknown-call', index);
     const { part, call } = found;
+    enterCall(isOwnFeature(part.feature) ? query.call : '', query.player, 0);
     if (!mayAsk(call.by, query.player > 0)) return refusal('not-allowed', index);
     const args = argsOf(call.args, query.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);

@@ -12,6 +12,7 @@ import { MAP } from '../wire/world-map.ts';
 import { ZONES } from '../wire/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
+import type { Skip } from '../wire/hangs.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -113,6 +114,8 @@ export interface FeatureRegistry {
   changed?(since: number): void;
   /** Hears what a change of rules deletes, even if a later feature then refuses the change. */
   loses?(lost: readonly LostValues[]): void;
+  /** Returns what operators have skipped in this log. A state machine asks once, when it's created. */
+  skips?(): readonly Skip[] | undefined;
   find(featureVersion: FeatureVersion): Feature | undefined;
   /** All features of a studio's by this code of it, those of other logs, too; absent where the code never changes. */
   allBy?(code: string): readonly Feature[] | undefined;

@@ -72,6 +72,8 @@ import type { VersionedMachine } from './versioned-machine.ts';
 import { withGuard } from './zones/zone-guard.ts';
 import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
+import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
+import { SkippedRules } from './skipped-rules.ts';
 
 export type { VersionedMachine };
 
@@ -146,6 +148,7 @@ class FeatureMachine implements StateMachine {
   readonly #zones = new ZoneHolder();
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
+  readonly #skipped: SkippedRules;
   #parts: Parts;
   #scopes: LogScopes;
   #faults = new Faults();
@@ -177,6 +180,7 @@ class FeatureMachine implements StateMachine {
 
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
     this.#sessions = sessions;
+    this.#skipped = new SkippedRules(rules.skips?.());
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
@@ -308,8 +312,13 @@ class FeatureMachine implements StateMachine {
   }
 
   apply(entry: AppliedEntry): Applied {
-    const applied = this.#apply(entry);
-    return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
+    beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
+    try {
+      const applied = this.#apply(entry);
+      return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
+    } finally {
+      endRun();
+    }
   }
 
   #apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
@@ -332,13 +341,14 @@ class FeatureMachine implements StateMachine {
       asked,
       edits: undefined,
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
-      idle: this.#faults.idle,
+      idle: this.#skipped.idleAt(index, timeMs, this.#faults),
       reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
       unfinished: undefined,
     };
     let reply = this.#scopes.apply(this.#work, step, edits) ?? elsewhere;
+    enterCall('', 0, 0);
     if (edits !== undefined) {
       const rest = finishEdits(edits, this.#parts, this.#rules);
       [this.#parts, this.#factsBefore] = [rest.parts, rest.facts];
@@ -480,6 +490,11 @@ class FeatureMachine implements StateMachine {
         before.handsOver(feature, to, this.#rules);
       if (!isKnown) feature.noteAll?.(state);
     }
+    const isNewCode = to.some(
+      ({ code, isAsleep }) =>
+        !isAsleep && code !== '' && before.featureVersions.every((known) => known.isAsleep || known.code !== code),
+    );
+    if (isNewCode) this.#faults.turnAllOn();
     this.#rules.changed?.(order);
     this.#settle();
     const all = this.space.shown();

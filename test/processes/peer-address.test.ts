@@ -11,7 +11,9 @@ import { waitUntil } from '../support/wait-until.ts';
 
 const ONE = nodeId(1);
 const TWO = nodeId(2);
-const hasIpv6 = Object.values(networkInterfaces()).flat().some((each) => each?.address === '::1');
+const hasIpv6 = Object.values(networkInterfaces())
+  .flat()
+  .some((each) => each?.address === '::1');
 
 interface Met {
   readonly peers: Peers & { readonly port: number };
@@ -22,7 +24,7 @@ interface Met {
 /** Node 1 listens at `host`; node 2 at `from`, and dials node 1 at `to`. */
 async function meet(
   t: TestContext,
-  o: { host: string; to?: string; from: string; world?: string; key?: number; calls?: number },
+  o: { host: string; to?: string; from: string; world?: string; key?: number; skips?: string; calls?: number },
 ): Promise<readonly [Met, Met]> {
   const start = async (self: number, host: string, port: number, to: string): Promise<Met> => {
     const isSecond = self === TWO;
@@ -33,6 +35,7 @@ async function meet(
       self: nodeId(self),
       world: isSecond ? (o.world ?? 'earth') : 'earth',
       key: new Uint8Array(32).fill(isSecond ? (o.key ?? 9) : 9),
+      skipMark: () => (isSecond ? (o.skips ?? '') : ''),
       listen: { host, port: 0 },
       nodes: [{ id: other, host: to, port }],
       dial: isSecond ? [other] : [],
@@ -70,6 +73,7 @@ for (const [host, to, from] of [
 for (const [name, other, why] of [
   ['of another world', { world: 'mars' }, /^1: what listens at 127.0.0.1:\d+ belongs to another world$/],
   ['with another key', { key: 1 }, /^1: .* has another world.key$/],
+  ['that has missed a skip', { skips: 'ab12' }, /^1: .* skips other entries/],
   ['at an address that another node has', { calls: 3 }, /^3: .* is another node: /],
 ] as const) {
   test(`who dials a node ${name} is told so, and logs it`, async (t) => {

@@ -23,7 +23,7 @@ const REFUSALS: Readonly<Record<HandshakeRefusal, string>> = {
   'other-version': 'runs a version of BlueMarble that speaks otherwise',
   'other-world': 'belongs to another world',
   'wrong-node': 'is another node: the topology here is not the one there, or the address leads elsewhere',
-  'wrong-key': 'has another world.key',
+  'wrong-key': 'skips other entries since a `bluemarble skip`, or has another world.key',
 };
 const HANGS_UP = 'hangs up: it is just starting, does not know this node, or only one of both has certificates';
 const WRONG_AUTHORITY =
@@ -54,8 +54,7 @@ const PROOF_DOMAIN = 'bluemarble peer 1\0';
  * - `wrong-node`: an id the topology does not hold, our own, or not the one that was called.
  * - `wrong-key`: the proof does not fit the world's key.
  */
-export type HandshakeRefusal =
-  'garbage' | 'other-version' | 'other-world' | 'wrong-node' | 'wrong-key';
+export type HandshakeRefusal = 'garbage' | 'other-version' | 'other-world' | 'wrong-node' | 'wrong-key';
 
 /**
  * What to do after a chunk: send `reply` if there is one; `rest` are bytes after the handshake. To whoever is
@@ -163,9 +162,7 @@ export class Handshake {
 
   #proof(role: 'dialler' | 'acceptor'): Uint8Array {
     const dials = this.#options.dialled !== undefined;
-    const [first, second] = dials
-      ? [this.#ownHello, this.#otherHello]
-      : [this.#otherHello, this.#ownHello];
+    const [first, second] = dials ? [this.#ownHello, this.#otherHello] : [this.#otherHello, this.#ownHello];
     invariant(first !== undefined && second !== undefined, 'a proof covers both hellos');
     return createHmac('sha256', this.#options.key)
       .update(`${PROOF_DOMAIN}${role}\0`)
@@ -240,7 +237,12 @@ export function obstacleTo(
   const refusal = cause === 'closed' || cause === 'too-slow' ? unproved : REFUSALS[cause];
   if (refusal !== undefined) {
     const isUnknown = cause === 'wrong-node';
-    return { text: `what listens at ${at} ${refusal}`, isAbsence: false, isRefusal: false, ...(isUnknown && { mayPass: true }) };
+    return {
+      text: `what listens at ${at} ${refusal}`,
+      isAbsence: false,
+      isRefusal: false,
+      ...(isUnknown && { mayPass: true }),
+    };
   }
   const isRefusal = errors.length > 0 && errors.every((code) => code === 'ECONNREFUSED');
   if (isRefusal) return { text: `nobody listens at ${at}`, isAbsence: true, isRefusal };

@@ -58,6 +58,8 @@ export interface PeersOptions {
   readonly folders?: PeerFolders;
   /** Where an operator may put faults on the links; none for a node without a supervisor. */
   readonly gate?: FaultGate;
+  /** Names the entries that this node skips. It's part of the key, so only nodes that skip the same can connect. */
+  readonly skipMark?: () => string;
   /** Plain TCP when not said. */
   readonly wire?: Wire;
   readonly logger: Logger;
@@ -95,6 +97,8 @@ export interface OpenedPeers extends Peers {
   readonly port: number;
   /** Nodes were replaced: links to whoever is not among `nodes` end, and new ones are let in. */
   adopt(nodes: readonly PeerPlan[]): void;
+  /** Closes the links to the nodes with these names, or to all. They are dialled again. */
+  reconnect(names?: readonly string[]): void;
 }
 
 /** What is known of one other node. */
@@ -184,6 +188,16 @@ class TcpPeers implements Peers {
     const dialled = !this.#isOnDemand;
     for (const plan of nodes) if (!this.#peers.has(plan.id)) this.#know(plan, { dialled, wasThere: true });
     this.#dialAll();
+  }
+
+  reconnect(names?: readonly string[]): void {
+    this.flush();
+    for (const socket of this.#unproved) socket.destroy();
+    for (const { name, attempt, link } of this.#peers.values()) {
+      if (names?.includes(name) === false) continue;
+      attempt?.destroy();
+      link?.close('reconnecting');
+    }
   }
 
   send(to: NodeId, frame: Uint8Array): void {
@@ -375,7 +389,8 @@ class TcpPeers implements Peers {
   }
 
   #handshake(dialled: NodeId | undefined): Handshake {
-    const { self, world, key } = this.#options;
+    const { self, world, skipMark } = this.#options;
+    const key = Buffer.concat([this.#options.key, Buffer.from(skipMark?.() ?? '')]);
     const knows = (node: NodeId): boolean => this.#peers.has(node) && !this.#isBarred(node);
     const claim = this.#options.folders?.own;
     return new Handshake({ self, world, key, dialled, knows, ...(claim === undefined ? {} : { claim }) });

@@ -33,6 +33,8 @@ import { withoutRetiredStock } from './retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
+import { keptSkips } from './kept-skips.ts';
+import { startLoadTimer } from '../../adapters/node/load-time.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
 export const FORMER_MAX = 100;
@@ -40,6 +42,8 @@ export const FORMER_MAX = 100;
 const DESCRIBED_BYTES_MAX: number = 8 * DESCRIPTION_BYTES_MAX;
 /** Another OS user may run the world. */
 const READABLE = 0o666;
+/** How long each version took to load in this process, by its digest. */
+const loadTimesMs = new Map<string, number>();
 
 /** Returns the folder for kept code, which is beside `topology.json`. */
 export function codeFolder(worldFolder: string): string {
@@ -78,10 +82,22 @@ export function isCodeKept(worldFolder: string, digest: string): boolean {
   return keptDigests(worldFolder).includes(digest);
 }
 
+/** Returns the versions whose features this process has loaded. */
+export function loadedDigests(): readonly string[] {
+  return [...loadTimesMs.keys()];
+}
+
+/** Returns how long this process took to load a version, or 0 if it hasn't. */
+export function loadTimeMs(digest: string): number {
+  return loadTimesMs.get(digest) ?? 0;
+}
+
 /** Throws `StartError` if the code isn't kept. A process loads each version only once. */
 export function keptFeatures(worldFolder: string, digest: string): readonly Feature[] {
   const folder = codeFolder(worldFolder);
+  const elapsedMs = loadTimesMs.has(digest) ? undefined : startLoadTimer();
   const loaded = loadKept(folder, digest);
+  if (elapsedMs !== undefined) loadTimesMs.set(digest, elapsedMs());
   const [features, retired] = [featuresIn(loaded), retiredIn(loaded)];
   // The level is on disk, so read it only if it can matter.
   if (!retired.some((name) => findFeature(name) !== undefined)) return features;
@@ -90,8 +106,8 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
 
 /** Loads the kept copy of a world file, because the original may have changed. Throws like `keptFeatures`. */
 export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
-  const loaded = loadKept(codeFolder(worldFolder), digest);
   const features = keptFeatures(worldFolder, digest);
+  const loaded = loadKept(codeFolder(worldFolder), digest);
   return { file, digest, features, retired: retiredIn(loaded), logIns: logInsIn(loaded) };
 }
 
@@ -127,6 +143,7 @@ export function studioCode(worldFolder: string, digest: string): StudioCode {
       return kept && asOwn(kept);
     },
     featuresOf: (code) => (isCodeKept(worldFolder, code) ? keptFeatures(worldFolder, code) : undefined),
+    skips: () => keptSkips(codeFolder(worldFolder)),
     named: (name) => keptNamed(worldFolder, name),
     logIns: (code) => (isCodeKept(worldFolder, code) ? keptLogIns(worldFolder, code) : {}),
     answers: (code) => answersOf(readDescription(`${codeFolder(worldFolder)}/${code}`, DESCRIPTION)),
@@ -231,6 +248,8 @@ export interface PublishStep {
   readonly step: (typeof PUBLISH_STEPS)[number];
   /** The digest of the published code. */
   readonly digest: string;
+  /** The code takes long to load, so a node that has missed its turn hands over its work first. */
+  readonly isSlow?: boolean;
   /** Maps each log's number to the names of its features under the new code. */
   readonly logs: readonly (readonly [number, readonly string[]])[];
 }

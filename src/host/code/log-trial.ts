@@ -198,9 +198,9 @@ export function replay(
   if (stored === undefined) return;
   const { snapshot, entries } = stored;
   if (snapshot !== undefined) machine.restore(isRegion ? stateWithoutHead(snapshot.state) : snapshot.state);
-  for (const { index, timeMs, kind, data } of entries) {
+  for (const { index, term, timeMs, kind, data } of entries) {
     if (index % SIGN_ENTRIES === 0) at(undefined);
-    if (kind === 'command') machine.apply({ index, timeMs, command: data });
+    if (kind === 'command') machine.apply({ index, term, timeMs, command: data });
   }
 }
 

@@ -37,6 +37,7 @@ import { keptEvents } from './skipped-events.ts';
 import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
+import { hangingRules } from './hanging-rules.ts';
 
 export type * from '../../wire/world-view.ts';
 
@@ -92,6 +93,7 @@ export function viewOf(
     leaderChanges: around.leaderChanges,
     store: storeView(topology, now.statuses),
     troubles: [
+      ...hangingRules(topology, nodes),
       ...(around.troubles ?? []),
       ...slowQueries(audited),
       ...lonePrimaries(regions, nodes),

@@ -5,7 +5,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { emptyRun, type OutcomeRun, positionOf, readRun, writeRun } from '../../wire/outcomes.ts';
-import type { Disk, DiskFile } from '../ports.ts';
+import type { Disk, DiskFile, ReadDisk } from '../ports.ts';
 import { CHECKSUM_FORMAT } from './checksum.ts';
 
 /** The folder of these files, in a node's data folder. */
@@ -40,17 +40,7 @@ export class OutcomeFiles {
 
   /** Reads the checksums from `from` on. A later run replaces all earlier ones from its first index on. */
   read(from: number): OutcomeRun {
-    const all = emptyRun();
-    for (const { name, format } of this.#files()) {
-      if ((this.#lastIndexes.get(name) ?? Infinity) < from) continue;
-      let lastIndex = 0;
-      for (const run of format === CHECKSUM_FORMAT ? runsIn(this.#disk.read(name)) : []) {
-        replaceEnd(all, run, from);
-        lastIndex = Math.max(lastIndex, run.indexes.at(-1) ?? 0);
-      }
-      this.#lastIndexes.set(name, lastIndex);
-    }
-    return all;
+    return readOutcomes(this.#disk, this.#log, from, this.#lastIndexes);
   }
 
   append(run: OutcomeRun): void {
@@ -81,19 +71,42 @@ export class OutcomeFiles {
 
   /** Each process begins a file of its own, because the last one may end in a torn run. */
   #begin(): OpenFile {
-    const number = (this.#files().at(-1)?.number ?? 0) + 1;
+    const number = (outcomeFilesOf(this.#disk, this.#log).at(-1)?.number ?? 0) + 1;
     const name = `${this.#log}-v${CHECKSUM_FORMAT}-${String(number).padStart(12, '0')}.bin`;
     return { name, file: this.#disk.open(name, 0), bytes: 0 };
   }
+}
 
-  /** The oldest comes first. */
-  #files(): readonly { readonly name: string; readonly format: number; readonly number: number }[] {
-    const files = this.#disk.names().flatMap((name) => {
-      const [, log, format, number] = NAME.exec(name) ?? [];
-      return log === this.#log ? [{ name, format: Number(format), number: Number(number) }] : [];
-    });
-    return files.sort((a, b) => a.number - b.number);
+/** Works like `OutcomeFiles.read`, and also beside a running node. It notes each file's highest index in `lastIndexes`. */
+export function readOutcomes(
+  disk: ReadDisk,
+  log: string,
+  from: number,
+  lastIndexes: Map<string, number> = new Map(),
+): OutcomeRun {
+  const all = emptyRun();
+  for (const { name, format } of outcomeFilesOf(disk, log)) {
+    if ((lastIndexes.get(name) ?? Infinity) < from) continue;
+    let lastIndex = 0;
+    for (const run of format === CHECKSUM_FORMAT ? runsIn(disk.read(name)) : []) {
+      replaceEnd(all, run, from);
+      lastIndex = Math.max(lastIndex, run.indexes.at(-1) ?? 0);
+    }
+    lastIndexes.set(name, lastIndex);
   }
+  return all;
+}
+
+/** The oldest comes first. */
+export function outcomeFilesOf(
+  disk: ReadDisk,
+  log: string,
+): readonly { readonly name: string; readonly format: number; readonly number: number }[] {
+  const files = disk.names().flatMap((name) => {
+    const [, owner, format, number] = NAME.exec(name) ?? [];
+    return owner === log ? [{ name, format: Number(format), number: Number(number) }] : [];
+  });
+  return files.sort((a, b) => a.number - b.number);
 }
 
 /** Stops at the first run that is torn or damaged. */

@@ -18,6 +18,7 @@ import type { Feature } from '../../world/feature.ts';
 import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts';
+import type { Skip } from '../../wire/hangs.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
@@ -33,6 +34,8 @@ export interface StudioCode {
   logIns?(digest: string): LogIns;
   /** What the compiler knows of code by its digest, for descriptions; `undefined` where nobody has asked it. */
   answers?(digest: string): CallAnswers | undefined;
+  /** Returns the hanging rules that operators have skipped, in all logs. */
+  skips?(): readonly Skip[];
   /** Absent where the code of running nodes never changes. */
   readonly live?: LiveCode;
 }
@@ -128,6 +131,7 @@ export function logRules(
         today !== undefined && featureVersionsOf([today], studio?.digest)[0]?.code === featureVersion.code;
       return isToday ? today : studio?.former(featureVersion);
     },
+    skips: () => studio?.skips?.().filter(({ log }) => log === plan.number),
     allBy: (code) => studio?.featuresOf?.(code),
     ...listener,
     refused(sentence, rules) {

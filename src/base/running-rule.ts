@@ -1,0 +1,105 @@
+// Records which rule runs in this thread, and makes a rule throw that an operator has skipped.
+//
+// A log's state machine and `rule-guard.ts` write the marks. A node's watchdog reads them from another thread, so it can
+// name a rule that never returns (`adapters/node/watchdog.ts`). No decision reads the marks.
+
+/** The place of each mark. `run` numbers the entry or query under way, and is 0 between them. */
+export const MARK = {
+  run: 0,
+  log: 1,
+  index: 2,
+  term: 3,
+  timeMs: 4,
+  call: 5,
+  rule: 6,
+  player: 7,
+  event: 8,
+  slowRun: 9,
+} as const;
+export const MARK_COUNT = 10;
+/** Stands for the player while a feature's due work runs. */
+export const NO_CALLER = -1;
+/** Begins the key of a skipped rule. No feature's name does. */
+export const SKIPPED = '!';
+
+export interface RuleWatcher {
+  readonly marks: Float64Array;
+  /** Returns the number that stands for a name in the marks. */
+  numberOf(name: string): number;
+  /** A run has ended that the watchdog had marked as slow. Nobody has its result yet. */
+  slowRunEnded(): void;
+}
+
+const NONE: ReadonlySet<string> = new Set();
+
+let watcher: RuleWatcher | undefined;
+let marks: Float64Array = new Float64Array(MARK_COUNT);
+let runs = 0;
+let depth = 0;
+let isEntry = false;
+let caller = 0;
+let eventPlace = 0;
+let skippedInEntry = NONE;
+let skippedInReads = NONE;
+
+export function watchRules(given: RuleWatcher): void {
+  watcher = given;
+  ({ marks } = given);
+}
+
+/** Returns the key of a skipped rule. `only` limits it to one event of an entry, or to one player's reads. */
+export function skipKey(rule: string, only?: number): string {
+  return only === undefined ? SKIPPED + rule : `${SKIPPED}${rule} #${only}`;
+}
+
+/** These rules throw in the entry under way. */
+export function skipInEntry(keys: ReadonlySet<string>): void {
+  skippedInEntry = keys;
+}
+
+/** These rules throw from now on, wherever they run outside an entry. */
+export function skipInReads(keys: ReadonlySet<string>): void {
+  skippedInReads = keys;
+}
+
+/** An entry begins, or with index 0 anything else that runs rules. Each call needs its `endRun`. */
+export function beginRun(log: number, index: number, term: number, timeMs: number): void {
+  if (depth++ > 0) return;
+  isEntry = index > 0;
+  skippedInEntry = NONE;
+  enterCall('', 0, 0);
+  marks[MARK.log] = log;
+  marks[MARK.index] = index;
+  marks[MARK.term] = term;
+  marks[MARK.timeMs] = timeMs;
+  marks[MARK.run] = ++runs;
+}
+
+export function endRun(): void {
+  if (--depth > 0) return;
+  marks[MARK.run] = 0;
+  if (marks[MARK.slowRun] === runs) watcher?.slowRunEnded();
+}
+
+/**
+ * A feature's code runs next; the name is empty for BlueMarble's own. `event` counts the events of the entry from 1, and
+ * is 0 outside their handlers. Throws if the call is skipped.
+ */
+export function enterCall(name: string, player: number, event: number): void {
+  caller = player;
+  eventPlace = event;
+  marks[MARK.player] = player;
+  marks[MARK.event] = event;
+  enterRule(name);
+  marks[MARK.call] = marks[MARK.rule] as number;
+}
+
+/** One rule of that call runs next. Throws if it's skipped. */
+export function enterRule(name: string): void {
+  if (watcher !== undefined) marks[MARK.rule] = name === '' ? 0 : watcher.numberOf(name);
+  const skipped = isEntry ? skippedInEntry : skippedInReads;
+  if (skipped.size === 0) return;
+  if (skipped.has(skipKey(name))) throw new Error(`${name} hung, so an operator turned it off until the next publish`);
+  if (skipped.has(skipKey(name, isEntry ? eventPlace : caller)))
+    throw new Error(`${name} hung, so an operator skipped it`);
+}

@@ -1,0 +1,31 @@
+// Describes the rules that nodes hang in, and names the command that helps.
+//
+// `view.ts` shows them as troubles, and `up`, `publish` and `skip` print them. It's pure.
+import { shellWord } from '../../base/shell-word.ts';
+import { logsOf } from '../../services/map/unfinished-changes.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { Hang, RuleRun } from '../../wire/hangs.ts';
+import type { NodeFacts, TroubleView } from '../../wire/world-view.ts';
+
+export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): readonly TroubleView[] {
+  return nodes.flatMap(({ name, hang }) =>
+    hang === undefined
+      ? []
+      : { node: name, about: 'hang', text: hangText(topology, hang), times: 1, lastsMs: hang.forMs },
+  );
+}
+
+export function hangText(topology: Topology, hang: Hang): string {
+  const what = hang.hasEnded ? 'was running when the process ended, and may have filled its memory' : "doesn't return";
+  return (
+    `${describeRun(topology, hang)} ${what}. ` +
+    `To go on without it, run \`bluemarble skip ${shellWord(hang.rule)}\`. Then publish the corrected file`
+  );
+}
+
+/** Returns a text such as `smith.melt (entry 12 of economy, player 7)`. */
+export function describeRun(topology: Topology, { rule, log, index, player }: RuleRun): string {
+  const name = logsOf(topology).find(({ number }) => number === log)?.name;
+  const place = name === undefined ? 'outside any log' : `${index > 0 ? `entry ${index}` : 'a query'} of ${name}`;
+  return `${rule} (${place}${player > 0 ? `, player ${player}` : ''})`;
+}
