@@ -68,3 +68,16 @@ test('a machine that added shards alone is told how the others get them', async 
   await start(0, { shards: 2 });
   await assert.rejects(start(0, { beside }), /start this one first, with `--shards 2`/);
 });
+
+test('a stored world whose rules lack `spends` gets shards only with consent, and then starts without it', async (t) => {
+  const worldFile = join(import.meta.dirname, '../../examples/bank.ts');
+  const wish = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
+  const start = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<void> =>
+    publishWorld(
+      withFolder((await planUp({ ...wish, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world),
+    );
+  await start({});
+  await assert.rejects(start({ shards: 2 }), /without `spends`: bank\.deposit\..*--accept-missing-spends/);
+  await start({ shards: 2, acceptsMissingSpends: true });
+  await start({ shards: 2 });
+});

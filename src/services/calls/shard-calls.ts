@@ -7,7 +7,7 @@ import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
-import { stackList, stacksToBring } from '../../wire/goods.ts';
+import { stacksToBring } from '../../wire/goods.ts';
 import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/shard-calls.ts';
@@ -204,8 +204,7 @@ export class KnownShards {
 function travelOf(travels: GroupCall['travels'], args: unknown): Travel {
   try {
     const travel = travels?.(args) ?? {};
-    const goods = wholeGoods(travel);
-    return { ...travel, ...goods, stacks: stackList(goods.stacks) };
+    return { ...travel, ...wholeGoods(travel) };
   } catch {
     return {};
   }

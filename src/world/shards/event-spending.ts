@@ -48,11 +48,7 @@ export function waitsForSpending<Value>(
   }
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
+  const named = context.here.hub === undefined ? travel : wholeIfRevised(travel, context.here);
   const shards = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards;
-  return shards.fetch(
-    { ...needed, stacks: shards.stacksOf(wholeIfRevised(travel, context.here)) },
-    addressedEvent,
-    { taker, body },
-    context.origin,
-  );
+  return shards.fetch({ ...needed, stacks: shards.stacksOf(named) }, addressedEvent, { taker, body }, context.origin);
 }

@@ -4,7 +4,6 @@
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
-import { stackList } from '../../wire/goods.ts';
 import { type Carried, CARRIED_ITEMS_MAX, carryReply, type Journey, LATER, SHARDS } from '../../wire/journeys.ts';
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
 import { partsOf } from '../log-parts.ts';
@@ -178,8 +177,7 @@ function missingOf(
     context.here,
   );
   const { gold = 0, items = [] } = travel;
-  // `stackList` throws for more kinds than can travel.
-  const stacks = state.stacksOf(isRevised(context.here) ? { stacks: stackList(travel.stacks) } : travel);
+  const stacks = state.stacksOf(travel);
   if (gold === 0 && items.length === 0 && stacks.length === 0) return undefined;
   return { ...carried, log: context.here.number, gold, items: items.slice(0, CARRIED_ITEMS_MAX), stacks };
 }

@@ -2,7 +2,7 @@
 //
 // An economy with one shard ignores those values, so no test there finds a wrong one. They only say what to fetch.
 // So this rounds up, and leaves out what no player can own. The rule then decides as it does with one shard.
-import { STACK_MAX, type Stacks, summedStacks } from '../../wire/goods.ts';
+import { STACK_MAX, stackList, type Stacks, summedStacks } from '../../wire/goods.ts';
 import type { Surroundings, Travel } from '../feature.ts';
 import { isRevised } from '../revision.ts';
 
@@ -14,11 +14,12 @@ export interface WholeGoods {
   readonly stacks: Stacks;
 }
 
+/** Throws `InvalidInputError` for more kinds of stacks than can travel. */
 export function wholeGoods({ gold, items, stacks }: Named): WholeGoods {
   return {
     gold: wholeAmount(gold, Number.MAX_SAFE_INTEGER),
     items: Array.isArray(items) ? items.filter((id) => Number.isSafeInteger(id) && id >= 0) : [],
-    stacks: stacks ? wholeStacks(stacks) : [],
+    stacks: stacks ? stackList(wholeStacks(stacks)) : [],
   };
 }
 
