@@ -36,6 +36,7 @@ import { benchShards } from './shards.ts';
 import { benchSim } from './sim.ts';
 import { benchSimulate } from './simulate.ts';
 import { benchStart } from './start.ts';
+import { benchSteps } from './steps.ts';
 import { benchStoreReturn } from './store-return.ts';
 import { benchStore } from './store.ts';
 import { benchTables } from './tables.ts';
@@ -177,6 +178,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       words: 'a number of rows',
       run: asNode(benchRanks),
     },
+    steps: { measures: 'what the step budget adds to a command', rounds: 5, run: asNode(benchSteps) },
     requests: {
       measures: 'the latency of a request beside plain commands',
       rounds: 2_000,

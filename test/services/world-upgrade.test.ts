@@ -1,0 +1,51 @@
+// Logs get the engine's corrections only after the last node of a world knows them.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type NodeId, nodeId } from '../../src/base/id.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import { WorldUpgrade } from '../../src/services/world-upgrade.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+
+const topology = seedTopology({ world: 'mine' });
+const [SECOND, LAST] = [nodeId(2), nodeId(9)];
+
+function firstNode() {
+  const troubles = new Map<string, string>();
+  const upgrade = new WorldUpgrade({
+    self: nodeId(1),
+    clock: new VirtualClock(),
+    peers: { connected: () => true, send: () => true, flush() {} },
+    troubles: { report: (about, text) => void troubles.set(about, text), end: (about) => void troubles.delete(about) },
+    topology: () => topology,
+    finished() {},
+  });
+  const { suffix } = upgrade;
+  const hearNew = (node: NodeId) => upgrade.heard(node, `0.3.0${suffix}`);
+  for (const { id } of topology.nodes.slice(1, -1)) hearNew(id);
+  return { upgrade, hearNew, trouble: () => [...troubles.values()].join() };
+}
+
+test('an upgrade waits for its last node, and status names that node', () => {
+  const { upgrade, hearNew, trouble } = firstNode();
+  assert.equal(upgrade.isFinished, false);
+  upgrade.heard(LAST, '0.2.0');
+  assert.match(trouble(), /^upgrade in progress.* Waiting for \S+ \(older release\)$/);
+  assert.equal(hearNew(LAST), '0.3.0');
+  assert.deepEqual([upgrade.isFinished, trouble()], [true, '']);
+});
+
+test('a node that has lost its link must announce its release again', () => {
+  const { upgrade, hearNew } = firstNode();
+  upgrade.forget(SECOND);
+  hearNew(LAST);
+  assert.equal(upgrade.isFinished, false);
+});
+
+test('a restarted node learns of a finished upgrade from any other, and reports a node that went back', () => {
+  const [finished, restarted] = [firstNode(), firstNode()];
+  finished.hearNew(LAST);
+  restarted.upgrade.heard(SECOND, `0.3.0${finished.upgrade.suffix}`);
+  restarted.upgrade.heard(LAST, '0.2.0');
+  assert.equal(restarted.upgrade.isFinished, true);
+  assert.match(restarted.trouble(), /can't go back/);
+});
