@@ -31,7 +31,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'device-sessions':
     'Signing a device out ended its last 8 sessions. Earlier ones may last up to a day. A new password ends them all',
   'sign-outs':
-    "The list of sanctions is full, so players' own sign-outs end no session. If an account is stolen, run `bluemarble sign-out PLAYER`",
+    "The list of sanctions is full, so players' own sign-outs end no session. If an account is stolen, run `bluemarble sign-out PLAYER --why stolen`",
   cases:
     'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble reports`',
   evidence:
