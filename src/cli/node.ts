@@ -7,7 +7,7 @@ import { performance } from 'node:perf_hooks';
 
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
-import { openAuditLog } from '../adapters/node/audit-log-file.ts';
+import { AuditHistoryFiles } from '../adapters/node/audit-history.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import { claimDataFolder, incarnationFile, keepMap } from '../adapters/node/data-folder.ts';
@@ -137,6 +137,7 @@ type FolderDoors =
   | 'openStorage'
   | 'openCopy'
   | 'openBooks'
+  | 'history'
   | 'openOutcomes'
   | 'openStore'
   | 'setStoreAside'
@@ -283,11 +284,13 @@ async function enginesOf(
 
 /** What a node keeps in its data folder. */
 function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<NodeDoors, FolderDoors> {
+  const history = new AuditHistoryFiles(folder);
   return {
+    history,
     openStorage: () => openStorage({ folder, world, logger }),
     openCopy: (region) => openCopy({ folder, world, logger }, region),
     openBooks: (group) =>
-      openAuditLog(folder, group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
+      history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
     openOutcomes: () => openFolder(join(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
     openStore: () => openCopyFolder(join(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),

@@ -9,6 +9,7 @@ import type { AuditLine, Fact } from '../wire/audit-log.ts';
 import type { EventBatch } from '../wire/events.ts';
 import type { IssuerLogIn } from '../wire/log-ins.ts';
 import type { Tapped, TappedQuery } from '../wire/tap.ts';
+import type { AuditExtent, Span } from '../wire/audit-spans.ts';
 
 /** The port through which a node reads the time and sets timers. */
 export interface Clock {
@@ -202,6 +203,8 @@ export interface Archive {
    * `feature.table`.
    */
   things(of: string, column: string, texts: readonly string[]): Promise<EngineAnswer<readonly Fact[]>>;
+  /** Returns a player's chat messages. It reads the whole table. */
+  said(player: number): Promise<EngineAnswer<readonly ArchivedMessage[]>>;
   /** Blanks everything that these players ever wrote in a log. */
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>>;
   /** Deletes all contents, so that the archive is rebuilt from the audit log. */
@@ -474,4 +477,29 @@ export type Tap = (log: string, tapped: Tapped | TappedQuery) => void;
 export interface Logger {
   /** Writes one line. `event` names what happened, and `facts` become the line's fields. */
   log(level: LogLevel, event: string, facts?: Readonly<Record<string, unknown>>): void;
+}
+
+/** A node's audit logs, as nodes copy them to each other. */
+export interface AuditHistory {
+  /** Returns the names of the logs that have files here. */
+  logs(): readonly string[];
+  /** Calls `changed` whenever a log may have a new gap. */
+  watch(changed: () => void): void;
+  /** Returns what the node has of a log. */
+  extent(log: string): Promise<AuditExtent>;
+  /** Returns the first encoded lines of a span. If a gap comes first, it returns only that gap's mark. */
+  read(log: string, span: Span): Promise<Uint8Array>;
+  /** Durably stores pages from another node's `read` at the start of a gap. */
+  fill(log: string, gap: Span, pages: readonly Uint8Array[]): Promise<void>;
+  /** Deletes the files of a log that the node has left. */
+  remove(log: string): void;
+}
+
+/** A chat message, as the archive has it. */
+export interface ArchivedMessage {
+  readonly log: string;
+  readonly number: number;
+  readonly channel: string;
+  readonly text: string;
+  readonly timeMs: number;
 }

@@ -9,6 +9,7 @@ import type { CopyStorage } from '../runtime/copy-journal.ts';
 import type { Journal } from '../runtime/journal.ts';
 import type { Troubles } from '../runtime/troubles.ts';
 import type {
+  AuditHistory,
   Cache,
   Clock,
   CommandLog,
@@ -123,6 +124,8 @@ export interface NodeDoors {
   setCopyAside(region: string): void;
   /** Opens the audit log of a group or region. Without this method, the node keeps no audit log. */
   openBooks?(log: string): AuditLogWriter;
+  /** Reads and fills the audit logs. Without it, their history doesn't move between nodes. */
+  readonly history?: AuditHistory;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
   openOutcomes?(): Disk;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */

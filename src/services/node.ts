@@ -33,6 +33,7 @@ import { featuresNow } from './topology/log-rules.ts';
 import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
+import { HistoryKeeper } from './history/history-keeper.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -137,6 +138,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   role.start();
   map.start();
   const drains = finishDrains(setting, role, map);
+  const history = doors.history && new HistoryKeeper(setting, role, doors.history, links.requests);
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
@@ -158,7 +160,8 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     changeMap: (edit, author) => map.change(edit, author),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
-      for (const part of [drains, map, lateness, archive, audit, playerRoom, preparations, common]) part?.stop();
+      for (const part of [drains, history, map, lateness, archive, audit, playerRoom, preparations, common])
+        part?.stop();
       await role.stop();
       for (const part of [outcomeChecks, limits, links, setting.releases]) part?.stop();
       await doors.peers.close();

@@ -128,6 +128,23 @@ export function* decodeLines(bytes: Uint8Array, beyond: number = -1): Generator<
   }
 }
 
+/** The start of a line, and where its bytes are. */
+export interface LineHead extends Pick<AuditLine, 'order' | 'atMs' | 'call'> {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Reads only the start of each whole line. */
+export function* lineHeads(bytes: Uint8Array): Generator<LineHead, void> {
+  for (let start = 0; bytes.length - start >= LENGTH_BYTES;) {
+    const reader = new ByteReader(bytes, start);
+    const end = start + LENGTH_BYTES + reader.u32();
+    if (end > bytes.length) return;
+    yield { start, end, order: reader.varint(), atMs: reader.varint(), call: reader.text() };
+    start = end;
+  }
+}
+
 /** Where the last whole line ends, and its place in the log: 0 and 0 where there is none. Reads no other line. */
 export function endOfLines(bytes: Uint8Array): { readonly bytes: number; readonly order: number } {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

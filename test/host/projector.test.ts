@@ -97,7 +97,9 @@ test('what one member was never told is taken from another', async (t) => {
 test('what no member has is waited for, and then marked as missing', async (t) => {
   const { archive, write, projector, story } = bench(t);
   write('a', 1, [...passed(1), gapUpTo(6), ...passed(7)]);
-  assert.deepEqual(valueOf(await projector(['a']).round()), [{ log: 'economy', place: 1, atMs: AT + 1, isBehind: true, nextAtMs: AT }]);
+  assert.deepEqual(valueOf(await projector(['a']).round()), [
+    { log: 'economy', place: 1, atMs: AT + 1, isBehind: true, nextAtMs: AT },
+  ]);
   assert.equal(valueOf(await projector(['a'], { mayPassGap: () => true }).round())[0]?.place, 7);
   assert.deepEqual(await story(), [1, 7]);
   valueOf(await archive.clear());
@@ -124,13 +126,33 @@ test('a log that another one enters is only looked at', async (t) => {
 
 test('an archive forgets what an erased player wrote, whenever it comes to that line', async (t) => {
   const { archive, write, projector } = bench(t);
-  const line = (order: number, ...facts: NonNullable<AuditLine['facts']>): AuditLine => ({ order, atMs: AT + order, call: '', player: 0, commandId: '', moves: [], facts });
-  const said = (order: number, player: number): AuditLine => line(order, { of: 'chat', key: order, row: { channel: 'region', player, text: `said by ${player}` } });
+  const line = (order: number, ...facts: NonNullable<AuditLine['facts']>): AuditLine => ({
+    order,
+    atMs: AT + order,
+    call: '',
+    player: 0,
+    commandId: '',
+    moves: [],
+    facts,
+  });
+  const said = (order: number, player: number): AuditLine =>
+    line(order, { of: 'chat', key: order, row: { channel: 'region', player, text: `said by ${player}` } });
   write('one', 1, [said(1, 4), said(2, 5), line(3, { of: ERASED, key: 4, row: {} }), said(4, 5)]);
   const steps: string[] = [];
   const watched: Archive = {
-    ...{ places: () => archive.places(), gaps: () => archive.gaps(), story: (subject) => archive.story(subject), clear: () => archive.clear(), numbers: (select) => archive.numbers(select), close: () => archive.close() },
-    ...{ lines: (log, after) => archive.lines(log, after), balancesBefore: (log, before) => archive.balancesBefore(log, before) },
+    ...{
+      places: () => archive.places(),
+      gaps: () => archive.gaps(),
+      story: (subject) => archive.story(subject),
+      clear: () => archive.clear(),
+      numbers: (select) => archive.numbers(select),
+      close: () => archive.close(),
+    },
+    ...{
+      lines: (log, after) => archive.lines(log, after),
+      balancesBefore: (log, before) => archive.balancesBefore(log, before),
+    },
+    said: (player) => archive.said(player),
     things: (of, column, texts) => archive.things(of, column, texts),
     take: (batch) => (steps.push(`lines up to ${batch.upTo}`), archive.take(batch)),
     erase: (log, players) => (steps.push(`erased ${players.join()}`), archive.erase(log, players)),

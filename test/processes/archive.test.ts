@@ -4,11 +4,12 @@ import { spawnSync } from 'node:child_process';
 import pg from 'pg';
 import test from 'node:test';
 import { postgres } from '../../src/adapters/servers/postgres.ts';
-import { type GroupAuditLine, linesOfNodes, storyOf } from '../../src/host/audit/audit-lines.ts';
+import { type GroupAuditLine, storyOf } from '../../src/host/audit/audit-lines.ts';
 import { withEngine } from '../support/engines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 import { end, order, traded, until, upSmall } from '../support/real-world.ts';
+import { readAuditLog } from '../../src/adapters/node/audit-log-file.ts';
 
 function bluemarble(...words: readonly string[]): string {
   const { stdout, stderr, status } = spawnSync(process.execPath, [...PROGRAM, ...words], { encoding: 'utf8' });
@@ -52,3 +53,7 @@ await withEngine(postgres, (started) => {
     },
   );
 });
+
+function linesOfNodes(folders: readonly string[]): readonly GroupAuditLine[] {
+  return folders.flatMap((folder) => [...readAuditLog(folder)].map(({ group, line }) => ({ group, ...line })));
+}

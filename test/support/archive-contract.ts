@@ -128,6 +128,7 @@ function testChosenStock(database: string, bench: () => ArchiveBench): void {
     const archive = await open('a-world', ['auctions']);
     t.after(() => archive.close());
     valueOf(await archive.erase('eu', [1]));
+    assert.deepEqual(valueOf(await archive.said(1)), []);
     valueOf(await archive.clear());
     assert.deepEqual(await ask('select lot from auctions'), []);
     for (const table of ['chat', 'guilds', 'guild_members', 'land'])
@@ -177,6 +178,11 @@ function testEntering(database: string, bench: () => ArchiveBench, opened: Open)
     };
     for (const log of ['eu', 'asia'])
       valueOf(await archive.take(batchOf([said(1, 1), said(2, 2), said(3_000_001, 1)], 0, log)));
+    const second = { number: 2, channel: 'world', text: 'said 2', timeMs: AT };
+    assert.deepEqual(
+      valueOf(await archive.said(2)),
+      ['asia', 'eu'].map((log) => ({ log, ...second })),
+    );
     valueOf(await archive.erase('eu', [1, 7]));
     valueOf(await archive.erase('na-east', [1]));
     assert.deepEqual(

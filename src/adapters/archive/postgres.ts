@@ -12,6 +12,7 @@ import type {
   ArchiveBatch,
   ArchivedBalances,
   ArchivedLog,
+  ArchivedMessage,
   ArchiveGap,
   EngineAnswer,
   LoggedLine,
@@ -214,6 +215,18 @@ class PostgresArchive implements Archive {
       );
       return rows.map(({ id: key, row }) => ({ of, key, row }));
     });
+  }
+
+  said(player: number): Promise<EngineAnswer<readonly ArchivedMessage[]>> {
+    const { table } = WRITTEN;
+    const select = `select log, "number", channel, "text", ${unixMs('at')} as "timeMs" from ${quoted(table)} where player = $1 order by 1, 2`;
+    return this.#answer((client) =>
+      this.#transact(client, async () =>
+        (await existing(client, [table])).length === 0
+          ? []
+          : (await client.query<ArchivedMessage>(select, [player])).rows,
+      ),
+    );
   }
 
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>> {

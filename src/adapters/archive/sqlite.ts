@@ -10,6 +10,7 @@ import type {
   ArchiveBatch,
   ArchivedBalances,
   ArchivedLog,
+  ArchivedMessage,
   ArchiveGap,
   EngineAnswer,
   LoggedLine,
@@ -190,6 +191,21 @@ class SqliteArchive implements Archive {
       );
       return rows.map(({ id, row }) => ({ of, key: String(id), row: JSON.parse(String(row)) as Fact['row'] }));
     });
+  }
+
+  said(player: number): Promise<EngineAnswer<readonly ArchivedMessage[]>> {
+    const select = `select * from ${quoted(WRITTEN.table)} where player = ? order by log, number`;
+    return this.#answer(() =>
+      (this.#has(WRITTEN.table) ? this.#prepared(select).all(player) : []).map(
+        ({ log, number, channel, text, at }) => ({
+          log: String(log),
+          number: Number(number),
+          channel: String(channel),
+          text: String(text),
+          timeMs: Number(at),
+        }),
+      ),
+    );
   }
 
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>> {

@@ -9,7 +9,7 @@ import { decodeLines, type Fact } from '../../wire/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../wire/personal.ts';
 import { blankedIn, isAbout } from '../../wire/personal-marks.ts';
 import { blankedRecord } from '../../wire/staff-records.ts';
-import { type FullAuditFile, fullAuditFilesIn, saysErased } from './audit-log-file.ts';
+import { type FullAuditFile, fullAuditFilesIn, isTrimMark, saysErased } from './audit-log-file.ts';
 import { publishFile } from './publish.ts';
 
 const FORGOTTEN_FILE = 'forgotten.json';
@@ -17,8 +17,17 @@ const LENGTH_BYTES = 4;
 const SPACE = 32;
 const GUILDS = 'guilds';
 
-/** By log: the last file that was looked through for erasures, by its first place, and whom the files up to there have forgotten. */
-type Forgotten = Readonly<Record<string, { readonly from: number; readonly players: readonly number[] }>>;
+interface Progress {
+  /** The last file that was searched for erasures, by its first position. */
+  readonly from: number;
+  /** Whom the files up to there have forgotten. */
+  readonly players: readonly number[];
+  /** The first position and the size of each of those files. Releases before 0.3.0 don't write it. */
+  readonly files?: readonly string[];
+}
+
+/** By log. */
+type Forgotten = Readonly<Record<string, Progress>>;
 
 type Row = Readonly<Record<string, number | string>>;
 
@@ -33,13 +42,28 @@ interface Erased {
 
 export function hasErasures(folder: string): boolean {
   const done = forgottenIn(folder);
-  return fullAuditFilesIn(folder).some(({ log, from }) => from > (done[log]?.from ?? -1));
+  return [...Map.groupBy(fullAuditFilesIn(folder), ({ log }) => log)].some(
+    ([log, files]) => (files.at(-1)?.from ?? -1) > progressIn(files, done[log]).from,
+  );
+}
+
+/** Starts over if older files have come from another node, which may not have erased them yet. */
+function progressIn(files: readonly FullAuditFile[], saved: Progress | undefined): Progress {
+  const seen = new Set(saved?.files);
+  const isKept =
+    saved !== undefined &&
+    files.every((each) => each.from > saved.from || seen.has(stampOf(each)) || isTrimMark(each.file));
+  return isKept ? saved : { from: -1, players: [] };
+}
+
+function stampOf({ from, bytes }: FullAuditFile): string {
+  return `${from} ${bytes}`;
 }
 
 /** One step for each file that was rewritten. */
 export function* forgetErased(folder: string): Generator<string, void> {
   for (const [log, files] of Map.groupBy(fullAuditFilesIn(folder), (file) => file.log)) {
-    const { from = -1, players = [] } = forgottenIn(folder)[log] ?? {};
+    const { from, players } = progressIn(files, forgottenIn(folder)[log]);
     const fresh = files.filter((file) => file.from > from);
     const erased = erasedIn(fresh, new Set(players));
     if (erased.players.size > 0)
@@ -47,7 +71,10 @@ export function* forgetErased(folder: string): Generator<string, void> {
     const last = files.at(-1)?.from ?? from;
     if (fresh.length > 0)
       publishFile(join(folder, FORGOTTEN_FILE), [
-        JSON.stringify({ ...forgottenIn(folder), [log]: { from: last, players: [...players, ...erased.players] } }),
+        JSON.stringify({
+          ...forgottenIn(folder),
+          [log]: { from: last, players: [...players, ...erased.players], files: files.map(stampOf) },
+        }),
       ]);
   }
 }

@@ -1,8 +1,8 @@
 // The audit log of a group at one member: files of lines that never change, written, read, and trimmed by an operator.
 //
 // `cli/node` opens it, `host/audit/audit-lines` reads it. Lines are written soon after their entries, not with them: what
-// the end of a process loses comes again when it replays, or is in the audit log of another member where a checkpoint
-// came between.
+// the end of a process loses comes again when it replays. A snapshot leaves a gap, which `audit-history.ts` fills. The mark of
+// a gap has a file of its own.
 import {
   closeSync,
   fstatSync,
@@ -23,6 +23,7 @@ import {
   encodeLine,
   endOfLines,
   type Fact,
+  lineHeads,
   markOf,
   RESUMED,
 } from '../../wire/audit-log.ts';
@@ -42,12 +43,36 @@ const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** A file that says that players were erased ends after a day, for `audit-log-erasures.ts`: that reads no file that is written. */
 const ERASED_MS = 86_400_000;
 
+export interface OpenAuditLog extends AuditLogWriter {
+  /** Returns the file that takes the next line, and the position of the last one. */
+  standing(): { readonly file: string | undefined; readonly last: number };
+  /** Resolves when the files have all lines so far. */
+  written(): Promise<unknown>;
+}
+
+/** Names the file whose first line has this position. */
+export function auditFileOf(folder: string, log: string, order: number): string {
+  return join(folder, `books-${log}-${String(order).padStart(16, '0')}.bin`);
+}
+
+/** Lists one log's files, the oldest first. */
+export function auditFilesOf(folder: string, log: string): readonly Pick<FullAuditFile, 'file' | 'from'>[] {
+  return readdirSync(folder)
+    .sort()
+    .flatMap((name) => {
+      const [, of, from] = AUDIT_FILE.exec(name) ?? [];
+      return of === log ? [{ file: join(folder, name), from: Number(from) }] : [];
+    });
+}
+
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
-export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): AuditLogWriter {
+export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
   let { last, file, bytes, endsAtMs } = lastOf(folder, group);
   let out: AuditLogAppender | undefined;
+  let closed: Promise<unknown> = Promise.resolve();
   const close = (): void => {
-    out?.end();
+    const ended = out?.end();
+    closed = closed.then(() => ended);
     out = undefined;
   };
   const write = (line: AuditLine): void => {
@@ -55,19 +80,31 @@ export function openAuditLog(folder: string, group: string, failed: (cause: unkn
     // How all was then matters where the books begin: later on others have the lines.
     const written = line.call === RESUMED && last > 0 ? markOf(RESUMED, line.order, line.atMs) : line;
     last = line.order;
+    if (line.call === RESUMED) {
+      close();
+      file = undefined;
+      // Without this mark, later lines would hide the gap. So a failure here ends the node.
+      return publishFile(auditFileOf(folder, group, line.order), [encodeLine(written)]);
+    }
     const isFull = bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs;
     if (out === undefined || isFull) {
       if (file === undefined || isFull) {
-        file = join(folder, `books-${group}-${String(line.order).padStart(16, '0')}.bin`);
+        file = auditFileOf(folder, group, line.order);
         [bytes, endsAtMs] = [0, Infinity];
       }
-      out?.end();
+      close();
       out = new AuditLogAppender(file, failed);
     }
     bytes += out.append(written);
+    // A checkpoint begins, and after it no replay brings these lines back.
+    if (line.call === COVERED) out.sync();
     if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
   };
-  return Object.assign(write, { close });
+  return Object.assign(write, {
+    close,
+    standing: () => ({ file, last }),
+    written: () => Promise.all([closed, out?.written()]),
+  });
 }
 
 function isErasure({ of }: Fact): boolean {
@@ -113,17 +150,18 @@ interface End {
 }
 
 /** Where the books go on; what the end of a process has cut off goes. */
-function lastOf(folder: string, group: string): End {
-  const name = readdirSync(folder)
-    .filter((each) => AUDIT_FILE.exec(each)?.[1] === group)
-    .sort()
-    .at(-1);
-  if (name === undefined) return { last: 0, file: undefined, bytes: 0, endsAtMs: Infinity };
-  const file = join(folder, name);
+export function lastOf(folder: string, group: string): End {
+  const { file } = auditFilesOf(folder, group).at(-1) ?? {};
+  if (file === undefined) return { last: 0, file, bytes: 0, endsAtMs: Infinity };
   const found = readFileSync(file);
   const { order: last, bytes } = endOfLines(found);
+  if (bytes === 0) {
+    rmSync(file);
+    return lastOf(folder, group);
+  }
   if (bytes < found.length) truncateSync(file, bytes);
-  return { last, file, bytes, endsAtMs: saysErased(found) ? 0 : Infinity };
+  const hasGap = lineHeads(found).some(({ call }) => call === RESUMED);
+  return { last, file: hasGap ? undefined : file, bytes, endsAtMs: saysErased(found) ? 0 : Infinity };
 }
 
 /** No text of players has the quotes as they are. */
@@ -173,6 +211,8 @@ export class AuditLogReader {
       if (page.kind !== 'end') {
         // A gap is read again, until the place is behind it.
         if (page.kind === 'lines') this.#cursors.set(log, { file, offset: offset + page.bytes, place: page.upTo });
+        // Files before the mark may fill the gap.
+        else this.#cursors.delete(log);
         return page;
       }
       if (bytes.length > 0) cursor = { file, offset: offset + bytes.length, place };
@@ -215,7 +255,7 @@ function pageOf(bytes: Uint8Array, place: number): AuditLogPage & { readonly byt
 }
 
 /** Whole lines from there on; none where the file ends, or its last line is still being written. */
-function readWhole(path: string, offset: number): Uint8Array {
+export function readWhole(path: string, offset: number): Uint8Array {
   const descriptor = openSync(path, 'r');
   try {
     const { size } = fstatSync(descriptor);
@@ -307,8 +347,8 @@ export function fullAuditFilesIn(folder: string): readonly FullAuditFile[] {
 function remove(folder: string, files: readonly FullAuditFile[]): void {
   const last = files.at(-1);
   // One that stands for removed ones already.
-  if (last === undefined || (files.length === 1 && isMark(last.file))) return;
-  const mark = join(folder, `books-${last.log}-${String(last.upTo).padStart(16, '0')}.bin`);
+  if (last === undefined || (files.length === 1 && isTrimMark(last.file))) return;
+  const mark = auditFileOf(folder, last.log, last.upTo);
   const [end] = lastLineOf(readFileSync(last.file));
   publishFile(mark, [encodeLine({ ...markOf(RESUMED, last.upTo, end?.atMs ?? 0), commandId: TRIMMED })]);
   for (const { file } of files.toReversed()) if (file !== mark) rmSync(file, { force: true });
@@ -320,10 +360,10 @@ export function linesBeyond({ file }: FullAuditFile, place: number): Generator<A
 
 /** Whether anything was ever removed here. */
 export function isTrimmed(folder: string): boolean {
-  return fullAuditFilesIn(folder).some(({ file }) => isMark(file));
+  return fullAuditFilesIn(folder).some(({ file }) => isTrimMark(file));
 }
 
-function isMark(file: string): boolean {
+export function isTrimMark(file: string): boolean {
   if (sizeOf(file) > MARK_BYTES_MAX) return false;
   return [...decodeLines(readFileSync(file))].some(({ commandId }) => commandId === TRIMMED);
 }

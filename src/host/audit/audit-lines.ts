@@ -2,13 +2,14 @@
 //
 // `audit.ts` shows it, and `machine-questions.ts` sends it to other machines. It only reads files, so the world may be
 // running or stopped.
-import { type AuditFile, auditFilesBeyond, readAuditLog } from '../../adapters/node/audit-log-file.ts';
+import { type AuditFile, auditFilesBeyond } from '../../adapters/node/audit-log-file.ts';
 import { auditPages, newestFiles } from '../../adapters/node/audit-log-pages.ts';
 import { namesIn } from '../../adapters/node/process-files.ts';
 import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/audit-log.ts';
 import { PROPS_FACT } from '../../wire/goods.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
+import { type LogSpan, ReadSpans } from '../../wire/audit-spans.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
@@ -110,6 +111,8 @@ export interface Story {
   readonly staff: readonly StaffCall[];
   /** Whether a limit has left older lines out. */
   readonly isCut: boolean;
+  /** The parts of the logs that were read, or that the limit has left out. */
+  readonly spans: readonly LogSpan[];
 }
 
 /** These limits apply to each node's copy of each log. */
@@ -129,25 +132,17 @@ export async function storyIn(
   after: LogPositions = {},
   limit: StoryLimit = NO_LIMIT,
 ): Promise<Story> {
-  const world = findWorld(folder);
-  const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === 'global' && isHere(world, name)) ?? [];
-  // A node that is being replaced briefly has no folder.
-  const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
   const history = new StaffHistory();
-  const copies = folders.flatMap((each) => [
-    ...Map.groupBy(
-      auditFilesBeyond(each, (log) => after[log]),
-      ({ group }) => group,
-    ),
-  ]);
+  const spans: LogSpan[] = [];
   let lines: readonly GroupAuditLine[] = [];
   let isCut = false;
-  for (const [group, files] of copies) {
+  for (const [group, files] of auditCopiesIn(folder, 'global', after)) {
     const found = await storyInCopy(subject, { group, files, history }, limit);
     lines = storyOf(subject, [...lines, ...found.lines]);
     isCut ||= found.isCut;
+    spans.push(...found.spans);
   }
-  return { lines, staff: history.of(subject, lines), isCut };
+  return { lines, staff: history.of(subject, lines), isCut, spans };
 }
 
 /** Reads one node's copy of one log, and adds its staff calls to `history`. */
@@ -163,20 +158,29 @@ async function storyInCopy(
   const newest = newestFiles(files, limit.bytes);
   const lines: GroupAuditLine[] = [];
   let isCut = newest.length < files.length;
+  const read = new ReadSpans(group, Math.max(0, files[0]?.place ?? 0));
   for await (const page of auditPages(newest)) {
+    read.note(page);
     for (const line of storyOf(subject, history.reading(page.map((each) => ({ group, ...each }))))) lines.push(line);
     if (lines.length <= limit.lines) continue;
     lines.splice(0, lines.length - limit.lines);
     isCut = true;
   }
-  return { lines, isCut };
+  return { lines, isCut, spans: read.all };
 }
 
-/** Yields all audit lines in these node folders, or only those after the given positions. */
-export function* linesOfNodes(folders: readonly string[], after: LogPositions = {}): Generator<GroupAuditLine> {
-  for (const folder of folders) {
-    for (const { group, line } of readAuditLog(folder, (log) => after[log])) yield { group, ...line };
-  }
+/** Lists the files of each log at each of this machine's nodes of one kind. */
+export function auditCopiesIn(
+  folder: string,
+  of: 'global' | 'region',
+  after: LogPositions = {},
+): readonly (readonly [string, readonly AuditFile[]])[] {
+  const world = findWorld(folder);
+  const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === of && isHere(world, name)) ?? [];
+  // A node that is being replaced briefly has no folder.
+  const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
+  const files = folders.map((each) => auditFilesBeyond(each, (log) => after[log]));
+  return files.flatMap((own) => [...Map.groupBy(own, ({ group }) => group)]);
 }
 
 function isAbout({ kind, id }: Subject, move: Move): boolean {

@@ -44,6 +44,7 @@ import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
 import { type EventCounts, exchangesFault, laterExchanges } from './later-exchanges.ts';
 import { laterMoves } from './later-moves.ts';
+import { noteRestore } from '../../adapters/node/audit-history.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
@@ -165,6 +166,12 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
     }
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
     const { sequence, timeMs, mark, stockEvents } = found;
+    noteRestore(
+      copies.map(({ data }) => data),
+      plan.name,
+      mark.sequence,
+      mark.timeMs,
+    );
     const settling = settlingCalls(plan, wanted.code);
     const counts = found.replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
     const jobs = counts.reduce(

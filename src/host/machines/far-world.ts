@@ -14,7 +14,7 @@ import { parseTopology, type Topology } from '../../services/topology/topology.t
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
 import { findWorld, TOPOLOGY_FILE } from '../world-folder.ts';
-import { speakerOf, trustedReports } from './certificate-rights.ts';
+import { speakerOf, storingHosts, trustedReports } from './certificate-rights.ts';
 
 const LOOK_MS_MAX = 2_000;
 /** This matches the timeout for a local supervisor. */
@@ -102,10 +102,11 @@ export const NO_REMOTE_ANSWERS = { reported: [], silent: [] } as const;
 
 /** Asks the other machines for data on their disks. `silent` lists the hosts that didn't answer. */
 export async function askFolders(
-  { machines, caller }: Others,
+  { machines, caller, topology }: Others,
   question: FolderQuestion,
 ): Promise<{ readonly reported: readonly MachineAnswer[]; readonly silent: readonly string[] }> {
-  const answers = await machines.askAll(question, FOLDER_MS_MAX);
+  // Gateways store nothing, so neither their answers nor their silence count.
+  const answers = await machines.askAll(question, FOLDER_MS_MAX, storingHosts(topology));
   caller.close();
   const reported = [...answers.values()].flatMap((answer) => (answer === undefined ? [] : [answer as MachineAnswer]));
   return { reported, silent: [...answers].filter(([, answer]) => answer === undefined).map(([host]) => host) };

@@ -32,6 +32,8 @@ import type { NodeFacts } from '../status/view.ts';
 import type { OwnFeatures } from '../code/world-change.ts';
 import { findWorld } from '../world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
+import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
+import type { LogSpan } from '../../wire/audit-spans.ts';
 
 export type MachineQuestion =
   /** The answer is a `MachineReport`. */
@@ -61,6 +63,8 @@ export type FolderQuestion =
       readonly after: LogPositions;
       readonly limit?: StoryLimit | undefined;
     }
+  /** Reads a player's chat messages from the audit logs of regions. */
+  | { readonly kind: 'said'; readonly player: number }
   /** Lists the checkpoints of the named region, or of all regions. */
   | { readonly kind: 'checkpoints'; readonly region?: string | undefined }
   /** Reports what `restore` would restore on that machine, and changes nothing. */
@@ -86,13 +90,15 @@ export type FolderQuestion =
   | { readonly kind: 'code'; readonly known: readonly string[] };
 
 export type MachineAnswer =
-  /** Earlier releases don't send `staff` and `isCut`. */
+  /** Earlier releases don't send `staff`, `isCut` and `spans`. */
   | {
       readonly kind: 'books';
       readonly lines: readonly GroupAuditLine[];
       readonly staff?: readonly StaffCall[];
       readonly isCut?: boolean;
+      readonly spans?: readonly LogSpan[];
     }
+  | ({ readonly kind: 'said' } & SaidBefore)
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
   | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
   | Restored
@@ -172,6 +178,7 @@ export async function answerMachine(
     case 'code':
     case 'log-files':
     case 'books':
+    case 'said':
     case 'lines':
     case 'checkpoints':
     case 'restorable':
@@ -191,6 +198,8 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
     switch (question.kind) {
       case 'books':
         return { kind: 'books', ...(await storyIn(folder, question.subject, question.after, question.limit)) };
+      case 'said':
+        return { kind: 'said', ...(await saidBefore(folder, question.player)) };
       case 'lines': {
         const world = findWorld(folder);
         return { kind: 'lines', page: world && (await new LogsInFolder(world).next(question.log, question.after)) };

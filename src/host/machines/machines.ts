@@ -179,8 +179,13 @@ export class Machines {
   }
 
   /** Returns each machine's answer by host, with `undefined` for a machine that didn't answer. */
-  async askAll(question: object, answerMs: number | ((host: string) => number)): Promise<ReadonlyMap<string, unknown>> {
-    const answers = this.#others().map(async (machine) => {
+  async askAll(
+    question: object,
+    answerMs: number | ((host: string) => number),
+    hosts?: ReadonlySet<string>,
+  ): Promise<ReadonlyMap<string, unknown>> {
+    const asked = this.#others().filter(({ host }) => hosts?.has(host) !== false);
+    const answers = asked.map(async (machine) => {
       const limitMs = typeof answerMs === 'number' ? answerMs : answerMs(machine.host);
       return [machine.host, await this.#ask(machine, question, limitMs)] as const;
     });

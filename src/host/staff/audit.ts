@@ -1,7 +1,7 @@
 // `bluemarble audit player 12`, `audit item 77` and `audit staff`: shows a history from all members' audit logs.
 //
-// Each member records the entries that it applies. So it lacks those that it received in a snapshot, but together the
-// members have them all. The world may be running or stopped. If it has an archive, that is read first, and the files
+// Each member records the entries that it applies. It copies the others from other members, and this command
+// reports what nobody has. The world may be running or stopped. If it has an archive, that is read first, and the files
 // only for newer entries.
 import { openArchive } from '../../adapters/archive/open.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
@@ -29,6 +29,9 @@ import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
+import type { LogSpan } from '../../wire/audit-spans.ts';
+import { mapGroupOf } from '../../services/topology/sites.ts';
+import { archivedSpans, missingHistory } from '../audit/missing-history.ts';
 
 /** One entry may hold a batch of many commands. */
 const IDS_SHOWN_MAX = 4;
@@ -60,20 +63,32 @@ export async function showAudit(
   }
   const subject = await subjectOf({ kind, of }, operatedWorld(folder), doors);
   if (typeof subject === 'number') return subject;
-  const { told, silent } = await storyAbout(
+  const { told, silent, missing } = await storyAbout(
     subject,
     { folder, others, topology: world?.topology ?? others?.topology },
     terminal,
   );
   const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
-  printResult(terminal, isJson, told, told.length === 0 ? [none] : told.map(textOf));
-  return reportSilentMachines(silent, terminal);
+  const isWhole = missing.length + silent.length === 0;
+  printResult(terminal, isJson, told, told.length === 0 && isWhole ? [none] : told.map(textOf));
+  return reportMissing({ silent, missing }, terminal);
+}
+
+/** Prints what a history lacks, and returns the exit code. */
+export function reportMissing(
+  { silent, missing }: Pick<MergedStory, 'silent' | 'missing'>,
+  terminal: Terminal,
+): number {
+  for (const sentence of missing) terminal.note(`${sentence}\n`);
+  return Math.max(reportSilentMachines(silent, terminal), missing.length === 0 ? 0 : EXIT_NOT_DONE);
 }
 
 export interface MergedStory {
   readonly told: readonly AuditLineWithStaff[];
   /** Lists the machines that didn't answer. */
   readonly silent: readonly string[];
+  /** Has a sentence for each other reason why the history is incomplete. */
+  readonly missing: readonly string[];
   /** Whether the limit has left older lines out. */
   readonly isCut: boolean;
 }
@@ -89,21 +104,27 @@ export async function storyAbout(
   terminal: Pick<Terminal, 'note'>,
   limit?: StoryLimit,
 ): Promise<MergedStory> {
-  const { lines, after, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
+  const { lines, after, spans, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after, limit });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
   const here = await storyIn(folder, subject, after, limit);
-  const story = withoutShardTransfers(
-    storyOf(
-      subject,
-      [here, ...elsewhere].reduce((all, found) => [...all, ...found.lines], lines),
-    ),
-  );
+  const isArchived = ({ group, order }: GroupAuditLine): boolean =>
+    spans.some((span) => span.log === group && span.after < order && order <= span.upTo);
+  const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
+  const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
+  const missing = missingHistory([...spans, ...here.spans], reported, (log) => mayBeIn(log, subject, topology));
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
-  return { told: withStaff(story, history.of(subject, story)), silent, isCut };
+  return { told: withStaff(story, history.of(subject, story)), silent, missing, isCut };
+}
+
+function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined): boolean {
+  if (topology === undefined) return true;
+  const group = topology.groups.find(({ name }) => name === log);
+  if (group === undefined || kind === 'player' || kind === 'item') return group !== undefined;
+  return group === mapGroupOf(topology) || (kind === 'staff' && group.features.includes('accounts'));
 }
 
 /** If the request names no subject, it prints why and returns an exit code. */
@@ -158,6 +179,8 @@ interface ArchivedStory {
   readonly staff: readonly StaffCall[];
   /** The audit logs can be skipped up to these positions. */
   readonly after: LogPositions;
+  /** The parts of the logs that the archive has. */
+  readonly spans: readonly LogSpan[];
 }
 
 /** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
@@ -166,7 +189,7 @@ async function archivedStory(
   { folder, topology }: { readonly folder: string; readonly topology: Topology | undefined },
   terminal: Pick<Terminal, 'note'>,
 ): Promise<ArchivedStory> {
-  const none = { lines: [], staff: [], after: {} };
+  const none = { lines: [], staff: [], after: {}, spans: [] };
   const address = topology?.engines?.archive;
   const { kind, id } = subject;
   if (topology === undefined || address === undefined) return none;
@@ -180,13 +203,16 @@ async function archivedStory(
           ? done([])
           : await archive.story({ kind, id });
     const staff = story.kind === 'done' ? await archivedStaff(archive, subject, story.value) : undefined;
-    if (places.kind === 'done' && story.kind === 'done' && staff !== undefined) {
-      const after = Object.fromEntries([...places.value].map(([log, { place }]) => [log, place]));
+    const gaps = staff && (await archive.gaps());
+    if (places.kind === 'done' && story.kind === 'done' && staff !== undefined && gaps?.kind === 'done') {
+      const spans = archivedSpans(places.value, gaps.value);
+      // The files are read from the archive's first gap on.
+      const after = Object.fromEntries(spans.filter((span) => span.after === 0).map(({ log, upTo }) => [log, upTo]));
       // Lines that were archived meanwhile are read from the audit log.
-      const known = story.value.filter(({ log, line }) => line.order <= (after[log] ?? 0));
-      return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after };
+      const known = story.value.filter(({ log, line }) => line.order <= (places.value.get(log)?.place ?? 0));
+      return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after, spans };
     }
-    terminal.note(`The archive doesn't answer, so this comes from the audit logs on this machine.\n`);
+    terminal.note(`The archive doesn't answer, so this comes from the nodes' audit logs.\n`);
     return none;
   } finally {
     await archive.close();

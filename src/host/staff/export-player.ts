@@ -14,17 +14,20 @@ import {
   STORE_AS_LOG,
 } from '../../wire/personal.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
-import { linesOfNodes } from '../audit/audit-lines.ts';
-import { storyAbout } from './audit.ts';
+import { missingHistory } from '../audit/missing-history.ts';
+import { saidBefore, saidInArchive } from '../audit/said-before.ts';
+import { type MergedStory, reportMissing, storyAbout } from './audit.ts';
 import { callAsOperator } from './calls.ts';
 import { readDescription } from './described-features.ts';
 import { wholeWorldIn } from './erasures.ts';
-import { openOthers, reportSilentMachines } from '../machines/far-world.ts';
+import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
 import { nameInRegion } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
-import { isHere, type World } from '../world-folder.ts';
+import type { World } from '../world-folder.ts';
+
+type Lacks = Pick<MergedStory, 'silent' | 'missing'>;
 
 interface ExportWish {
   /** Any name of the player. */
@@ -68,25 +71,34 @@ export async function exportPlayer(
       isFirst = false;
     }
   };
+  const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
+  const lacks: Lacks[] = [];
   for (const character of characters) {
     const hindrance = await printRows(world, { player: character, why, clock }, printer(character));
     if (hindrance !== undefined) {
       terminal.note(`\n${hindrance}\n`);
       return EXIT_NOT_DONE;
     }
-    for (const [log, rows] of saidBefore(world, character)) printer(character)(log, rows);
+    const said = await printSaid(world, character, printer(character));
+    if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
   }
-  const { history, silent } = await historyOf(characters, { folder, topology: world.topology }, terminal);
-  const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
+  const stories = await historyOf(characters, world, terminal);
+  const history = stories.flatMap(({ lines }) => lines);
+  const { silent, missing } = together([...lacks, ...stories]);
+  const incomplete = [...missing, ...silent.map((host) => `The data on ${host} is missing.`)];
+  const flag = incomplete.length === 0 ? '' : `"incomplete":${JSON.stringify(incomplete)},\n`;
   const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of, own)]));
   terminal.print(
-    `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
+    `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n${flag}"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
   );
-  const missing = reportSilentMachines(silent, terminal);
-  if (!world.topology.nodes.some(({ kind, name }) => kind === 'region' && !isHere(world, name))) return missing;
-  if (messages.size === 0 && !mayHaveChat(world.topology, own)) return missing;
-  terminal.note('Older chat messages that only other machines have are missing: run this there, too.\n');
-  return EXIT_NOT_DONE;
+  return reportMissing({ silent, missing }, terminal);
+}
+
+function together(all: readonly Lacks[]): Lacks {
+  return {
+    silent: [...new Set(all.flatMap(({ silent }) => silent))],
+    missing: [...new Set(all.flatMap(({ missing }) => missing))],
+  };
 }
 
 /** Reads the audit logs for each character. `silent` has the machines that didn't answer. */
@@ -98,7 +110,7 @@ async function historyOf(
   const others = await openOthers(folder);
   const stories = [];
   for (const character of characters) {
-    const { told, silent } = await storyAbout(
+    const { told, silent, missing } = await storyAbout(
       { kind: 'player', id: character },
       { folder, others, topology },
       terminal,
@@ -108,12 +120,9 @@ async function historyOf(
       ...(line.staff === undefined ? {} : { staff: shownTo(character, line.staff) }),
       ...(characters.length > 1 ? { character } : {}),
     }));
-    stories.push({ lines, silent });
+    stories.push({ lines, silent, missing });
   }
-  return {
-    history: stories.flatMap(({ lines }) => lines),
-    silent: [...new Set(stories.flatMap(({ silent }) => silent))],
-  };
+  return stories;
 }
 
 /** Returns false if no audit log can hold messages of the stock `chat`. A world that gave it up still has them. */
@@ -175,16 +184,25 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
   return `${log} doesn't answer, ${incomplete}. Repeat it once \`bluemarble status\` shows no problem.`;
 }
 
-/** Reads chat messages from this machine's audit logs, because regions drop old messages from their state. */
-function* saidBefore(
-  { folder, topology, here }: World,
+/** Prints the player's older chat messages from the audit logs of all machines. */
+async function printSaid(
+  world: World,
   player: number,
-): Generator<readonly [string, readonly PersonalRow[]]> {
-  const nodes = topology.nodes.filter(({ kind, name }) => kind === 'region' && isHere({ here }, name));
-  for (const { group, atMs, facts = [] } of linesOfNodes(nodes.map(({ name }) => `${folder}/${name}`))) {
-    for (const { of, key, row } of facts) {
-      if (of !== 'chat' || row?.['player'] !== player) continue;
-      yield [group, [{ of: 'chat', key: `${group}/${key}`, row: { ...row, timeMs: atMs } }]];
-    }
-  }
+  print: (log: string, rows: readonly PersonalRow[]) => void,
+): Promise<Lacks> {
+  const { folder } = world;
+  const others = await openOthers(folder);
+  const { reported, silent } =
+    others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'said', player });
+  const here = await saidBefore(folder, player);
+  const near = missingHistory(here.spans, reported).length === 0 ? [here] : [await saidInArchive(world, player), here];
+  for (const { rows } of [...near, ...reported.filter((answer) => answer.kind === 'said')])
+    for (const row of rows) print(row.log, [row]);
+  return {
+    silent,
+    missing: missingHistory(
+      near.flatMap(({ spans }) => spans),
+      reported,
+    ),
+  };
 }

@@ -13,7 +13,7 @@ const OPEN_MAX = 4_096;
 /** A longer reply counts as lost. */
 const PIECES_MAX = 64;
 
-type Serve = (body: Uint8Array) => Promise<Uint8Array>;
+type Serve = (body: Uint8Array, from: NodeId) => Promise<Uint8Array>;
 
 interface Open {
   readonly node: NodeId;
@@ -70,7 +70,7 @@ export class NodeRequests {
     const serve = this.#served.get(topic);
     if (serve === undefined || this.#serving >= OPEN_MAX) return;
     this.#serving += 1;
-    void serve(body)
+    void serve(body, from)
       .then((reply) => this.#reply(from, number, reply))
       .catch((cause: unknown) => this.#o.logger?.log('warn', 'request-failed', { from, topic, cause: String(cause) }))
       .finally(() => (this.#serving -= 1));

@@ -42,7 +42,9 @@ export const drainNodes: WishKind<DrainNodes> = {
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const revokes = facts.isRevised === true && facts.mayReturn !== true;
     const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
-    const marked = now.nodes.map((node) => (nodes.includes(node.name) ? { ...node, ...marks } : node));
+    const marked = now.nodes.map((node) =>
+      nodes.includes(node.name) ? { ...withHandOver(now, node, facts), ...marks } : node,
+    );
     // A gateway that has drained itself still has its certificate.
     const gone = nodes.filter((name) => revokes && !isKnown(name));
     const next = withoutDraining({ ...withRevoked(now, gone), nodes: marked }, facts);
@@ -90,6 +92,13 @@ export function withoutDrained(now: Topology, ids: readonly NodeId[]): Topology 
   const drained = [...(now.drained ?? []).filter((name) => !names.includes(name)), ...names].slice(-DRAINED_MAX);
   const revoked = gone.filter((node) => node.losesCertificate === true).map(({ name }) => name);
   return { ...withRevoked(now, revoked), nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
+}
+
+/** `history-keeper.ts` removes this mark once other nodes have the node's audit history. */
+function withHandOver(now: Topology, node: NodePlan, { isRevised }: WishFacts): NodePlan {
+  if (isRevised !== true || node.isDraining === true || node.isGateway === true) return node;
+  const held = logsOf(now).filter((log) => confirmedOf(log).includes(node.id));
+  return { ...node, handsOver: held.map(({ number }) => number) };
 }
 
 function unmarked({ isDraining: _, losesCertificate: _loses, handsOver: _logs, ...node }: NodePlan): NodePlan {

@@ -60,6 +60,8 @@ export function drainClauses(topology: Topology, draining: readonly NodePlan[]):
   const byNeed = Map.groupBy(draining, ({ id }) => logsNeeding(topology, id).join(', '));
   return [...byNeed].map(([logs, nodes]) => {
     const who = `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'}`;
+    if (logs === '' && nodes.some(({ handsOver }) => handsOver !== undefined))
+      return `${who} handing over the audit history`;
     return logs === '' ? `${who} leaving the world` : `${who} draining, and still in ${logs}`;
   });
 }
@@ -72,8 +74,8 @@ export function logsNeeding(topology: Topology, id: NodeId): readonly string[] {
 }
 
 /** Whether a draining node holds nothing any more. It stops then, and its drain can't be cancelled. */
-export function isDrained(topology: Topology, { id, isDraining }: NodePlan): boolean {
-  return isDraining === true && logsNeeding(topology, id).length === 0;
+export function isDrained(topology: Topology, { id, isDraining, handsOver }: NodePlan): boolean {
+  return isDraining === true && handsOver === undefined && logsNeeding(topology, id).length === 0;
 }
 
 /** Whether no log of a world with a map counts on this node yet. */

@@ -1,0 +1,136 @@
+// Audit logs in real files: how a node fills its gaps from others, and what readers learn while lines are missing.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+
+import { AuditHistoryFiles, noteRestore } from '../../../src/adapters/node/audit-history.ts';
+import { forgetErased, hasErasures } from '../../../src/adapters/node/audit-log-erasures.ts';
+import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { missingHistory } from '../../../src/host/audit/missing-history.ts';
+import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
+import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
+import { ReadSpans } from '../../../src/wire/audit-spans.ts';
+import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
+import { LOOKS } from '../../../src/wire/staff-records.ts';
+
+const LOG = 'economy';
+const gap = (order: number): AuditLine => markOf(RESUMED, order, order);
+const line = (order: number, why = 'a secret'): AuditLine => ({
+  ...gap(order),
+  call: 'who',
+  facts: [{ of: LOOKS, key: order, row: { player: 7, why } }],
+});
+
+function bench(t: TestContext) {
+  const served = new Map<string, (body: Uint8Array, from: NodeId) => Promise<Uint8Array>>();
+  const network = { repliesLeft: Infinity };
+  /** Each list is one file. Earlier releases wrote marks between other lines. */
+  const node = (...lists: readonly (readonly AuditLine[])[]) => {
+    const [id, folder] = [nodeId(served.size + 1), mkdtempSync(join(tmpdir(), 'bm-history-'))];
+    t.after(() => rmSync(folder, { recursive: true }));
+    for (const list of lists)
+      writeFileSync(auditFileOf(folder, LOG, list[0]?.order ?? 99), Buffer.concat(list.map(encodeLine)));
+    const files = new AuditHistoryFiles(folder);
+    const exchange = new HistoryExchange({
+      files,
+      appliedIn: () => 0,
+      compared() {},
+      requests: {
+        serve: (topic, serve) => void served.set(`${id} ${topic}`, serve),
+        ask: async (to, topic, body) =>
+          network.repliesLeft-- > 0 ? served.get(`${to} ${topic}`)?.(body, id) : undefined,
+      },
+    });
+    const lines = () => [...readAuditLog(folder)].map((each) => each.line);
+    return {
+      id,
+      folder,
+      files,
+      lines,
+      orders: () =>
+        lines()
+          .filter(({ call }) => call === 'who')
+          .map(({ order }) => order),
+      missing(): string {
+        const read = new ReadSpans(LOG, 0);
+        read.note(lines());
+        return missingHistory(read.all, []).join();
+      },
+      async copyFrom(...others: readonly { id: NodeId }[]): Promise<void> {
+        const reports = await exchange.reports(
+          LOG,
+          others.map((other) => other.id),
+        );
+        while (await exchange.copySome(LOG, reports));
+      },
+    };
+  };
+  return { node, network };
+}
+
+test('a node puts a whole history together from nodes that each have a part, while it writes', async (t) => {
+  const { node } = bench(t);
+  const [early, late] = [node([line(1), line(3), line(6)]), node([gap(4), line(6), line(9), line(12), line(20)])];
+  const fresh = node([gap(10), line(12)], []);
+  const write = fresh.files.open(LOG, (cause) => assert.fail(String(cause)));
+  for (const each of [gap(10), line(12), gap(20), line(21)]) write(each);
+  assert.match(fresh.missing(), /entries 1 to 10 of economy, 13 to 20 of economy/);
+  await fresh.copyFrom(late);
+  assert.match(fresh.missing(), /entries 1 to 4 of economy\./);
+  write(line(22));
+  write.close?.();
+  await fresh.copyFrom(late, early);
+  assert.deepEqual([fresh.orders(), fresh.missing()], [[1, 3, 6, 9, 12, 20, 21, 22], '']);
+});
+
+test('a copy that is cut off says what it lacks, and goes on later', async (t) => {
+  const { node, network } = bench(t);
+  const old = node(Array.from({ length: 300 }, (_, at) => line(at + 1, 'x'.repeat(at === 200 ? 900_000 : 5_000))));
+  const fresh = node([gap(300)]);
+  network.repliesLeft = 2;
+  await fresh.copyFrom(old);
+  assert.match(fresh.missing(), /entries 1\d\d to 300/);
+  network.repliesLeft = Infinity;
+  await fresh.copyFrom(old);
+  assert.deepEqual(fresh.lines(), old.lines());
+  assert.deepEqual(await new AuditHistoryFiles(fresh.folder).extent(LOG), { end: 300, gaps: [] });
+});
+
+test('trimmed lines are reported as missing, and no node fetches them again', async (t) => {
+  const { node } = bench(t);
+  const [whole, trimmed] = [node([line(1), line(5)]), node([line(1)], [line(5)])];
+  trimAuditLog(trimmed.folder, { mayGo: () => true });
+  await trimmed.copyFrom(whole);
+  assert.match(trimmed.missing(), /entries 1 to 4/);
+});
+
+test("an erasure also covers lines that arrive after it, from a node that hasn't erased them", async (t) => {
+  const { node } = bench(t);
+  const erasure = { ...line(6), call: EDIT_ROWS, facts: [{ of: ERASED, key: 7, row: {} }] };
+  const fresh = node([gap(5)], [erasure], [markOf(COVERED, 9, 9)]);
+  Array.from(forgetErased(fresh.folder));
+  await fresh.copyFrom(node([line(1), line(5)]));
+  assert.ok(hasErasures(fresh.folder));
+  Array.from(forgetErased(fresh.folder));
+  assert.deepEqual(fresh.lines().slice(0, 2), [line(1, ''), line(5, '')]);
+  assert.ok(!hasErasures(fresh.folder));
+});
+
+test("a region's restore leaves no gap, and hides none at a copy that was behind", (t) => {
+  const { node } = bench(t);
+  const copies = [node([line(1)]), node([line(1), line(5)])];
+  noteRestore(
+    copies.map(({ folder }) => folder),
+    LOG,
+    9,
+    9,
+  );
+  for (const { files } of copies) files.open(LOG, () => {})(gap(9));
+  assert.deepEqual(
+    copies.map((copy) => copy.missing() === ''),
+    [false, true],
+  );
+});
