@@ -48,8 +48,8 @@ test('a backup of a world on one machine contains its key', async (t) => {
 test("a service's Idempotency-Keys outlast a restart, but not `replace-key`", { skip: untilNight }, async (t) => {
   const folder = stoppedWorld(t);
   const secrets = () => {
-    const { sign, verify } = openSecrets(loadWorldKey(join(folder, KEY_FILE)));
-    return { ...plainSecrets(), sign, verify };
+    const { sign, verify, staff = null } = openSecrets(loadWorldKey(join(folder, KEY_FILE)));
+    return { ...plainSecrets(), sign, verify, staff };
   };
   const world = new SeedWorld({}, SHOP, undefined, () => ({ secrets: secrets() }));
   await world.ready();

@@ -1,14 +1,6 @@
 // Password hashes, signatures, the world's key and the log file, against real crypto and a real disk.
 import assert from 'node:assert/strict';
-import {
-  chmodSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -67,7 +59,7 @@ test('the world key is made once, for its owner only, and is then always the sam
   const folder = temporaryFolder(t);
   const file = join(folder, 'world.key');
   const made = loadOrCreateWorldKey(file);
-  assert.equal(made.length, 32);
+  assert.equal(made.length, 64);
   assert.deepEqual(loadOrCreateWorldKey(file), made);
   assert.deepEqual(readdirSync(folder), ['world.key']);
   if (process.platform !== 'win32') assert.equal(statSync(file).mode & 0o777, 0o600);

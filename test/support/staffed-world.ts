@@ -62,7 +62,13 @@ export class StaffedWorld {
   private constructor(own: readonly Feature[]) {
     const real = openSecrets(loadOrCreateWorldKey(join(this.folder, KEY_FILE)));
     // Commands sign with the real key. Real hashes of passwords would only cost time.
-    const secrets = { ...plainSecrets(), sign: real.sign, verify: real.verify, digest: real.digest };
+    const secrets = {
+      ...plainSecrets(),
+      sign: real.sign,
+      verify: real.verify,
+      staff: real.staff ?? null,
+      digest: real.digest,
+    };
     this.#secrets = secrets;
     for (const { name } of seedTopology({ world: 'seed' }).nodes) mkdirSync(join(this.folder, name));
     const fileOf = (log: string): string => join(this.folder, 'global-1', `books-${log}-${'0'.repeat(16)}.bin`);
