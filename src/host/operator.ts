@@ -4,13 +4,13 @@
 // malformed one gets a sentence, never an exception.
 import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { InvalidInputError, invariant } from '../base/errors.ts';
+import { InvalidInputError } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type LinkFault, linkFault } from '../wire/link-faults.ts';
 import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
 import { callOf } from '../world/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';
-import { type ChangeableWorld, type ChangeResult, leaderOf, notify } from './repair/changeable-world.ts';
+import { type ChangeableWorld, type ChangeResult } from './repair/changeable-world.ts';
 import type { Machines } from './machines/machines.ts';
 import { beginLogMove } from './repair/move-log.ts';
 import { FAULTS_MAX, type Network } from './faults/network.ts';
@@ -20,15 +20,17 @@ import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts'
 import { type Published, publishCode } from './publish/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
+import { askUntilClear, passing } from './repair/hindrances.ts';
+import { transferLeadership } from './repair/transferring.ts';
 import { saveCopies } from './checkpoints/restoring.ts';
-import { selectNodes, SELECTORS_MAX } from './selectors.ts';
+import { type Selection, selectNodes, SELECTORS_MAX } from './selectors.ts';
 import type { WorldView } from './status/view.ts';
+import type { LookOptions } from './status/watch.ts';
 import { missingStock } from './stock-in-world.ts';
 import { pauseUntil } from './waits.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
-const TRANSFER_MS_MAX = 2_000;
 /** For a leader to begin to move players, and for these to have their answers. */
 const BEGIN_MS_MAX = 5_000;
 const MOVE_MS_MAX = 60_000;
@@ -82,7 +84,7 @@ export interface Deed extends ChangeResult {
 export interface Operated extends SagaSources {
   readonly clock: Clock;
   /** A fresh look: an operator acts on what is now, not on what was a second ago. */
-  view(): Promise<WorldView>;
+  view(options?: LookOptions): Promise<WorldView>;
   nodeControl(name: string): NodeControl | undefined;
   readonly network: Network;
   /** Tells whether the world has a stock feature. It's absent in a fault test. */
@@ -153,10 +155,22 @@ export async function answerOperator(world: Operated, question: unknown): Promis
   const selectors = asked['nodes'];
   if (action === undefined || !isSelectors(selectors))
     return refused('The question is not one that this version knows.');
-  const selection = selectNodes(await world.view(), selectors);
+  const selection = await selectSoon(world, selectors);
   if (selection.kind !== 'nodes') return refusedFor(selection);
   const nodeControls = selection.names.flatMap((name) => world.nodeControl(name) ?? []);
   return { kind: 'acted', deeds: await Promise.all(nodeControls.map((nodeControl) => act(nodeControl, action))) };
+}
+
+/** Asks again, and waits, if a selector meets an election or a machine that was too slow for the first poll. */
+async function selectSoon(world: Operated, selectors: readonly string[]): Promise<Selection> {
+  const first = selectNodes(await world.view(), selectors);
+  const isSlow = first.kind === 'nodes' && first.names.some((name) => world.nodeControl(name)?.facts.isSlow === true);
+  if (first.kind !== 'nobody' && !isSlow) return first;
+  const { view } = await askUntilClear(world, (now) => {
+    const selection = selectNodes(now, selectors);
+    return selection.kind === 'nobody' ? passing(selection.sentence) : undefined;
+  });
+  return selectNodes(view, selectors);
 }
 
 async function act(nodeControl: NodeControl, action: NodeAction): Promise<Deed> {
@@ -285,10 +299,10 @@ async function transfer(world: ChangeableWorld, { group, node }: Asked): Promise
   return acted(node, { done: sentence === undefined, text: sentence ?? `${node} leads ${group}` });
 }
 
-function carryLog(world: ChangeableWorld, { group, to }: Asked): Answer {
+async function carryLog(world: ChangeableWorld, { group, to }: Asked): Promise<Answer> {
   if (typeof group !== 'string' || (to !== 'embedded' && to !== 'etcd'))
     return refused('Name a group, and embedded or etcd.');
-  return misnamedIn(world, { group }) ?? acted(group, beginLogMove(world, group, to));
+  return misnamedIn(world, { group }) ?? acted(group, await beginLogMove(world, group, to));
 }
 
 /** A group's name may stand where a region's does. */
@@ -394,22 +408,4 @@ function isHost(host: unknown): host is string {
 function isSelectors(value: unknown): value is readonly string[] {
   const isList = Array.isArray(value) && value.length > 0 && value.length <= SELECTORS_MAX;
   return isList && value.every((selector) => typeof selector === 'string');
-}
-
-/**
- * Whoever leads the group hands over; this asks and looks until it is so. `undefined` when it is done, else a sentence that says
- * why not.
- */
-async function transferLeadership(world: ChangeableWorld, group: string, name: string): Promise<string | undefined> {
-  const { groups, nodes } = world.topology();
-  const plan = groups.find((each) => each.name === group);
-  const target = nodes.find((each) => each.name === name);
-  invariant(target !== undefined && plan?.members.includes(target.id) === true, 'the node is a member of the group');
-  const leader = await leaderOf(world, group);
-  if (leader === name) return `${name} leads ${group} already.`;
-  if (leader === undefined) return `${group} has no leader at the moment: try again in a second.`;
-  notify(world, leader, { kind: 'transfer', group, nodes: [target.id] });
-  const isLeader = async (): Promise<boolean> => (await leaderOf(world, group)) === name;
-  if (await pauseUntil(world.clock, TRANSFER_MS_MAX, isLeader)) return undefined;
-  return `${name} didn't become leader of ${group}. It is too far behind, or doesn't answer.`;
 }

@@ -15,7 +15,7 @@ import {
   type Topology,
 } from '../../src/services/topology/topology.ts';
 import type { GroupStatus, NodeStatus } from '../../src/wire/status.ts';
-import { VirtualClock } from '../support/virtual-clock.ts';
+import { skippingClock } from '../support/skipping-clock.ts';
 
 /** Five global nodes: `auth` is on the first three, `guild` on the last three, `economy` and `world` on all. */
 const founded = parseTopology(seedTopology({ world: 'mars' }));
@@ -50,7 +50,14 @@ function statusesOf(topology: Topology, logs: Logs): ReadonlyMap<string, NodeSta
         }));
         return [
           name,
-          { node: id, groups: statuses, replaced: ageOf(topology), revision, staleLogIns: 0 } as unknown as NodeStatus,
+          {
+            node: id,
+            groups: statuses,
+            replaced: ageOf(topology),
+            revision,
+            staleLogIns: 0,
+            peersConnected: [],
+          } as unknown as NodeStatus,
         ];
       }),
   );
@@ -90,7 +97,7 @@ async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResu
     return { nodes, groups } as unknown as WorldView;
   };
   const world: ChangeableWorld = {
-    clock: new VirtualClock(),
+    clock: skippingClock({ nowMs: 0 }),
     topology: () => topology,
     view() {
       // The other one sees by the same rule what is in hand here.

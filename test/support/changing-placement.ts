@@ -91,6 +91,7 @@ export class ChangingPlacement implements ClusterPlacement {
       void (this.region = search(region, sought, cluster.nowMs));
     // It has lost the disk for which it was chosen.
     if (!primary.copy.isPrimary) return begin({ cause: 'failed', to: null });
+    if (!region.isBegun) return void (this.region = { ...region, isBegun: true });
     this.#leaseEndsMs = cluster.nowMs + LEASE_MS;
     primary.copy.lease(region.epoch, cluster.clockOf(primary) + LEASE_MS);
     const { committed, copies, learners } = primary.copy.status;

@@ -45,10 +45,10 @@ describe('a region', () => {
     assert.deepEqual(placed.eu, headed(6, 3));
   });
 
-  test('that never held anything begins anew when all its copies are blank', () => {
+  test('that never held anything begins anew when most of its copies are blank', () => {
     const placed = new Placed();
     placed.ask('wiped', { region: EU, epoch: 2, node: 8 });
-    for (const node of [8, 9]) placed.promise(node, at(0, 0), { isBlank: true });
+    placed.promise(8, at(0, 0), { isBlank: true });
     assert.deepEqual(placed.eu, headed(8, 2, 3));
     placed.promise(6, at(0, 0), { isBlank: true });
     assert.deepEqual(placed.eu, headed(8, 3));

@@ -8,17 +8,21 @@ import type { WishFacts } from '../../services/map/wish-kind.ts';
 import { awaitedBy, type MapWish, parseWish } from '../../services/map/wishes.ts';
 import type { MapResult } from '../../services/map/world-map.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import { RETURN_MS_MAX } from '../../services/zones/returning-players.ts';
 import { zoneOfSplit } from '../../services/zones/zone-edits.ts';
 import { problemsOf } from '../../wire/troubles.ts';
 import type { WishAnswer } from '../../wire/wish-answer.ts';
 import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
 
 /** An operator's question times out after 15 s. */
 const NODE_MS_MAX = 8_000;
+const START_MS_MAX = 3_000;
 const FORWARD_MS_MAX = 12_000;
+const CHOOSING: readonly MapWish['kind'][] = ['split-zone', 'drain-nodes', 'spread-logs', 'add-site', 'add-shard'];
 
 export type WishQuestion =
   /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
@@ -52,9 +56,12 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
     if (!(cause instanceof InvalidInputError)) throw cause;
     return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
   }
-  const view = await world.view();
-  if (question.kind === 'wish-progress') return progressOf(world.topology(), { ...question, wish }, view);
-  const busy = hindranceOf(world, wish, view) ?? emptySplit(world.topology(), wish, view);
+  if (question.kind === 'wish-progress') {
+    const now = await world.view();
+    return progressOf(world.topology(), { ...question, wish }, now);
+  }
+  const { view } = await askUntilClear(world, (now) => startingNode(wish, now), START_MS_MAX);
+  const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
   const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view);
   const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
@@ -108,13 +115,30 @@ function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: Wo
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */
-function emptySplit(topology: Topology, wish: MapWish, { regions }: WorldView): string | undefined {
+function emptySplit(world: WishedWorld, wish: MapWish, { regions }: WorldView): string | undefined {
   if (wish.kind !== 'split-zone' || wish.around !== null || (wish.map ?? null) !== null) return undefined;
+  if (hasJustFailedOver(world)) return undefined;
+  const topology = world.topology();
   const source = regions.find(({ region }) => region === wish.from);
   // A region with maps can give plots away without any player.
   const isEmpty = source?.isAnswering === true && source.players === 0 && source.instances === undefined;
   if (!isEmpty || source.zone?.isSpare === true || zoneOfSplit(topology, wish) !== undefined) return undefined;
   return `${wish.from} has no players to divide. Name the area that should move with --at`;
+}
+
+/** The players of the failed node may still be reconnecting. */
+function hasJustFailedOver(world: WishedWorld): boolean {
+  const sinceMs = world.clock.wallMs() - RETURN_MS_MAX;
+  const regions = [...(world.latest?.().statuses.values() ?? [])].flatMap(({ placement }) => placement?.regions ?? []);
+  return regions.some(({ appointments }) =>
+    appointments.some(({ cause, atMs }) => (cause === 'failed' || cause === 'left') && atMs > sinceMs),
+  );
+}
+
+/** A wish that chooses among the running nodes gives those that are starting a moment. */
+function startingNode({ kind }: MapWish, view: WorldView): Hindrance | undefined {
+  const starting = view.nodes.find(({ condition, isGateway }) => isStarting(condition) && isGateway !== true);
+  return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
 }
 
 async function forwarded({ machines }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {

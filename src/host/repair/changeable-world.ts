@@ -12,6 +12,7 @@ import type { Statuses } from '../status/awaited-members.ts';
 import type { Machines } from '../machines/machines.ts';
 import type { NodeControl, NodeProcess } from '../node-process.ts';
 import type { WorldView } from '../status/view.ts';
+import type { LookOptions } from '../status/watch.ts';
 import { pauseUntil } from '../waits.ts';
 import type { World } from '../world-folder.ts';
 
@@ -34,7 +35,8 @@ export interface WorldHome {
 export interface ChangeableWorld {
   readonly clock: Clock;
   topology(): Topology;
-  view(): Promise<WorldView>;
+  /** Polls all nodes and machines. */
+  view(options?: LookOptions): Promise<WorldView>;
   /** Returns the result of the latest poll, without sending requests. */
   latest?(): { readonly view: WorldView; readonly statuses: Statuses };
   /** Returns a group's voters and learners as its leader reports them, or `undefined` if it has no leader. */

@@ -8,6 +8,7 @@ import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operati
 import { hasMap } from '../../services/topology/growth.ts';
 import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
+import { absenceOf, askUntilClear } from './hindrances.ts';
 import { formatDuration } from '../duration.ts';
 import type { NodeProcess } from '../node-process.ts';
 import { pauseUntil } from '../waits.ts';
@@ -15,7 +16,11 @@ import { pauseUntil } from '../waits.ts';
 /** After this long, the result says that there is no leader yet. The members keep trying. */
 const LED_MS_MAX = 60_000;
 
-export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): ChangeResult {
+export async function beginLogMove(world: ChangeableWorld, name: string, to: LogHome): Promise<ChangeResult> {
+  const { refusal } = await askUntilClear(world, (view) => {
+    const { members = [] } = view.groups.find(({ group }) => group === name) ?? {};
+    return members.map((member) => absenceOf(view, member.name)).find(Boolean);
+  });
   const topology = world.topology();
   const group = topology.groups.find((plan) => plan.name === name);
   const { home } = world;
@@ -30,9 +35,13 @@ export function beginLogMove(world: ChangeableWorld, name: string, to: LogHome):
       text: "This world doesn't use etcd yet: stop it, and start it with --engine log=etcd://HOST:PORT.",
     };
   }
+  const nodeControls = group.members.flatMap((member) => home.nodeControl(nodePlan(topology, member).name) ?? []);
+  if (nodeControls.length < group.members.length)
+    return { done: false, text: `The log of ${name} can't move, because not all its nodes run on this machine.` };
+  if (refusal !== undefined) return { done: false, text: refusal };
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
-  if (!world.inHand.take(work)) return { done: false, text: 'Something else is being changed: wait until it is done.' };
-  void carry(world, { group, to, topology, home }).then((text) => {
+  if (!world.inHand.take(work)) return { done: false, text: `${world.inHand.work}: try again when that is done.` };
+  void carry(world, { group, to, topology, home, nodeControls }).then((text) => {
     world.inHand.release();
     world.event(text);
   });
@@ -44,16 +53,14 @@ interface LogMove {
   readonly to: LogHome;
   readonly topology: Topology;
   readonly home: WorldHome;
+  readonly nodeControls: readonly NodeProcess[];
 }
 
 /** Moves the log, and returns a sentence about the result. */
 async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
   const { clock } = world;
-  const { group, to, topology, home } = way;
+  const { group, to, topology, home, nodeControls } = way;
   const stays = `the log of ${group.name} stays where it is`;
-  const nodeControls = group.members.flatMap((member) => home.nodeControl(nodePlan(topology, member).name) ?? []);
-  if (nodeControls.length < group.members.length)
-    return `${stays}, because not all nodes of ${group.name} run on this machine`;
   const members = new Members(group, nodeControls);
   try {
     await members.all({ step: 'save' });

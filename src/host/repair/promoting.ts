@@ -6,7 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
-import { mapGroupOf } from '../../services/topology/sites.ts';
+import { mapGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import {
   type StrandedGroup,
@@ -16,6 +16,16 @@ import {
 } from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
 import { forgottenMoves } from './forgotten-moves.ts';
+import {
+  absenceOf,
+  askUntilClear,
+  conditionOf,
+  type Hindrance,
+  isStarting,
+  lasting,
+  leaderless,
+  passing,
+} from './hindrances.ts';
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -23,6 +33,7 @@ import { pauseUntil } from '../waits.ts';
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
 const TRIES_MAX = 5;
+const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble status` shows its lag.';
 
 export interface Promotion {
   readonly region: string;
@@ -33,13 +44,19 @@ export interface Promotion {
 /** `promotion` must name an existing region, and a node that holds a copy of it. */
 export async function promoteCopy(world: ChangeableWorld, promotion: Promotion): Promise<ChangeResult> {
   const { region, node, acceptLoss } = promotion;
-  const view = await world.view();
-  const placed = view.regions.find((each) => each.region === region);
+  let polls = 0;
+  const { view, refusal } = await askUntilClear(world, (now) => {
+    const isNeedless = polls++ === 0 && hasArrived(now, promotion);
+    return isNeedless
+      ? lasting(`${node} is already the primary of ${region}.`)
+      : hindranceOf(world.topology(), now, promotion);
+  });
+  if (refusal !== undefined) return refused(refusal);
+  if (hasArrived(view, promotion)) return { done: true, text: `${node} is primary of ${region}` };
+  const placed = regionIn(view, region);
   const target = world.topology().nodes.find(({ name }) => name === node);
   const witness = witnessFor(world.topology(), view, region);
-  invariant(placed !== undefined && target !== undefined, 'the region and the node are there');
-  const hindrance = hindranceOf(view, placed, promotion);
-  if (hindrance !== undefined) return refused(hindrance);
+  if (target === undefined) return refused(`${node} has left the world meanwhile.`);
   const statuses = world.latest?.().statuses ?? new Map();
   const forgotten = acceptLoss ? forgottenMoves(world.topology(), statuses, promotion) : undefined;
   if (forgotten !== undefined) return refused(forgotten);
@@ -64,7 +81,36 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   const often = tries === 1 ? '' : ` in ${tries} tries`;
-  return refused(`${node} didn't become primary of ${region}${often}. It is too far behind, or doesn't answer.`);
+  const why = hindranceOf(world.topology(), await world.view(), promotion)?.sentence ?? NOT_NEWEST;
+  return refused(`${node} didn't become primary of ${region}${often}. ${why}`);
+}
+
+function regionIn({ regions }: WorldView, name: string): RegionView {
+  const placed = regions.find(({ region }) => region === name);
+  invariant(placed !== undefined, 'the region is there');
+  return placed;
+}
+
+function hasArrived(view: WorldView, { region, node }: Promotion): boolean {
+  const placed = regionIn(view, region);
+  const living = livingCopies(view, placed);
+  return (
+    placed.primary === node &&
+    !placed.isSought &&
+    living.includes(node) &&
+    living.length >= majority(placed.copies.length)
+  );
+}
+
+/** Returns the nodes whose copies answer and have data. */
+function livingCopies(view: WorldView, { copies }: RegionView): readonly string[] {
+  return copies
+    .filter(({ name, last }) => last !== undefined && standingOf(view, name) !== 'failed')
+    .map(({ name }) => name);
+}
+
+function standingOf({ nodes }: WorldView, name: string): NodeView['standing'] {
+  return nodes.find((node) => node.name === name)?.standing;
 }
 
 /** Prefers a global node of the region's site, because the others may be cut off from it. */
@@ -75,28 +121,55 @@ function witnessFor({ nodes, regions }: Topology, view: WorldView, region: strin
   return (site === undefined ? undefined : running.find(isInSite)) ?? running[0];
 }
 
-function hindranceOf(
-  { nodes }: WorldView,
-  placed: RegionView,
-  { region, node, acceptLoss }: Promotion,
-): string | undefined {
-  const { copies, primary, isSought } = placed;
-  const hasFailed = (name: string): boolean => nodes.some((each) => each.name === name && each.standing === 'failed');
-  if (hasFailed(node))
-    return `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`;
-  const living = copies.filter(({ name, last }) => last !== undefined && !hasFailed(name)).length;
-  const isMajority = living >= majority(copies.length);
-  if (isMajority && primary === node && !isSought) return `${node} is already the primary of ${region}.`;
-  if (isMajority && acceptLoss) {
-    const lives = `${living} of ${copies.length} copies of ${region} run`;
-    return `${lives}, so you don't need to lose anything: leave --accept-loss out.`;
+function hindranceOf(topology: Topology, view: WorldView, promotion: Promotion): Hindrance | undefined {
+  const { region, node } = promotion;
+  const absence = absenceOf(view, node);
+  // A node that is starting may have opened its copy already.
+  if (absence !== undefined && !isAnswering(regionIn(view, region), node)) return absence;
+  const group = placementGroupOf(topology, topology.regions.find(({ name }) => name === region) ?? {});
+  const unled = group && leaderless(view, group.name);
+  if (unled !== undefined) return passing(`Can't promote ${node}, because ${unled.sentence}`);
+  if (standingOf(view, node) === 'failed')
+    return passing(
+      `Can't promote ${node}, because the global nodes can't reach it. Check it with \`bluemarble status\`.`,
+    );
+  return copiesHindrance(view, promotion);
+}
+
+/** An empty copy answers, too. */
+function isAnswering({ copies }: RegionView, node: string): boolean {
+  return copies.some(({ name, last, applied }) => name === node && (last ?? applied) !== undefined);
+}
+
+function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotion): Hindrance | undefined {
+  const placed = regionIn(view, region);
+  const { copies, primary = node, isSought } = placed;
+  const living = livingCopies(view, placed);
+  const run = `${living.length} of ${copies.length} copies of ${region} run`;
+  const silent = copies.map(({ name }) => name).filter((name) => !isAnswering(placed, name));
+  const undecided = silent.filter((name) => (standingOf(view, name) ?? 'failed') !== 'failed');
+  if (living.length >= majority(copies.length)) {
+    if (acceptLoss) return lasting(`${run}, so you don't need to lose anything: leave --accept-loss out.`);
+    if (isSought) return passing(`${region} is choosing a new primary: try again in a few seconds.`);
+    return living.includes(node)
+      ? undefined
+      : passing(`The copy of ${region} at ${node} is still empty. Try again when ${primary} has filled it.`);
   }
-  if (isMajority && isSought) return `${region} is choosing a new primary: try again in a second.`;
-  if (isMajority || acceptLoss) return undefined;
-  return (
-    `Refused: only ${living} of ${copies.length} copies of ${region} run, and ${majority(copies.length)} are needed. Start another copy. ` +
-    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}.`
-  );
+  const coming = silent.find((name) => isStarting(conditionOf(view, name)));
+  if (coming !== undefined)
+    return passing(
+      `Nothing needs to be lost yet: ${coming} is starting. If it can't, run \`bluemarble kill ${coming}\` first.`,
+    );
+  if (living.length + undecided.length >= majority(copies.length))
+    return passing(
+      `Nothing needs to be lost yet: the global nodes still hear ${undecided.join(' and ')}. Try from another machine.`,
+    );
+  if (acceptLoss) return undefined;
+  const sentence =
+    `Refused: only ${run}, and ${majority(copies.length)} are needed. Start another copy. ` +
+    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}.`;
+  // A copy that answers may be filled or trusted again in a moment.
+  return { sentence, mayPass: copies.length - silent.length >= majority(copies.length) };
 }
 
 /** Advises replacing the failed copies, because a single copy can't confirm writes. */
@@ -150,7 +223,9 @@ export async function rescueGroup(world: ChangeableWorld, wish: Rescue): Promise
 }
 
 async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescue): Promise<ChangeResult> {
-  const { groups, nodes } = await world.view();
+  const untilMs = world.clock.monotonicMs() + RESCUE_MS_MAX;
+  const { view, refusal: unsettled } = await askUntilClear(world, (now) => unsettledIn(world, now, group));
+  const { groups, nodes } = view;
   const topology = world.topology();
   const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
   const stranded = groupsWithoutMajority(topology, statuses);
@@ -170,16 +245,33 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const concerned = [wanted, ...others];
   const names = lost.map(({ name }) => name);
   if (!acceptLoss) return refused(`${concerned.map(lineOf).join('\n')}\n${adviceOn(names)}`);
-  if ([...statuses.values()].some(({ revision = 0 }) => revision > (topology.revision ?? 0)))
-    return refused('This machine is still catching up with the map: try again in a few seconds.');
+  if (unsettled !== undefined) return refused(unsettled);
   const elsewhere = world.inHandElsewhere?.();
-  return elsewhere === undefined ? goOnWithout(world, lost, { concerned, stranded }) : refused(busyWith(elsewhere));
+  return elsewhere === undefined
+    ? goOnWithout(world, lost, { concerned, stranded }, untilMs)
+    : refused(busyWith(elsewhere));
+}
+
+/** Finds what may change within seconds which members are lost. */
+function unsettledIn(world: ChangeableWorld, view: WorldView, group: string): Hindrance | undefined {
+  const topology = world.topology();
+  const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
+  if ([...statuses.values()].some(({ revision = 0 }) => revision > (topology.revision ?? 0)))
+    return passing('This machine is still catching up with the map: try again in a few seconds.');
+  const { silent = [] } = groupsWithoutMajority(topology, statuses).find((each) => each.group === group) ?? {};
+  const coming = silent.find(({ name }) => isStarting(conditionOf(view, name)));
+  if (coming !== undefined) return absenceOf(view, coming.name);
+  const heard = silent.find(({ id }) =>
+    [...statuses.values()].some(({ peersConnected }) => peersConnected.includes(id)),
+  );
+  return heard && passing(`Nothing needs to be lost: other nodes still hear ${heard.name}. Try from another machine.`);
 }
 
 async function goOnWithout(
   world: ChangeableWorld,
   gone: readonly NodePlan[],
   { concerned, stranded }: Readonly<Record<'concerned' | 'stranded', readonly StrandedGroup[]>>,
+  untilMs: number,
 ): Promise<ChangeResult> {
   const topology = world.topology();
   if (world.home === undefined) return refused("Members of this world can't be changed.");
@@ -193,7 +285,7 @@ async function goOnWithout(
   );
   const rescued = concerned.filter((each) => each.survivors.length > 0 || each.opener).map(({ group }) => group);
   const leaders = new Map<string, string>();
-  const isDone = await pollUntil(world, RESCUE_MS_MAX, async () => {
+  const isDone = await pollUntil(world, untilMs - world.clock.monotonicMs(), async () => {
     for (const { group, leader } of (await world.view()).groups) if (leader !== undefined) leaders.set(group, leader);
     return rescued.every((group) => leaders.has(group));
   });

@@ -4,7 +4,6 @@
 // is kept beside the new one. The topology records the replacement. All supervisors and running nodes then adopt it, so
 // no other node restarts. `finishing.ts` does the rest as soon as it can, and this file waits to report the progress.
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
-import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import { hasMap } from '../../services/topology/growth.ts';
@@ -12,8 +11,18 @@ import { replaceNode } from '../../services/topology/replacement.ts';
 import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
 import { exchangesIn } from '../status/awaited-members.ts';
-import { type ChangeableWorld, leaderOf, pollUntil } from './changeable-world.ts';
-import type { NodeCondition, RegionView, WorldView } from '../status/view.ts';
+import { type ChangeableWorld, pollUntil } from './changeable-world.ts';
+import {
+  askUntilClear,
+  conditionOf,
+  type Hindrance,
+  isStarting,
+  lasting,
+  leaderless,
+  passing,
+  SOON_MS,
+} from './hindrances.ts';
+import type { RegionView, WorldView } from '../status/view.ts';
 
 /** Most states transfer faster. After this, the replacement continues in the background, and another may start. */
 const CHANGE_MS_MAX = 120_000;
@@ -29,15 +38,19 @@ export async function beginReplacement(
   name: string,
   host?: string,
 ): Promise<string | undefined> {
-  const { inHand } = world;
+  const { clock, inHand } = world;
+  const [work, untilMs] = [`${name} is being replaced`, clock.monotonicMs() + SOON_MS];
+  // An operator who has lost a machine replaces its nodes one after the other.
+  const isFree = (): boolean => inHand.work === undefined || inHand.work === work;
+  if (!isFree()) await pollUntil(world, SOON_MS, isFree);
   // Take the lock before the first poll. Otherwise two simultaneous requests would both pass the checks.
-  if (!inHand.take(`${name} is being replaced`)) {
+  if (!inHand.take(work)) {
     return `${inHand.work ?? 'Another node is being replaced'}: try again when that is done.`;
   }
   let begun: Replacement | string;
   try {
     begun =
-      (await replacementHindrance(world, name)) ??
+      (await replacementHindrance(world, name, untilMs - clock.monotonicMs())) ??
       (await (hasMap(world.topology()) ? wishSuccessor : adoptSuccessor)(world, name, host));
   } catch (cause) {
     inHand.release();
@@ -152,57 +165,77 @@ function isAway(world: ChangeableWorld, id: NodeId): boolean {
   return world.nodeControl(name)?.facts.condition === 'away';
 }
 
-/** A group whose majority is up elects a leader in a fraction of this time. */
-const ELECTION_MS_MAX = 3_000;
-
-/** Returns why the node can't be replaced now, or `undefined` if it can. The node must exist. */
-export async function replacementHindrance(world: ChangeableWorld, name: string): Promise<string | undefined> {
+/** Asks the nodes, and returns why this one can't be replaced, or `undefined` if it can. */
+export async function replacementHindrance(
+  world: ChangeableWorld,
+  name: string,
+  waitMs?: number,
+): Promise<string | undefined> {
   const plan = world.topology().nodes.find((node) => node.name === name);
-  invariant(plan !== undefined, 'the node is there');
-  const reported = world.nodeControl(name)?.facts.condition;
-  // A node without a supervisor may still run and answer.
-  const seen = async (): Promise<NodeCondition | undefined> =>
-    (await world.view()).nodes.find((node) => node.name === name)?.condition;
-  const condition = reported === 'away' ? await seen() : reported;
-  if (condition !== 'down' && condition !== 'failed' && condition !== 'away') {
-    return `${name} is ${condition}. A replaced node never comes back, so stop it first with \`bluemarble kill ${name}\`.`;
-  }
-  const running = world.topology().nodes.filter((node) => world.nodeControl(node.name)?.facts.condition === 'up');
-  for (const group of concerned(world.topology(), plan, running)) {
-    // If the dead node was the leader, an election is running now.
-    const isLed = async (): Promise<boolean> => (await leaderOf(world, group)) !== undefined;
-    if (await pollUntil(world, ELECTION_MS_MAX, isLed)) continue;
-    return (
-      `Can't replace this node yet, because ${group} has no leader. Start most of its members. If they are gone for good, ` +
-      `\`bluemarble promote ${group} NODE\` first says what you would lose without them.`
-    );
-  }
-  const view = await world.view();
-  // The caller took the lock before this poll, so at most one of two machines proceeds.
+  if (plan === undefined) return `There is no node ${name}.`;
+  const judge = (view: WorldView): Hindrance | undefined =>
+    otherWork(world, plan) ??
+    signOfLife(world, plan) ??
+    groupHindrance(world, view, plan) ??
+    view.regions.map((region) => copyHindrance(view, region, name)).find(Boolean);
+  return (await askUntilClear(world, judge, waitMs)).refusal;
+}
+
+function otherWork(world: ChangeableWorld, { id, name }: NodePlan): Hindrance | undefined {
+  if (world.topology().nodes.every((node) => node.id !== id))
+    return lasting(`Another command has replaced or drained ${name} meanwhile. See \`bluemarble status\`.`);
+  // The caller took the lock before the poll, so at most one of two machines proceeds.
   const elsewhere = world.inHandElsewhere?.();
-  if (elsewhere !== undefined) return `${elsewhere}: try again when that is done.`;
-  return view.regions.map((region) => copyHindrance(view, region, name)).find((sentence) => sentence !== undefined);
+  return elsewhere === undefined ? undefined : lasting(`${elsewhere}: try again when that is done.`);
+}
+
+/** A node runs if its supervisor says so, if it answers, or if other nodes hear it. */
+function signOfLife(world: ChangeableWorld, { id, name, host }: NodePlan): Hindrance | undefined {
+  const condition = world.nodeControl(name)?.facts.condition;
+  const statuses = [...(world.latest?.().statuses ?? [])];
+  const isAnswering = statuses.some(([, { node }]) => node === id);
+  const stop = 'A replaced node never comes back, so stop it first';
+  if (condition !== 'down' && condition !== 'failed' && condition !== 'away') {
+    // A node with a damaged folder restarts a few times before its supervisor gives up.
+    const mayPass = isStarting(condition) || (condition === 'up' && !isAnswering);
+    return { sentence: `${name} is ${condition}. ${stop} with \`bluemarble kill ${name}\`.`, mayPass };
+  }
+  if (isAnswering) return passing(`${name} is up, although no supervisor reports it. ${stop} on ${host}.`);
+  const [hearer] = statuses.find(([, { peersConnected }]) => peersConnected.includes(id)) ?? [];
+  if (hearer === undefined) return undefined;
+  return passing(`${name} runs: this machine can't reach it, but ${hearer} can. ${stop} on ${host}.`);
+}
+
+function groupHindrance(world: ChangeableWorld, view: WorldView, plan: NodePlan): Hindrance | undefined {
+  const topology = world.topology();
+  const running = topology.nodes.filter((node) => world.nodeControl(node.name)?.facts.condition === 'up');
+  const found = concerned(topology, plan, running)
+    .map((group) => leaderless(view, group))
+    .find(Boolean);
+  return found && passing(`Can't replace this node yet, because ${found.sentence}`);
 }
 
 /** The primary fills an empty copy. Without a primary, the replacement would only cost the region a copy. */
 function copyHindrance(
-  { nodes }: WorldView,
+  view: WorldView,
   { region, primary, isSought, copies }: RegionView,
   name: string,
-): string | undefined {
+): Hindrance | undefined {
   if (!copies.some((copy) => copy.name === name)) return undefined;
   if (!isSought && primary !== undefined && primary !== name) return undefined;
-  const conditionOf = (other: string): NodeCondition | undefined =>
-    nodes.find((node) => node.name === other)?.condition;
-  const others = copies.map((copy) => copy.name).filter((other) => other !== name);
-  const away = others.filter((other) => conditionOf(other) !== 'up');
-  const isComing = others.some((other) => conditionOf(other) === 'starting');
-  if (away.length === 0 || isComing) {
-    return `${region} is choosing a new primary: try again in a few seconds.`;
-  }
-  return (
-    `Can't replace this node yet, because region ${region} has no primary to copy data from. Start ${away.join(' and ')}. If ` +
-    `they are gone for good, \`bluemarble promote ${region} NODE\` first says what you would lose.`
+  const others = copies.filter((copy) => copy.name !== name);
+  const isFit = (copy: RegionView['copies'][number]): boolean =>
+    copy.last !== undefined || isStarting(conditionOf(view, copy.name));
+  if (others.filter(isFit).length >= majority(copies.length))
+    return passing(`${region} is still choosing a new primary: try again in a few seconds.`);
+  const away = others.map((copy) => copy.name).filter((other) => conditionOf(view, other) !== 'up');
+  const cure =
+    away.length === 0
+      ? `Too many of its copies are empty, so start ${name}. If it's`
+      : `Start ${away.join(' and ')}. If they are`;
+  return passing(
+    `Can't replace this node yet, because region ${region} has no primary to copy data from. ${cure} ` +
+      `gone for good, \`bluemarble promote ${region} NODE\` first says what you would lose.`,
   );
 }
 

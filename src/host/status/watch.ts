@@ -17,11 +17,17 @@ import type { HoldingsTotals } from '../../wire/world-view.ts';
 import { holdingsTotals } from './audits.ts';
 
 const ANSWER_MS_MAX = 400;
+const PATIENT_MS_MAX = 1_500;
 const RECOUNT_MS_MAX = 5_000;
 /** A large state gets more time, because a node finishes its current count before it starts another. */
 const RECOUNT_TIMES = 3;
 /** Rates over shorter spans would be noise. A poll that comes sooner keeps the previous baseline. */
 export const RATE_MS_MIN = 500;
+
+export interface LookOptions {
+  /** Waits longer for each answer, so that a repair doesn't take a busy node for a dead one. */
+  readonly isPatient?: boolean;
+}
 
 export interface WatchOptions {
   /** The current topology. It changes when nodes are replaced in a running world. */
@@ -29,7 +35,7 @@ export interface WatchOptions {
   readonly clock: Clock;
   facts(): readonly NodeFacts[];
   /** Polls the other machines, which updates what `facts` returns about them. */
-  lookElsewhere?(): Promise<void> | undefined;
+  lookElsewhere?(answerMs: number): Promise<void> | undefined;
   linkFaults(): readonly string[];
   inHand(): string | undefined;
   crowd(): CrowdStats | undefined;
@@ -100,12 +106,13 @@ export class Watch {
    * Polls every node, and resolves within half a second with what happened since the last poll. The audits may be old.
    * `recount` requests fresh ones, which is slow for a large state.
    */
-  async look(recount: boolean = false): Promise<readonly Noticed[]> {
+  async look(recount: boolean = false, { isPatient = false }: LookOptions = {}): Promise<readonly Noticed[]> {
     const { topology } = this.#options;
     const audit = recount
       ? { path: '/v1/audit?fresh', answerMs: RECOUNT_MS_MAX + RECOUNT_TIMES * this.#longestCountMs }
       : { path: '/v1/audit', answerMs: ANSWER_MS_MAX };
-    const [sample] = await Promise.all([this.#ask(audit), this.#options.lookElsewhere?.()]);
+    const answerMs = isPatient ? PATIENT_MS_MAX : ANSWER_MS_MAX;
+    const [sample] = await Promise.all([this.#ask(audit, answerMs), this.#options.lookElsewhere?.(answerMs)]);
     const groups = topology.groups.map(({ name }) => name);
     const elections = noticed('election', this.#leaders.note(groups, sample));
     const differences = noticed('broken', this.#agreement.note(sample));
@@ -166,11 +173,11 @@ export class Watch {
     });
   }
 
-  async #ask(audit: Question): Promise<Sample> {
+  async #ask(audit: Question, answerMs: number): Promise<Sample> {
     const { topology, clock } = this.#options;
     const { world, nodes } = topology;
     const [statuses, audits] = await Promise.all([
-      askAll<NodeStatus>(world, nodes, { path: '/v1/status', answerMs: ANSWER_MS_MAX }),
+      askAll<NodeStatus>(world, nodes, { path: '/v1/status', answerMs }),
       askAll<NodeAudit>(world, nodes, audit),
     ]);
     return { atMs: clock.monotonicMs(), statuses, audits };

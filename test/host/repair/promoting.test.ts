@@ -7,7 +7,7 @@ import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
 import { promoteCopy, type Promotion } from '../../../src/host/repair/promoting.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
 import { type ChangeResult, OperationLock } from '../../../src/host/repair/changeable-world.ts';
-import { VirtualClock } from '../../support/virtual-clock.ts';
+import { skippingClock } from '../../support/skipping-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
 const TO_ASIA: Promotion = { region: 'eu', node: 'asia', acceptLoss: false };
@@ -23,12 +23,12 @@ function worldView(places: Places, placed: Partial<PlacedView> = {}): WorldView 
     const copies = region.copies.map((copy) => ({ ...copy, last: places[copy.name] }));
     return { ...region, copies, primary: 'eu', epoch: 2, isSought: false, ...placed };
   });
-  return { ...view, regions };
+  return { ...view, regions, groups: view.groups.map((group) => ({ ...group, leader: 'global-1' })) };
 }
 
-/** Placement appoints the old primary again `misses` times, and then the named node. */
-function promote(view: WorldView, promotion: Promotion, misses = 0): Promise<ChangeResult> {
-  const clock = new VirtualClock();
+/** Placement appoints the old primary again `misses` times, and then the named node. `atFirst` holds for 3 s. */
+function promote(view: WorldView, promotion: Promotion, misses = 0, atFirst?: WorldView): Promise<ChangeResult> {
+  const clock = skippingClock({ nowMs: 0 });
   let now = view;
   let asked = 0;
   const notify = (): void => {
@@ -50,11 +50,7 @@ function promote(view: WorldView, promotion: Promotion, misses = 0): Promise<Cha
       clock,
       nodeControl,
       topology: () => topology,
-      view: () => {
-        // The clock moves once the command waits for its next poll.
-        if (misses > 0) setImmediate(() => clock.advance(250));
-        return Promise.resolve(now);
-      },
+      view: () => Promise.resolve(clock.monotonicMs() < 3_000 ? (atFirst ?? now) : now),
       membersOf: () => undefined,
       adopt: () => assert.fail('no topology changes'),
       event: () => {},
@@ -117,4 +113,29 @@ test('a primary that is the last copy of its region is a trouble, and goes on wh
   const { done, text } = await promote(alone, { region: 'eu', node: 'eu', acceptLoss: true });
   assert.ok(done);
   assert.match(text, /^eu is primary of eu.*`bluemarble replace asia`/);
+});
+
+function withCondition(view: WorldView, name: string, condition: 'down' | 'starting'): WorldView {
+  return { ...view, nodes: view.nodes.map((node) => (node.name === name ? { ...node, condition } : node)) };
+}
+
+test('a promotion waits for an election and for a node that is starting', async () => {
+  const calm = worldView({ eu: 450, asia: 450 });
+  const electing = worldView({ eu: 450, asia: 450 }, { isSought: true });
+  const starting = withCondition(worldView({ eu: 450 }), 'asia', 'starting');
+  for (const atFirst of [electing, starting]) assert.ok((await promote(calm, TO_ASIA, 0, atFirst)).done);
+});
+
+test('no loss is accepted while a copy is coming back', async () => {
+  const atFirst = withCondition(worldView({ asia: 450 }), 'eu', 'starting');
+  const { text } = await promote(worldView({ eu: 455, asia: 450 }), { ...TO_ASIA, acceptLoss: true }, 0, atFirst);
+  assert.match(text, /you don't need to lose anything/);
+});
+
+test('a refused promotion names a stopped node, an empty copy or a group without a leader', async () => {
+  const view = worldView({ eu: 450, 'na-east': 450 });
+  assert.match((await promote(withCondition(view, 'asia', 'down'), TO_ASIA)).text, /`bluemarble restart asia`/);
+  assert.match((await promote(view, TO_ASIA)).text, /at asia is still empty/);
+  const groups = view.groups.map((group) => ({ ...group, leader: undefined }));
+  assert.match((await promote({ ...view, groups }, TO_ASIA)).text, /because world has no leader/);
 });

@@ -28,6 +28,11 @@ class World implements FinishableWorld {
   members: readonly number[] = ECONOMY;
   obeys = true;
   running: readonly string[] = [];
+  /** The nodes that don't answer, and those that the others hear. */
+  silent: readonly number[] = [2, 4, 5];
+  heard: readonly number[] = [];
+  /** Runs at each poll. */
+  polled: () => void = () => {};
   /** Nodes that were started again. */
   readonly restarts: string[] = [];
   readonly reported: string[] = [];
@@ -43,6 +48,7 @@ class World implements FinishableWorld {
   }
 
   view(): Promise<WorldView> {
+    this.polled();
     const leader = this.nowMs >= this.ledFromMs ? 'global-1' : undefined;
     const groups = this.#topology.groups.map(({ name }) => ({ group: name, leader, members: [] }));
     this.#finishing.goOn();
@@ -50,10 +56,12 @@ class World implements FinishableWorld {
   }
 
   latest(): ReturnType<FinishableWorld['latest']> {
-    const statuses = this.#topology.nodes.map(({ id: node, name }) => {
-      const groups = name === 'global-1' ? [{ group: 'economy', role: 'leader' }] : [];
-      return [name, { node, groups, peersConnected: [], replaced: this.#topology.retired?.length }] as const;
-    });
+    const statuses = this.#topology.nodes
+      .filter(({ id }) => !this.silent.includes(id))
+      .map(({ id: node, name }) => {
+        const groups = name === 'global-1' ? [{ group: 'economy', role: 'leader' }] : [];
+        return [name, { node, groups, peersConnected: this.heard, replaced: this.#topology.retired?.length }] as const;
+      });
     return { view: {} as WorldView, statuses: new Map(statuses) as never };
   }
 
@@ -127,15 +135,13 @@ test('a node that led is replaced once others lead its groups, and not where nob
   );
 });
 
-test('one node is replaced at a time: a second one is refused, and may follow once it is done', async () => {
+test('one node is replaced at a time: a second one waits for it, and a repeat is refused', async () => {
   const world = new World();
-  const [first, second] = await Promise.all([beginReplacement(world, 'global-4'), beginReplacement(world, 'global-5')]);
-  assert.equal(first, undefined);
-  assert.match(second ?? '', /^global-4 is being replaced: try again/);
-  await whenDone(world);
-  assert.deepEqual(world.topology().retired, [4]);
-
-  assert.equal(await beginReplacement(world, 'global-5'), undefined);
+  const [first, repeat, second] = await Promise.all(
+    ['global-4', 'global-4', 'global-5'].map((name) => beginReplacement(world, name)),
+  );
+  assert.deepEqual([first, second], [undefined, undefined]);
+  assert.match(repeat ?? '', /^global-4 is being replaced: try again/);
   await whenDone(world);
   assert.deepEqual(world.topology().retired, [4, 5]);
   assert.deepEqual(world.members, world.topology().groups.find(({ name }) => name === 'economy')?.members);
@@ -169,4 +175,26 @@ test("a dead founder of a site's group is replaced without a leader, but only wh
   assert.equal(await replacementHindrance(world, 'global-2'), undefined);
   world.running = ['global-1'];
   assert.match((await replacementHindrance(world, 'global-2')) ?? '', /site-eu has no leader/);
+});
+
+test('a replacement goes by a fresh poll, and not by what the supervisor remembers', async () => {
+  const world = new World();
+  world.polled = () => (world.running = ['global-2']);
+  assert.match((await replacementHindrance(world, 'global-2')) ?? '', /^global-2 is up/);
+  world.polled = () => (world.running = []);
+  assert.equal(await replacementHindrance(world, 'global-2'), undefined);
+});
+
+test("a node that comes back while the command waits for an election isn't replaced", async () => {
+  const world = new World();
+  world.ledFromMs = 1_000;
+  world.polled = () => (world.running = world.nowMs > 500 ? ['global-2'] : []);
+  assert.match((await beginReplacement(world, 'global-2')) ?? '', /^global-2 is up/);
+});
+
+test("a node isn't replaced while it answers, or while other nodes hear it", async () => {
+  const world = new World();
+  assert.match((await beginReplacement(world, 'global-3')) ?? '', /^global-3 is up, although no supervisor/);
+  world.heard = [2];
+  assert.match((await beginReplacement(world, 'global-2')) ?? '', /this machine can't reach it, but global-1 can/);
 });
