@@ -6,6 +6,7 @@ import { Network } from '../../src/host/faults/network.ts';
 import { NodeProcess } from '../../src/host/node-process.ts';
 import type { ChangeableWorld } from '../../src/host/repair/changeable-world.ts';
 import { viewOf, type WorldView } from '../../src/host/status/view.ts';
+import { skippingClock } from '../support/skipping-clock.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
@@ -25,7 +26,7 @@ function ask(
 ): Promise<Answer> {
   const nodeControl = (name: string): NodeProcess | undefined => nodeControls.get(name);
   const network = new Network({ topology, base: [], notify: () => {} });
-  const clock = new VirtualClock();
+  const clock = skippingClock({ nowMs: 0 });
   const counted = () => Promise.resolve([]);
   const world = { clock, view: () => Promise.resolve(view()), counted, nodeControl, network };
   return answerOperator(members === undefined ? world : { ...world, changeable: members }, question);
