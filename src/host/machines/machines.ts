@@ -118,7 +118,7 @@ export class Machines {
     return finishes !== undefined && isHere(finishes.names);
   }
 
-  /** Polls every other machine for what runs there. By default it takes less than half a second. */
+  /** Polls every other machine for what runs there. By default it takes less than half a second. A longer poll keeps no old report. */
   async look(answerMs: number = LOOK_MS_MAX): Promise<void> {
     const reports = new Map<string, MachineReport>();
     const silences = new Map<string, Silence>();
