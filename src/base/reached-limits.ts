@@ -19,8 +19,6 @@ export type Limit =
   | 'listed-holdings'
   | 'listed-rows'
   | 'devices'
-  | 'device-sessions'
-  | 'sign-outs'
   | 'cases'
   | 'evidence'
   | 'staff-looks';

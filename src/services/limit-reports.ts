@@ -28,10 +28,6 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'A player holds more than one answer can list. Nothing is lost, and the rest appears when they hold less',
   'listed-rows': 'An answer listed only its first rows. The rest appears once those are decided or have ended',
   devices: "A player's 17th device replaced the least recently used one, which must log in again",
-  'device-sessions':
-    'Signing a device out ended its last 8 sessions. Earlier ones may last up to a day. A new password ends them all',
-  'sign-outs':
-    "The list of sanctions is full, so players' own sign-outs end no session. If an account is stolen, run `bluemarble sign-out PLAYER --why stolen`",
   cases:
     'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble reports`',
   evidence:
@@ -41,7 +37,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
 };
 
 /** These cost stored records or safety. Ordinary play reaches the others, so they don't count against a world's health. */
-const TROUBLING: ReadonlySet<Limit> = new Set(['sign-outs', 'cases', 'evidence', 'staff-looks']);
+const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks']);
 
 /** Says what was dropped or cut, and what helps. */
 export function describeLimit({ limit, at }: Pick<ReachedLimit, 'limit' | 'at'>): string {

@@ -1,13 +1,12 @@
 // Gives a character the sanctions and the kind of session that its account has.
 //
 // `characters.ts` includes these parts. They work on the tables of `moderation` and `proofs`, in the same entry.
-import { noteLimit } from '../base/reached-limits.ts';
 import type { Capability } from '../authoring/capability.ts';
 import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { isInForce, MODERATION, type Sanction } from '../wire/sanction-calls.ts';
 import type { AccountBook } from './accounts.ts';
-import { type Desk, imposeAlone, SANCTIONS_MAX, signOutAlone, THE_PLAYER } from './moderation.ts';
+import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER } from './moderation.ts';
 import { sessionOf } from './proofs.ts';
 
 export interface CharacterSanctions {
@@ -41,8 +40,7 @@ export const characterSanctions: Capability<CharacterSanctions, 'linearizable'> 
         }
       },
       signOutAlone(character) {
-        if (list.count < SANCTIONS_MAX) signOutAlone(desk(), character, THE_PLAYER);
-        else noteLimit('sign-outs');
+        if (maySignOut(desk())) signOutAlone(desk(), character, THE_PLAYER);
       },
     };
   },

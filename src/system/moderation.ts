@@ -5,7 +5,7 @@
 // other logs, even after this log is restored from an older checkpoint.
 // A player has at most one ban, one mute and one hold. If there are two, the one that ends later stays, unless staff
 // `replace` it. These sanctions and sign-outs are written for all characters of an account, whichever one is named.
-import { firstWithin, noteLimit } from '../base/reached-limits.ts';
+import { firstWithin } from '../base/reached-limits.ts';
 import {
   type ContextOf,
   call,
@@ -21,6 +21,7 @@ import {
 import type { Capability } from '../authoring/capability.ts';
 import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
+import { sessionPlace } from '../wire/command.ts';
 import {
   ABOUT_MAX,
   aboutOf,
@@ -35,6 +36,7 @@ import {
 } from '../wire/sanction-calls.ts';
 import { staffName } from '../wire/staff-calls.ts';
 import { describedVersion } from '../world/feature-versions.ts';
+import { isRevised } from '../world/revision.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';
 import { otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
@@ -46,7 +48,7 @@ import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
 const DAY_MS = 86_400_000;
 /** Only a lead can decide longer bans. */
 export const BAN_MS_MAX: number = 30 * DAY_MS;
-/** At this limit, sign-outs aren't recorded. Manual bans never come near it, and always have room. */
+/** At this limit, ending one session ends all of that player's, which takes one row. Manual bans never come near it, and always have room. */
 export const SANCTIONS_MAX = 1_000_000;
 /** After a ban of this length, the player's guild gets a new leader. */
 export const GUILD_KEPT_MS: number = 14 * DAY_MS;
@@ -162,6 +164,18 @@ export function signOutAlone(state: SigningOut, player: number, by: string): voi
   imposeAlone(state, { kind: 'signed-out', player, session, reason: '', by, forMs: SESSION_OPEN_MS });
 }
 
+/** Before its revision, a log with a full list ignored players' own sign-outs. */
+export function maySignOut({ list, here }: Desk): boolean {
+  return list.count < SANCTIONS_MAX || isRevised(here);
+}
+
+/** An earlier sign-out stays as it is if it ends more sessions. */
+function endBefore(state: Desk, player: number, first: number): void {
+  const ending = { kind: 'signed-out', player, session: sessionPlace(first), call: '' } as const;
+  if ((state.list.get(aboutOf(ending))?.session ?? 0) >= ending.session) return;
+  imposeAlone(state, { ...ending, reason: '', by: THE_PLAYER, forMs: SESSION_OPEN_MS });
+}
+
 /** Ends one session. It may have opened those of other characters, so these end too, and renew through the account. */
 export function endSession(
   state: SigningOut,
@@ -176,6 +190,8 @@ export interface SessionEnder {
   /** Ends the player's sessions, except one that this entry opens. `by` names staff, whose calls always have room. */
   signOut(player: number, by?: string): void;
   endSession(player: number, session: number): void;
+  /** Ends all of the player's sessions that began before this one. */
+  endBefore(player: number, session: number): void;
   /** Ends the sessions of the account's later characters, so that they get new ones. */
   renewCharacters(account: number): void;
   hasEnded(player: number, session: number): boolean;
@@ -192,14 +208,18 @@ export const sessionEnder: Capability<SessionEnder, 'linearizable'> = {
     const sanctions = { of: (player: number) => list.by('player', player) };
     const change = (by: string, end: (state: Parameters<typeof signOut>[0]) => unknown): void => {
       (call as Call).lendTo(own);
-      if (by !== THE_PLAYER || list.count < SANCTIONS_MAX)
-        end({ list, accounts, now: own.nowMs, order: call.order, here: own.here, tell: () => undefined });
-      else noteLimit('sign-outs');
+      const state = { list, accounts, now: own.nowMs, order: call.order, here: own.here, tell: () => undefined };
+      if (by !== THE_PLAYER || maySignOut(state)) end(state);
     };
     return {
       signOut: (player, by = THE_PLAYER) => change(by, (state) => signOut(state, player, by)),
       endSession: (player, session) =>
-        change(THE_PLAYER, (state) => endSession(state, { player, session, by: THE_PLAYER })),
+        change(THE_PLAYER, (state) =>
+          list.count < SANCTIONS_MAX
+            ? endSession(state, { player, session, by: THE_PLAYER })
+            : signOut(state, player, THE_PLAYER),
+        ),
+      endBefore: (player, session) => change(THE_PLAYER, (state) => endBefore(state, player, session)),
       renewCharacters: (account) => change(THE_PLAYER, (state) => signOutOthers(state, account, THE_PLAYER)),
       hasEnded: (player, session) => hasEnded(sanctions, { player, session, nowMs: (call as Call).nowMs }),
     };

@@ -34,6 +34,7 @@ import { loginName } from '../wire/calls.ts';
 import { shape } from '../wire/call-shape.ts';
 import { BOUND_SESSIONS } from '../wire/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
+import { isRevised } from '../world/revision.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { staffName } from '../wire/staff-calls.ts';
@@ -263,12 +264,14 @@ const calls = desk
     ),
     endDevice: call(
       { takes: { ...inSession, ...number }, refuses: endDevice.refusals },
-      ({ devices, sessions }, { player, session, number }) => {
+      ({ devices, sessions, here }, { player, session, number }) => {
         if (sessions.hasEnded(player, session)) return reject('session-ended');
         const device = devices.get(number);
         if (device?.player !== player || device.isEnded) return reject('no-such-device');
         devices.update(number, { isEnded: true });
-        if (device.sessions.length === SESSIONS_MAX) noteLimit('device-sessions');
+        // The device may have opened more sessions than it remembers.
+        const oldest = device.sessions[SESSIONS_MAX - 1];
+        if (oldest !== undefined && isRevised(here)) sessions.endBefore(player, oldest);
         for (const each of device.sessions) sessions.endSession(player, each);
       },
     ),

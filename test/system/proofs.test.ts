@@ -247,6 +247,17 @@ test('earlier sessions of a device end with it, too', () => {
   assert.deepEqual(reasons, ['session-ended', 'session-ended', 'done']);
 });
 
+test("a thief can't keep a session by logging in more often than a device remembers", () => {
+  const desk = new Desk();
+  const first = desk.session('enterAsGuest', device('phone'));
+  const { player } = first;
+  for (let key = 1; key < 12; key++) valueOf(desk.serve('proofs.logInByDevice', keyOf('phone', key)));
+  const other = desk.session('open', { player, device: null });
+  desk.serve('proofs.endDevice', { player, number: desk.proofsOf(player).devices[0]?.number });
+  const reasons = [first, other].map(({ session }) => desk.reason('link', { ...google, player, session }));
+  assert.deepEqual(reasons, ['session-ended', 'done']);
+});
+
 test('staff sign a player out on all devices, and a stolen one opens nothing any more', () => {
   const desk = new Desk();
   const { player, session } = desk.session('enterAsGuest', device('phone'));
