@@ -30,8 +30,9 @@ export async function importTests(isWanted: (path: string) => boolean): Promise<
   }
 }
 
+/** Many tests of services run in simulated worlds, too. With them, both processes take about as long. */
 export function isOfSimulator(path: string): boolean {
-  return path.startsWith('test/sim/');
+  return path.startsWith('test/sim/') || path.startsWith('test/services/');
 }
 
 function namesIn(folder: string): readonly string[] {

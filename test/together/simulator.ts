@@ -1,4 +1,4 @@
-// Runs the simulator's pure tests in one process. They take as long as all other pure tests.
+// Runs the pure tests of the simulator and the services in one process.
 import { importTests, isOfSimulator } from './import-tests.ts';
 
 await importTests(isOfSimulator);
