@@ -127,7 +127,8 @@ export class Machines {
         const reply = await this.#options.caller.ask(machine, { kind: 'machine' }, answerMs);
         const { host } = machine;
         const answer = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : undefined;
-        const report = answer?.kind === 'machine' ? this.#completed(answer) : this.#lastOf(host, reply);
+        const last = (): MachineReport | undefined => (answerMs > LOOK_MS_MAX ? undefined : this.#lastOf(host, reply));
+        const report = answer?.kind === 'machine' ? this.#completed(answer) : last();
         if (report !== undefined) reports.set(host, report);
         else silences.set(host, silenceOf(reply));
         if (answer?.kind === 'machine') this.#misses.delete(host);

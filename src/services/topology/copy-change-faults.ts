@@ -6,11 +6,11 @@ import type { Topology } from './topology.ts';
 const STORE_COPIES_MIN = 3;
 
 /** Returns one sentence for each fault. */
-export function copyChangeFaults({ nodes, regions, store = [], storeWanted }: Topology): readonly string[] {
+export function copyChangeFaults({ nodes, regions, store, storeWanted }: Topology): readonly string[] {
   const isStray = (id: NodeId): boolean => !nodes.some((node) => node.id === id && node.kind === 'region');
   const misnamed = regions.filter((plan) => isZone(plan) && !plan.name.endsWith(`-${plan.number}`));
-  const isStoreSmall =
-    storeWanted !== undefined && new Set(storeWanted).size < Math.max(STORE_COPIES_MIN, storeWanted.length);
+  const goal = storeWanted ?? store;
+  const isStoreSmall = goal !== undefined && new Set(goal).size < Math.max(STORE_COPIES_MIN, goal.length);
   return [
     ...misnamed.map(
       ({ name, number }) => `Zone ${name} might meet the files of an earlier zone: end its name in -${number}.`,
@@ -18,7 +18,7 @@ export function copyChangeFaults({ nodes, regions, store = [], storeWanted }: To
     ...regions.flatMap(({ name, admitted = [] }) =>
       admitted.filter(isStray).map((id) => `Region ${name} still has a copy on node ${id}: wait until it has left.`),
     ),
-    ...[...new Set([...store, ...(storeWanted ?? [])])]
+    ...[...new Set([...(store ?? []), ...(storeWanted ?? [])])]
       .filter(isStray)
       .map((id) => `The store is on node ${id}: name a node of kind region.`),
     ...(isStoreSmall ? [`The store needs at least ${STORE_COPIES_MIN} copies, each on a node of its own.`] : []),

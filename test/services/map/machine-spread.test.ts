@@ -12,6 +12,8 @@ import { storeCopies } from '../../../src/services/store/store-plan.ts';
 import { machineLosses } from '../../../src/services/topology/machine-losses.ts';
 import { foundedOn } from '../../../src/services/topology/spread-copies.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
+import { openCopyStorage } from '../../support/copy-storage.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { SPLIT } from '../../support/edge-world.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -39,6 +41,10 @@ function wished(now: Topology, wish: MapWish, downHosts: string = ''): Topology 
   return typeof next === 'string' ? assert.fail(next) : next;
 }
 
+function worldOf(topology: Topology): ChangingWorld {
+  return new ChangingWorld(topology, [], undefined, () => ({ openStore: () => openCopyStorage(new VirtualDisk()) }));
+}
+
 /** Kills a machine. A new player then registers, writes to each region, and reads most copies of the store. */
 async function playWithout(world: ChangingWorld, host: string): Promise<void> {
   const { nodes, groups, regions } = world.topology;
@@ -64,7 +70,7 @@ for (const host of ['a', 'b', 'c']) {
     `the default world on three machines plays on without ${host}`,
     { skip: host !== 'c' && untilNight },
     async () => {
-      const world = new ChangingWorld(THREE);
+      const world = worldOf(THREE);
       await world.ready();
       await world.clock.live(2_000);
       await playWithout(world, host);
@@ -80,7 +86,7 @@ test('founding spreads the default world over any number of machines from three 
 });
 
 test('a world that was placed by hand names its weak machine, and survives it after a spread', async () => {
-  const world = new ChangingWorld(placedByHand('accabcabc'));
+  const world = worldOf(placedByHand('accabcabc'));
   assert.equal(plannedRisks(world.topology)[0], "Losing c would stop auth, na-west, eu, the store's quorum calls.");
   await world.ready();
   await world.change((now) => wished(now, SPREAD));
