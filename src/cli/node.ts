@@ -75,6 +75,8 @@ import { version } from './version.ts';
 import { keepFolderOutOfGit } from '../adapters/node/keep-out-of-git.ts';
 import { sharedHalfOf } from '../adapters/node/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
+import { NodeSkips } from '../host/hangs/node-skips.ts';
+import { CodeLoader, type LoadOrder, type NodePorts } from '../host/publish/code-loader.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -156,7 +158,9 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   parent?.listen({ message: (message) => gate.command(message), closed: () => undefined });
   const store = incarnationFile(options.data);
   const incarnations = new Incarnations({ topology, self: plan.id, store, entropy: systemEntropy });
-  const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations });
+  const worldFolder = dirname(resolve(options.topologyFile));
+  const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
+  const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
   const doors: NodeDoors = {
     clock: systemClock,
     entropy: systemEntropy,
@@ -176,31 +180,68 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   };
   const setting = { topology, ...code, node: plan.id, doors, isApart: parent === undefined || options.isApart };
   const node = startWorldNode(setting, version());
+  const ports = portsOf(node, { options, plan, proofs, logger }, () => ({ code: live.taken, ...loader.status }));
+  const published = { folder: worldFolder, live, node };
+  const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
+  const takeSkips = (): void => acceptSkips(skips, { node, plan, peers, logger });
   const closed = (): unknown => options.isApart || node.worldEnds();
-  const published = { folder: dirname(resolve(options.topologyFile)), live, node };
-  parent?.listen({ message: (message) => heard(node, { parent, published, code }, message), closed });
-  const playersPort = node.players === undefined ? undefined : options.playersPort;
-  const served = {
-    host: plan.host,
-    logger,
-    routes: { ...routesOf(node), status: () => ({ ...node.status(), code: live.taken, playersPort }) },
-    ...(node.players === undefined ? {} : { players: node.players }),
-    ...fromOutside(node, options),
-    certificate: proofs.players,
-  };
-  const servers = [
-    await openHttp({ ...served, port: plan.httpPort, supervisors: forSupervisors(node, proofs.key) }),
-    ...(playersPort === undefined ? [] : [await openHttp({ ...served, port: playersPort, isPublic: true })]),
-  ];
+  parent?.listen({
+    message: (message) => heard(node, { parent, published, code, loader, takeSkips }, message),
+    closed,
+  });
+  // Nobody has listened for the supervisor's message so far.
+  takeSkips();
+  await ports.open();
   startForgetting(options.data, { clock: systemClock, logger });
   endInOrder(logger, parent, async () => {
     await node.stop();
-    await Promise.all(servers.map((server) => server.close()));
+    await ports.close();
     folder.release();
   });
   await node.whenReady();
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });
+}
+
+function acceptSkips(
+  skips: NodeSkips,
+  o: { readonly node: WorldNode; readonly plan: NodePlan; readonly peers: OpenedPeers; readonly logger: OwnedLogger },
+): void {
+  const { node, plan, peers, logger } = o;
+  const holders = skips.refresh(node.topology());
+  if (holders.includes(plan.name)) endBroken(logger, 'An entry of this node was skipped, so the node restarts.');
+  if (holders.length > 0) peers.reconnect(holders);
+}
+
+/** `more` returns what only this process can add to the node's status. */
+function portsOf(
+  node: WorldNode,
+  o: {
+    readonly options: NodeOptions;
+    readonly plan: NodePlan;
+    readonly proofs: NodeCredentials;
+    readonly logger: OwnedLogger;
+  },
+  more: () => object,
+): NodePorts {
+  const { options, plan, proofs, logger } = o;
+  const playersPort = node.players === undefined ? undefined : options.playersPort;
+  const served = {
+    host: plan.host,
+    logger,
+    routes: { ...routesOf(node), status: () => ({ ...node.status(), ...more(), playersPort }) },
+    ...(node.players === undefined ? {} : { players: node.players }),
+    ...fromOutside(node, options),
+    certificate: proofs.players,
+  };
+  const servers: Awaited<ReturnType<typeof openHttp>>[] = [];
+  return {
+    async open() {
+      servers.push(await openHttp({ ...served, port: plan.httpPort, supervisors: forSupervisors(node, proofs.key) }));
+      if (playersPort !== undefined) servers.push(await openHttp({ ...served, port: playersPort, isPublic: true }));
+    },
+    close: async () => void (await Promise.all(servers.splice(0).map((server) => server.close()))),
+  };
 }
 
 /** A node that restarts must know every log that its folder may hold, so the map goes to disk first. */
@@ -349,17 +390,26 @@ async function readWorld({
 /** What the supervisor says: that the world ends, which its own end means too, or what an operator wants. */
 function heard(
   node: WorldNode,
-  o: { readonly parent: ParentLink; readonly published: PublishedTo; readonly code: WorldCode },
+  o: {
+    readonly parent: ParentLink;
+    readonly published: PublishedTo;
+    readonly code: WorldCode;
+    readonly loader: CodeLoader;
+    takeSkips(): void;
+  },
   message: unknown,
 ): void {
   const { parent, published } = o;
   if (typeof message !== 'object' || message === null || !('kind' in message)) return;
   if (message.kind === 'publish') {
     const step = message as PublishStep & { readonly number: number };
-    return void takePublished(step, published).then((answer) =>
-      parent.report({ kind: 'answer', number: step.number, answer: answer ?? null }),
-    );
+    const loaded = step.isSlow === true ? o.loader.load({ ...step, mayLead: true }) : Promise.resolve();
+    return void loaded
+      .then(() => takePublished(step, published))
+      .then((answer) => parent.report({ kind: 'answer', number: step.number, answer: answer ?? null }));
   }
+  if (message.kind === 'load') return void o.loader.load(message as LoadOrder);
+  if (message.kind === 'skips') return o.takeSkips();
   if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
   if (message.kind === 'wish') return void changeMap(node, o, message as WishMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
@@ -404,6 +454,7 @@ function openLinks(o: {
   readonly logger: OwnedLogger;
   readonly gate: FaultGate;
   readonly incarnations: Incarnations;
+  readonly skips: NodeSkips;
 }): Promise<OpenedPeers> {
   const { topology, plan, proofs, logger, gate, incarnations } = o;
   const { key, wire } = proofs;
@@ -418,6 +469,7 @@ function openLinks(o: {
     nodes: plansOf(topology),
     dial: wanted.map(({ id }) => id),
     folders: incarnations,
+    skipMark: () => o.skips.mark,
     gate,
     wire,
     logger,

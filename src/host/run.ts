@@ -50,6 +50,11 @@ import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './grow
 import { loadWorldKey } from '../adapters/node/world-key.ts';
 import { withMovedRevoked } from '../services/topology/revocations.ts';
 import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
+import type { Hang } from '../wire/hangs.ts';
+import { HangWatch } from './hangs/hang-watch.ts';
+import { MachineSkips } from './hangs/machine-skips.ts';
+import { SkipDesk } from './hangs/skip-desk.ts';
+import { hangText } from './status/hanging-rules.ts';
 
 const LOOK_EVERY_MS = 1_000;
 const STALE_MS = 5_000;
@@ -99,6 +104,10 @@ export class Run {
   readonly #backup: BackupPart;
   readonly #playersPorts = new PlayersPorts();
   #finishing: ReplacementDriver | undefined;
+  readonly #hangs: HangWatch;
+  readonly #skips: MachineSkips;
+  #skipDesk: SkipDesk | undefined;
+  #hasHung = false;
   #isEnding = false;
   #isChanging: boolean;
 
@@ -133,7 +142,18 @@ export class Run {
       clock: doors.clock,
       start: ({ name }, listener) => this.#startNode(name, listener),
       notify: (event) => this.#notify(event),
+      // Nobody watches a run that ends by the clock.
+      awaitsOperator: () => this.#hasHung && options.forMs === undefined,
       ...(here === undefined ? { giveUp: (names) => this.#giveUp(names) } : {}),
+    });
+    const facts = (): readonly NodeFacts[] => this.#supervisor.facts;
+    this.#hangs = new HangWatch({ folder, clock: doors.clock, facts, found: (node, hang) => this.#hung(node, hang) });
+    this.#skips = new MachineSkips({
+      folder,
+      topology: now,
+      hangs: this.#hangs,
+      nodeControl: (name) => this.#supervisor.nodeControl(name),
+      isEnding: () => this.#isEnding || this.isStopping,
     });
     this.#backup = new BackupPart({ folder, clock: doors.clock, facts: () => this.#supervisor.facts });
   }
@@ -155,6 +175,7 @@ export class Run {
   async toItsEnd(): Promise<number> {
     this.#stops.onSecond(() => this.#abort());
     this.#backup.start();
+    this.#hangs.start();
     try {
       await this.#apart?.openDoor((question, holder) =>
         answerHolder(this.#guarded(), question, holder).catch((cause) => this.#failed(cause)),
@@ -165,6 +186,7 @@ export class Run {
       this.#show.report(report);
       return report.ok ? EXIT_OK : EXIT_BROKEN;
     } finally {
+      await this.#hangs.stop();
       this.#show.leaveScreen();
       this.#crowd?.abort();
       this.#stopBots?.();
@@ -185,6 +207,8 @@ export class Run {
     if (said !== undefined) return said;
     const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#doors.clock));
     if (relayed !== undefined) return relayed;
+    const skipped = await this.#skipDesk?.answer(question);
+    if (skipped !== undefined) return skipped;
     const watch = this.#watch;
     if (watch === undefined) {
       const kind = isWishQuestion(question) ? 'later' : 'refused';
@@ -295,7 +319,7 @@ export class Run {
 
   /** Of all nodes, in the order of the topology. */
   #facts(): readonly NodeFacts[] {
-    const { facts } = this.#supervisor;
+    const { facts } = this.#hangs;
     if (this.#apart === undefined) return facts;
     // The place of a node that ran here may be on another machine by now.
     const all = [...facts.filter(({ name }) => isHere(this.#world, name)), ...this.#apart.machines.facts];
@@ -309,7 +333,7 @@ export class Run {
       folder: this.#world.folder,
       report: () => {
         const { topology, own, stock, published } = this.#world;
-        const { facts: nodes } = this.#supervisor;
+        const { facts: nodes } = this.#hangs;
         const inHand = this.#inHand.work;
         return {
           kind: 'machine',
@@ -318,6 +342,7 @@ export class Run {
           inHand,
           finishes: true,
           relays: true,
+          skips: this.#skips.all,
           apiLevel: NEWEST_API_LEVEL,
           topology,
           own,
@@ -354,7 +379,7 @@ export class Run {
     this.#show.ready(formatDuration(startMs));
     await this.#openPage();
     if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
-    const watch = early ?? this.#openEyes();
+    const watch = this.#watch ?? this.#openEyes();
     const crowd = letCrowdIn(
       { ...this.#options, folder },
       {
@@ -401,7 +426,14 @@ export class Run {
     });
     this.#watch = watch;
     this.#finishing = new ReplacementDriver(this.#changeable(watch));
-    const near = new NearWatch({ watch, local: this.#local, machines: this.#apart?.machines });
+    this.#skipDesk = new SkipDesk({
+      here: this.#skips,
+      machines: this.#apart?.machines,
+      world: () => this.#world,
+      view: () => this.#look(watch),
+      event: (text) => this.#show.event(text),
+    });
+    const near = new NearWatch({ watch, skips: this.#skips, local: this.#local, machines: this.#apart?.machines });
     this.#looks = repeat(this.#doors.clock, LOOK_EVERY_MS, async () => {
       const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
       if (!isWatched && (await near.isEnough())) this.#show.ownNodes(this.#supervisor.facts, watch.upMs);
@@ -417,6 +449,7 @@ export class Run {
     this.#finishing?.goOn();
     const world = this.#changeable(watch);
     const steps = [this.#local.learnFromNodes(watch.statuses), catchUp(world, this.#local.learner), keepUp(world)];
+    steps.push(this.#skips.catchUp(this.#apart?.machines.reports));
     Promise.all(steps).catch((cause: unknown) => this.#failed(cause));
     return watch.view;
   }
@@ -459,7 +492,15 @@ export class Run {
     });
   }
 
+  /** Nodes that hang in their replay never get ready, and the operator's commands must work all the same. */
+  #hung(node: string, hang: Hang): void {
+    this.#hasHung = true;
+    this.#happened('broken', `${node}: ${hangText(this.#world.topology, hang)}`);
+    if (this.#watch === undefined) this.#openEyes();
+  }
+
   #notify({ node, kind, words }: ProcessEvent): void {
+    if (kind === 'restarting') this.#hangs.ended(node);
     if (kind === 'ready' && this.#watch === undefined) {
       const { facts } = this.#supervisor;
       const up = facts.filter(({ condition }) => condition === 'up').length;

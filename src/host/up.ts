@@ -188,7 +188,7 @@ function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs 
   return [
     'The next start changes this world:',
     ...changes.map((line) => `  ${line}`),
-    ...logs.flatMap(logLines),
+    ...logs.flatMap((log) => logLines(log)),
     ...lossLines(logs),
     ...untried.map((log) => `${log} wasn't tried. Run this command on a machine that has its rows, too.`),
   ];

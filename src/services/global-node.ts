@@ -25,6 +25,7 @@ import { hasMap } from './topology/growth.ts';
 import { shardsOf } from './topology/surroundings.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
+import { handOverGroups } from './groups/hand-over-groups.ts';
 
 const SEED_BYTES = 16;
 /** What a node says of players and regions that has neither. */
@@ -78,6 +79,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     audit: (fresh) => auditor.audit(fresh),
     read: (log, query) => [...groups.values()].find(({ name }) => name === log)?.read(query),
     seesMajority: () => witness.seesMajority,
+    handOver: () => handOverGroups(groups, setting),
     worldEnds: () => witness.stop(),
     async stop() {
       for (const part of [clusterJoin, held, changes, outboxes.dispatcher, witness, route]) part.stop();

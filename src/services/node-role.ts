@@ -237,6 +237,8 @@ export interface NodeRole {
   outcomes(): OutcomeCounts;
   seesMajority(): boolean;
   placement(): PlacementStatus | undefined;
+  /** Hands the logs that this node leads to other nodes. Resolves to whether none is left. */
+  handOver(): Promise<boolean>;
   /** The whole world ends: who leaves from now on has not failed, and hands no region over. */
   worldEnds?(): void;
   /** Leaves in order: nobody is left waiting for this node. */

@@ -77,6 +77,8 @@ export interface WorldNode {
   changeMap(edit: MapEdit, author?: MapAuthor): Promise<MapResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
+  /** Hands the logs that this node leads to other nodes, and goes on running. Resolves to whether none is left. */
+  handOver(): Promise<boolean>;
   /** Performs one step of moving a group's log to or from an external service. Only global nodes have it. */
   readonly moveLog: NodeRole['moveLog'];
   /** Makes a call for an operator or a studio's service. It's `undefined` on global nodes. */
@@ -154,6 +156,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     prepare: () => preparations.prepare(),
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
+    handOver: () => role.handOver(),
     worldEnds: () => role.worldEnds?.(),
     adopt,
     topology: () => known.now,

@@ -105,6 +105,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     store: () => store.status(),
     seesMajority: () => appointments.seesMajority,
     placement: () => ({ regions: appointments.regions, nodes: appointments.nodes }),
+    handOver: () => appointments.leave().then(() => copies.statuses().every(({ role }) => role !== 'primary')),
     worldEnds: () => appointments.worldEnds(),
     async stop() {
       await appointments.leave();

@@ -29,6 +29,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^(rules|sessions) of /, "An upgrade or a publish isn't finished"],
   [/^audit log$/, 'A disk is filling up'],
   [/^(clock$|store of )/, 'The clock is wrong'],
+  [/^hang$/, 'A rule hangs'],
   [/^sagas$/, 'A saga is stuck'],
   [/^(undo$|gifts$|erasures)/, "Work on players isn't finished"],
   [/^keys$/, 'Keys are paused'],
@@ -82,7 +83,9 @@ export function problemsOf({
     found.set(text, known);
     known.names.add(name);
   };
-  for (const { name, cause, condition } of nodes) {
+  for (const { name, cause, condition, hang } of nodes) {
+    // Its trouble says why it's silent.
+    if (hang !== undefined && condition === 'silent') continue;
     const text = cause ?? CONDITIONS[condition]?.(name);
     if (text !== undefined) add(name, text, CAUSES.find(([pattern]) => pattern.test(text))?.[1] ?? NOT_RUNNING);
   }

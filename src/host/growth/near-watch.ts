@@ -11,6 +11,8 @@ import { nodesWithOldTopology } from '../status/awaited-members.ts';
 import type { Watch } from '../status/watch.ts';
 import { isHere } from '../world-folder.ts';
 import type { LocalWorld } from './local-world.ts';
+import type { Skip } from '../../wire/hangs.ts';
+import { missingSkips } from '../code/kept-skips.ts';
 
 /** After a replacement or a loss, the groups' leaders need some full polls to show what is left to do. */
 const FULL_POLLS = 10;
@@ -20,6 +22,8 @@ export interface NearWatchOptions {
   readonly local: Pick<LocalWorld, 'now' | 'learnFromNodes'>;
   /** It's absent in a world on one machine, where all nodes are near. */
   readonly machines: Pick<Machines, 'reportInTurn'> | undefined;
+  /** The skips that this machine has stored. */
+  readonly skips?: { readonly all: readonly Skip[] };
 }
 
 export class NearWatch {
@@ -46,7 +50,9 @@ export class NearWatch {
     const { topology, published, own: code } = local.now;
     const isMachineBehind =
       report !== undefined &&
-      (lineageOf(topology, report.topology).kind === 'earlier' || isLater(report.published, published));
+      (lineageOf(topology, report.topology).kind === 'earlier' ||
+        isLater(report.published, published) ||
+        missingSkips(this.#o.skips?.all ?? [], report.skips ?? []).length > 0);
     const hasOtherCode =
       code !== undefined && [...statuses.values()].some((status) => (status.code ?? code.digest) !== code.digest);
     return isSaved && !isMachineBehind && !hasOtherCode && nodesWithOldTopology(topology, statuses).length === 0;

@@ -10,10 +10,10 @@ import { lostIn, type NodePlan, type Topology } from '../../services/topology/to
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
 import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
-import type { MachineAnswer, MachineReport } from '../machines/machine-questions.ts';
+import type { MachineAnswer, MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
-import { giveToNodes, prepareNodes, startingAt } from '../publish/publishing.ts';
+import { formerFeaturesOf, giveToNodes, prepareNodes, startingAt } from '../publish/publishing.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 
 interface LearningMachine {
@@ -75,10 +75,18 @@ const CODE_MS_MAX = 30_000;
 export async function takeOver(
   world: ChangeableWorld,
   host: string,
-  { step, digest }: { readonly step: 'keep' | 'take'; readonly digest?: string | undefined } = { step: 'take' },
+  { step, digest }: { readonly step: TakeOverStep; readonly digest?: string | undefined } = { step: 'take' },
 ): Promise<boolean> {
   const { home, inHand, machines } = world;
   if (home === undefined || machines === undefined) return step === 'keep';
+  if (step === 'fetch') {
+    await fetchCode(home.folder, machines, host);
+    if (digest === undefined || !isCodeKept(home.folder, digest)) return false;
+    // Players would wait if this supervisor loaded the code in a later step.
+    keptFeatures(home.folder, digest);
+    formerFeaturesOf(home.world());
+    return true;
+  }
   if (step === 'keep') {
     await fetchCode(home.folder, machines, host);
     if (digest === undefined || startingAt(world, home).length > 0) return true;

@@ -10,13 +10,14 @@ import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } fro
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { fetchCode } from './catching-up.ts';
-import { isCodeKept, isLater } from '../code/kept-code.ts';
+import { codeFolder, isCodeKept, isLater } from '../code/kept-code.ts';
 import type { MachineReport, SharedWorld } from '../machines/machine-questions.ts';
 import { MultiMachineSupervisor } from '../machines/machines.ts';
 import { basePortOf } from '../topology-file.ts';
 import type { World } from '../world-folder.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 import { completeWorldKey } from './whole-key.ts';
+import { keepSkips } from '../code/kept-skips.ts';
 
 /** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
@@ -182,6 +183,7 @@ export function askOthers(folder: string): AskOthers {
       // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);
       for (const host of isNews ? heard.keys() : []) await fetchCode(folder, machines, host);
+      for (const { skips = [] } of heard.values()) keepSkips(codeFolder(folder), skips);
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest)) return known;
       throw new StartError(

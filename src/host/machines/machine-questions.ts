@@ -34,6 +34,9 @@ import { findWorld } from '../world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
 import type { LogSpan } from '../../wire/audit-spans.ts';
+import type { Skip } from '../../wire/hangs.ts';
+
+export type TakeOverStep = 'fetch' | 'keep' | 'take';
 
 export type MachineQuestion =
   /** The answer is a `MachineReport`. */
@@ -48,9 +51,9 @@ export type MachineQuestion =
   | { readonly kind: 'adopt'; readonly topology: Topology; readonly name: string; readonly retired: number }
   /**
    * The machine at `host` publishes code. With `keep`, each machine stores the code with this digest, and its nodes
-   * prepare for it. With `take`, the nodes switch to it.
+   * prepare for it. With `take`, the nodes switch to it. Slow code begins with `fetch`, which involves no node.
    */
-  | { readonly kind: 'published'; readonly host: string; readonly step: 'keep' | 'take'; readonly digest?: string }
+  | { readonly kind: 'published'; readonly host: string; readonly step: TakeOverStep; readonly digest?: string }
   /** Stops the whole world. First all nodes are warned, then each supervisor stops its nodes. */
   | { readonly kind: 'world-ends'; readonly isOver: boolean };
 
@@ -135,6 +138,8 @@ export interface MachineReport extends SharedWorld {
   readonly finishes?: boolean | undefined;
   /** Whether the machine answers the requests in `relayed-questions.ts`. Earlier releases don't send it. */
   readonly relays?: boolean | undefined;
+  /** The hanging rules that operators have skipped. Earlier releases don't send it. */
+  readonly skips?: readonly Skip[] | undefined;
   /** Says why the asker's certificate gets only a part of the report. */
   readonly limit?: 'gateway' | 'revoked' | undefined;
 }
@@ -148,7 +153,7 @@ export interface AskedMachine {
   /** Resolves once the topology is durable. Returns false if it conflicts with this machine's topology. */
   adopt(change: Extract<MachineQuestion, { kind: 'adopt' }>): Promise<boolean>;
   /** Performs a step of the publish at `host`, and returns whether it's done here. */
-  takeOver(host: string, step: 'keep' | 'take', digest?: string): Promise<boolean>;
+  takeOver(host: string, step: TakeOverStep, digest?: string): Promise<boolean>;
   /** It's called twice: to warn that the world will stop, and then with `isOver` to stop it. */
   worldEnds(isOver: boolean): Promise<void>;
 }

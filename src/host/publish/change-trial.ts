@@ -36,6 +36,9 @@ import {
 import { heldLines } from '../status/removed-goods.ts';
 import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
 import { logFolders } from '../machines/log-files.ts';
+import { readHang, removeHang, startWatchdog } from '../../adapters/node/watchdog.ts';
+import { HANG_MS } from '../hangs/hang-watch.ts';
+import { hangText } from '../status/hanging-rules.ts';
 
 /** A log is blocked while it changes, so the author should know if a change takes longer than this. */
 const TRIAL_MS_MAX = 60_000;
@@ -85,6 +88,7 @@ export function tryChange(
   const logs: LogTrial[] = [];
   const found = (refusal?: string): ChangeTrial => ({ logs, refusal });
   let at = 'its thread starts';
+  removeHang(change.folder);
   return tryInThread<TrialMessage, ChangeTrial>(import.meta.url, change, {
     clock,
     limitMs,
@@ -98,11 +102,23 @@ export function tryChange(
     },
     late: () =>
       found(
-        `${at}, which has taken more than ${spanOf(limitMs)} so far. Calls to that log would wait for as long. Make ` +
-          'it faster, or allow more time with --trial-limit',
+        hangInReplay(change, false) ??
+          `${at}, which has taken more than ${spanOf(limitMs)} so far. Calls to that log would wait for as long. Make ` +
+            'it faster, or allow more time with --trial-limit',
       ),
-    ended: (cause) => found(`${at}, and that ended it${cause === undefined ? '' : `: ${String(cause)}`}`),
+    ended: (cause) =>
+      found(hangInReplay(change, true) ?? `${at}, and that ended it${cause === undefined ? '' : `: ${String(cause)}`}`),
   });
+}
+
+/** Names the stored entry in which the thread hangs or has ended. Its note stays, for `bluemarble skip`. */
+function hangInReplay({ folder, topology }: ChangeToTry, hasEnded: boolean): string | undefined {
+  const hang = readHang(folder);
+  // The change itself has no term.
+  if (hang !== undefined && hang.term > 0 && (hasEnded || hang.forMs >= HANG_MS))
+    return hangText(topology, { ...hang, hasEnded });
+  removeHang(folder);
+  return undefined;
 }
 
 export interface ThreadTrial<Message, Result> {
@@ -149,6 +165,7 @@ export function tryInThread<Message, Result>(
 
 /** Runs in the worker thread. */
 async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): Promise<void> {
+  startWatchdog(change.folder);
   let current = 'the world';
   const refusals: string[] = [];
   try {
@@ -299,9 +316,9 @@ export function refusalOf(refusal: string): string {
 }
 
 /** Formats the result of one log's trial. It leaves out unchanged states, and features that `world()` adds, such as `$setup`. */
-export function logLines({ log, entry, waitMs, features }: LogTrial): readonly string[] {
+export function logLines({ log, entry, waitMs, features }: LogTrial, loadPauseMs: number = 0): readonly string[] {
   return [
-    `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs)} ms`,
+    `${log}, after entry ${grouped(entry)}: its calls wait for about ${grouped(waitMs + loadPauseMs)} ms`,
     ...features
       .filter(({ name }) => !name.startsWith('$'))
       .filter(looksChanged)

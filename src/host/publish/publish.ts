@@ -29,6 +29,9 @@ import { mapChanges, mapLines } from '../code/map-changes.ts';
 import type { WorldView } from '../status/view.ts';
 import { filledLogs, withFetchedLogs } from './fetched-logs.ts';
 import { planRollback, rollbackLines, triedRollback } from './rollback.ts';
+import { startLoadTimer } from '../../adapters/node/load-time.ts';
+import { hangText } from '../status/hanging-rules.ts';
+import { forecastLoad } from './load-turns.ts';
 
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
@@ -54,8 +57,11 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
       `${folder} has no state to try the change on: run \`bluemarble publish\` on a machine of the world, with its --data folder.`,
     );
   }
+  refuseWhileHanging(world, status.view);
   const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
+  const elapsedMs = startLoadTimer();
   await proveKept(read);
+  const { lines: loading, ...load } = forecastLoad(world.topology, elapsedMs());
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
@@ -82,8 +88,8 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     const lines =
       changes.length === 0
         ? ['The world has this file already.']
-        : [...changes, ...logs.flatMap(logLines), ...losses, ...rehearsed];
-    printResult(terminal, isJson, { changes, maps, catalogue, logs, losses, rollback, rehearsed, published }, [
+        : [...changes, ...logs.flatMap((log) => logLines(log, load.pauseMs)), ...loading, ...losses, ...rehearsed];
+    printResult(terminal, isJson, { changes, maps, catalogue, logs, load, losses, rollback, rehearsed, published }, [
       ...lines,
       ...(published === undefined ? [] : [published.text]),
     ]);
@@ -100,6 +106,12 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, doors) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+}
+
+/** The trial would hang in the same entry, and a hanging node takes no code. */
+function refuseWhileHanging({ topology }: World, { nodes }: WorldView): void {
+  const hang = nodes.find((node) => node.hang !== undefined && node.condition !== 'up')?.hang;
+  if (hang !== undefined) throw new StartError(`Nothing was published. ${hangText(topology, hang)}.`);
 }
 
 type PublishDoors = Pick<CommandPorts, 'terminal' | 'clock'>;
@@ -148,11 +160,16 @@ async function askUntilDecided(
   options: AskOptions,
   { terminal, clock }: PublishDoors,
 ): ReturnType<typeof ask> {
-  const endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
-  for (;;) {
+  let endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
+  for (let fewestLeft = Infinity; ;) {
     const answer = await ask(options, { kind: 'publish', ...code }, terminal);
     if (answer?.kind !== 'published' || answer.published.kind !== 'later' || clock.monotonicMs() >= endMs)
       return answer;
+    const { nodesLeft = Infinity } = answer.published;
+    if (nodesLeft < fewestLeft) {
+      [fewestLeft, endMs] = [nodesLeft, clock.monotonicMs() + PUBLISH_MS_MAX];
+      terminal.note(`Nodes load the file in turns: ${nodesLeft} to go.\n`);
+    }
     await waitFor(clock, ASK_EVERY_MS).over;
   }
 }

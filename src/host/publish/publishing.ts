@@ -19,6 +19,7 @@ import {
   isLater,
   keptFeatures,
   keptFile,
+  loadTimeMs,
   markOfDescription,
   PUBLISH_STEPS,
   type PublishedCode,
@@ -40,6 +41,8 @@ import {
   type WorldChange,
 } from '../code/world-change.ts';
 import { type HeldCode, zonedChangeFault } from './zoned-change.ts';
+import type { TakeOverStep } from '../machines/machine-questions.ts';
+import { loadInTurns, QUICK_LOAD_MS_MAX } from './load-turns.ts';
 
 /** These limits add up to less than the timeout of an operator's request. */
 const STEP_MS_MAX = 2_000;
@@ -47,11 +50,15 @@ const IN_FORCE_MS_MAX = 2_500;
 const KEPT_MS_MAX = 2_000;
 /** Calls that the change alters wait meanwhile. So gateways switch after this time, even if a log hasn't decided. */
 const DECIDED_MS_MAX = 2_000;
+/** Machines measure different times. A node hands over outside its turn only if all will have found the code slow. */
+const SURELY_SLOW_MS: number = 4 * QUICK_LOAD_MS_MAX;
 
 export interface Published {
   /** `later` means that some log or node hasn't switched to the code yet. */
   readonly kind: 'in-force' | 'later' | 'refused';
   readonly text: string;
+  /** How many nodes have yet to load slow code. */
+  readonly nodesLeft?: number;
 }
 
 /**
@@ -119,7 +126,7 @@ export async function publishCode(
     if (fault !== undefined) return { kind: 'refused', text: `Not published: ${fault}.` };
     const awaited = world.machines && (await whyOtherMachinesBlock(world, home, { topology, features: next.features }));
     if (awaited !== undefined) return { kind: 'later', text: `Not published: ${awaited}.` };
-    const unprepared = await prepareAll(world, home, digest);
+    const unprepared = (await loadSlowCode(world, home, digest)) ?? (await prepareAll(world, home, digest));
     if (unprepared !== undefined) return unprepared;
     const restarted = startingAt(world, home);
     if (restarted.length > 0) return { kind: 'later', text: `Not published: ${restarted.join(', ')} is starting.` };
@@ -142,15 +149,37 @@ async function faultOfZones(world: ChangeableWorld, home: WorldHome, next: HeldC
   return zonedChangeFault({ topology, features: formerFeaturesOf(home.world()) }, next, await world.view());
 }
 
+/** Returns why the change must wait, until all nodes have loaded slow code. The former code runs meanwhile. */
+async function loadSlowCode(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
+  if (!isSlow(digest)) return undefined;
+  const awaited = await awaitOthers(world, notifyOthers(world, home, { step: 'fetch', digest }));
+  if (awaited !== undefined) return awaited;
+  const turn = await loadInTurns(world, digest);
+  if (turn === undefined) return undefined;
+  const text = `Not in force yet, since nodes load the file in turns: ${turn.awaited}. Publish again to continue.`;
+  return { kind: 'later', text, nodesLeft: turn.left };
+}
+
+function isSlow(digest: string): boolean {
+  return loadTimeMs(digest) > QUICK_LOAD_MS_MAX;
+}
+
 /**
  * Makes all machines store the code, and all nodes build what it needs. The former code runs meanwhile. Returns why the
  * change must wait, if it must. It doesn't wait for unreachable machines.
  */
 async function prepareAll(world: ChangeableWorld, home: WorldHome, digest: string): Promise<Published | undefined> {
+  const notified = notifyOthers(world, home, { step: 'keep', digest });
+  return (await prepareNodes(world, home, digest)) ?? awaitOthers(world, notified);
+}
+
+/** Waits a little for the other machines to complete a step. Returns which of them haven't, if any. */
+async function awaitOthers(
+  world: ChangeableWorld,
+  notified: Promise<readonly string[]>,
+): Promise<Published | undefined> {
   let late: readonly string[] | undefined;
-  void notifyOthers(world, home, { step: 'keep', digest }).then((hosts) => (late = hosts));
-  const hindrance = await prepareNodes(world, home, digest);
-  if (hindrance !== undefined) return hindrance;
+  void notified.then((hosts) => (late = hosts));
   await pollUntil(world, KEPT_MS_MAX, () => late !== undefined);
   const awaited = [...(world.machines?.reports.keys() ?? [])].filter((host) => late?.includes(host) !== false);
   return awaited.length === 0 ? undefined : preparing(awaited.map((host) => `those at ${host}`));
@@ -164,7 +193,12 @@ export function prepareNodes(world: ChangeableWorld, home: WorldHome, digest: st
 }
 
 function stepWith(topology: Topology, step: Pick<PublishStep, 'step' | 'digest'>): PublishStep {
-  return { kind: 'publish', ...step, logs: [...logFeaturesOf(topology)] };
+  return {
+    kind: 'publish',
+    ...step,
+    isSlow: loadTimeMs(step.digest) > SURELY_SLOW_MS,
+    logs: [...logFeaturesOf(topology)],
+  };
 }
 
 function preparing(who: readonly string[]): Published {
@@ -178,7 +212,7 @@ function preparing(who: readonly string[]): Published {
 async function notifyOthers(
   { machines }: ChangeableWorld,
   home: WorldHome,
-  what: { readonly step: 'keep' | 'take'; readonly digest?: string },
+  what: { readonly step: TakeOverStep; readonly digest?: string },
 ): Promise<readonly string[]> {
   const {
     here,

@@ -1,0 +1,101 @@
+// A node's side of hanging rules: it starts the watchdog, and accepts the skips in the world's folder.
+//
+// `cli/node.ts` creates it before any log opens.
+// Invariant: a node accepts a skip only if its copy hasn't finished that entry. Nodes connect only if they have accepted
+// the same skips. So a copy that finished an entry never works with one that skipped it.
+import { openFolder, setAside } from '../../adapters/node/disk.ts';
+import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { startWatchdog } from '../../adapters/node/watchdog.ts';
+import { skipInReads, skipKey } from '../../base/running-rule.ts';
+import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
+import { outcomeFilesOf, OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
+import type { Logger } from '../../runtime/ports.ts';
+import type { LiveCode } from '../../services/topology/log-rules.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { Skip } from '../../wire/hangs.ts';
+import { codeFolder } from '../code/kept-code.ts';
+import { keptSkips, missingSkips, skipId } from '../code/kept-skips.ts';
+import { describeRun } from '../status/hanging-rules.ts';
+import { hasFinished, holderNames, noteFinished } from './finished-entries.ts';
+
+const ACCEPTED = 'accepted-skips.json';
+
+export interface NodeSkipsOptions {
+  readonly name: string;
+  readonly worldFolder: string;
+  /** The node's own folder. */
+  readonly data: string;
+  readonly live: Pick<LiveCode, 'digest' | 'watch'>;
+  readonly logger: Logger;
+}
+
+export class NodeSkips {
+  /** Names the skipped entries, for the handshake with other nodes. It's empty if there are none. */
+  mark = '';
+  readonly #o: NodeSkipsOptions;
+  #skips: readonly Skip[] = [];
+  #isWatched = false;
+
+  /** Throws `StartError` if this node has finished a group's entry that the world has skipped. */
+  constructor(options: NodeSkipsOptions, topology: Topology) {
+    this.#o = options;
+    this.#accept(keptSkips(codeFolder(options.worldFolder)), topology);
+    options.live.watch(() => this.#followCode());
+  }
+
+  /**
+   * Accepts new skips while the node runs. Returns the nodes that hold their entries, whose connections must start over.
+   * If this node is among them, it has accepted nothing and must restart.
+   */
+  refresh(topology: Topology): readonly string[] {
+    const skips = keptSkips(codeFolder(this.#o.worldFolder));
+    const holders = missingSkips(this.#skips, skips).flatMap((skip) => holderNames(topology, skip));
+    if (!holders.includes(this.#o.name)) this.#accept(skips, topology);
+    return holders;
+  }
+
+  #accept(skips: readonly Skip[], topology: Topology): void {
+    const { data, name } = this.#o;
+    const found = readJson(data, ACCEPTED);
+    const accepted: readonly unknown[] = found.kind === 'json' && Array.isArray(found.value) ? found.value : [];
+    const ofEntries = skips.filter(({ index }) => index > 0);
+    const ids = ofEntries.map(skipId);
+    if (accepted.some((id) => !ids.includes(String(id)))) {
+      throw new StartError(
+        `${name} has skipped an entry whose file is missing. Copy code/skip-*.json from another machine, or from a backup.`,
+      );
+    }
+    const added = ofEntries.filter((skip) => !accepted.includes(skipId(skip)));
+    for (const skip of added)
+      if (holderNames(topology, skip).includes(name) && hasFinished(data, topology, skip)) this.#giveUp(skip, topology);
+    if (added.length > 0) publishJson(data, ACCEPTED, ids);
+    this.#skips = skips;
+    this.mark = ids.join();
+    this.#followCode();
+  }
+
+  /** A region's copy can start empty. A group's member can't, because it would forget its votes. */
+  #giveUp(skip: Skip, topology: Topology): void {
+    const { data, name, logger } = this.#o;
+    const cause = `${name} has finished ${describeRun(topology, skip)}, which the other copies have skipped`;
+    const region = topology.regions.find(({ number }) => number === skip.log)?.name;
+    if (region === undefined)
+      throw new StartError(`${cause}. Its copy differs, and must not serve. Run \`bluemarble replace ${name}\`.`);
+    logger.log('error', 'copy-damaged-and-set-aside', { region, cause });
+    // A crash between the next steps must not lose the reason for them.
+    noteFinished(data, skip);
+    setAside(`${data}/${COPIES_FOLDER}`, region);
+    const outcomes = openFolder(`${data}/${OUTCOMES_FOLDER}`);
+    for (const file of outcomeFilesOf(outcomes, region)) outcomes.remove(file.name);
+  }
+
+  #followCode(): void {
+    const { data, live } = this.#o;
+    const reads = this.#skips.filter(({ index, code }) => index === 0 && code === live.digest);
+    skipInReads(new Set(reads.map(({ rule, isOff, player }) => skipKey(rule, isOff ? undefined : player))));
+    if (this.#isWatched || live.digest === '') return;
+    this.#isWatched = true;
+    startWatchdog(data, (entry) => noteFinished(data, entry));
+  }
+}

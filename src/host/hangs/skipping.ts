@@ -1,0 +1,139 @@
+// Decides whether a hanging rule may be skipped, and leads all machines through the skip.
+//
+// A supervisor calls it for `bluemarble skip`. If no world runs, the command calls it by itself.
+// Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
+import { majority } from '../../base/quorum.ts';
+import { logsOf } from '../../services/map/unfinished-changes.ts';
+import { nodeName, type Topology } from '../../services/topology/topology.ts';
+import type { Hang, Skip } from '../../wire/hangs.ts';
+import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
+import type { Machines } from '../machines/machines.ts';
+import { describeRun } from '../status/hanging-rules.ts';
+import { holderNames } from './finished-entries.ts';
+import type { MachineSkips, SkipStep, SkipStepAnswer } from './machine-skips.ts';
+
+/** A step stops nodes and reads their checkpoints. */
+const STEP_MS_MAX = 60_000;
+/** The timeout for a machine that has missed the latest poll too. */
+const GONE_MS_MAX = 1_000;
+
+export interface SkipQuestion {
+  readonly kind: 'skip';
+  readonly rule: string;
+  readonly untilPublish: boolean;
+  readonly acceptLoss: boolean;
+}
+
+export const skipQuestion: Schema<SkipQuestion> = object({
+  kind: oneOf(['skip']),
+  rule: text(1, 512),
+  untilPublish: boolean(),
+  acceptLoss: boolean(),
+});
+
+export type SkipAnswer =
+  | { readonly kind: 'skipped'; readonly skips: readonly Skip[]; readonly lines: readonly string[] }
+  | { readonly kind: 'refused'; readonly sentence: string };
+
+export interface HangingWorld {
+  readonly topology: Topology;
+  /** The digest of the studio's code. */
+  readonly code: string;
+  readonly hangs: readonly Hang[];
+  readonly here: Pick<MachineSkips, 'all' | 'perform'>;
+  readonly machines?: Pick<Machines, 'askAll' | 'reports'> | undefined;
+}
+
+export async function skipRule(world: HangingWorld, question: SkipQuestion): Promise<SkipAnswer> {
+  const { topology, hangs, here, machines } = world;
+  const wanted = hangs.filter(({ rule }) => rule === question.rule).map((hang) => skipOf(hang, question, world));
+  const skips = missingSkips(here.all, wanted);
+  if (skips.length === 0) return withoutNewSkip(world, question.rule);
+  if (here.all.length + skips.length > SKIPS_MAX) return refused(`A world keeps at most ${SKIPS_MAX} skips.`);
+  const older = [...(machines?.reports ?? [])].find(([, report]) => report.skips === undefined);
+  if (older !== undefined) return refused(`${older[0]} runs an earlier release, which can't skip. Upgrade it first.`);
+  // A refusal in the first round stops no node. Only the second round is certain, because the rule may just be ending.
+  for (const step of ['check', 'stop'] as const) {
+    const answers = await askMachines(world, { kind: 'skip-step', step, skips });
+    const reached = answers.flatMap(({ nodes }) => nodes);
+    const [obstacle] = skips.flatMap((skip, at) => {
+      const finished = answers.flatMap((answer) => answer.finished[at] ?? []);
+      return obstacleTo(skip, { topology, reached, finished, acceptLoss: question.acceptLoss }) ?? [];
+    });
+    if (obstacle === undefined) continue;
+    if (step === 'stop') await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
+    return refused(obstacle);
+  }
+  await askMachines(world, { kind: 'skip-step', step: 'store', skips });
+  return { kind: 'skipped', skips, lines: skips.map((skip) => skippedText(topology, skip)) };
+}
+
+function skipOf(hang: Hang, { untilPublish }: SkipQuestion, { code }: HangingWorld): Skip {
+  const { log, index, term, timeMs, rule, player, event, isRecurring } = hang;
+  const isOff = untilPublish || isRecurring || (index === 0 && player === 0);
+  return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 ? code : '' };
+}
+
+function withoutNewSkip({ hangs, here }: HangingWorld, rule: string): SkipAnswer {
+  if (here.all.some((skip) => skip.rule === rule))
+    return { kind: 'skipped', skips: [], lines: [`${rule} is skipped already.`] };
+  const others = [...new Set(hangs.map((hang) => hang.rule))];
+  const hint =
+    others.length === 0 ? '`bluemarble status` names a rule that hangs' : `Nodes hang in ${others.join(', ')}`;
+  return refused(`No node hangs in ${rule}. ${hint}.`);
+}
+
+async function askMachines({ here, machines }: HangingWorld, step: SkipStep): Promise<readonly SkipStepAnswer[]> {
+  const [own, others] = await Promise.all([
+    here.perform(step),
+    machines?.askAll(step, (host) => (machines.reports.has(host) ? STEP_MS_MAX : GONE_MS_MAX)),
+  ]);
+  const answers = [own, ...(others?.values() ?? [])] as readonly (SkipStepAnswer | undefined)[];
+  return answers.filter((answer): answer is SkipStepAnswer => answer?.kind === 'skip-step');
+}
+
+interface Copies {
+  readonly topology: Topology;
+  readonly reached: readonly string[];
+  readonly finished: readonly string[];
+  readonly acceptLoss: boolean;
+}
+
+function obstacleTo(skip: Skip, { topology, reached, finished, acceptLoss }: Copies): string | undefined {
+  const run = describeRun(topology, skip);
+  if (finished.length > 0) {
+    return (
+      `${finished.join(', ')} finished ${run}, so players may have its result. ` +
+      'Let the other nodes finish it too, with more memory if they need it.'
+    );
+  }
+  const away = holderNames(topology, skip).filter((name) => !reached.includes(name));
+  if (away.length === 0) return undefined;
+  const unknown = `${away.join(', ')} can't be reached, and may have finished ${run}.`;
+  const isMost = (voters: readonly string[]): boolean =>
+    voters.filter((name) => reached.includes(name)).length >= majority(voters.length);
+  if (!votersOf(topology, skip).every(isMost))
+    return `${unknown} A skip needs most copies, so start their machines with \`bluemarble up\` first.`;
+  if (acceptLoss) return undefined;
+  return `${unknown} A skip would then undo what players were told. Bring it back first, or add --accept-loss.`;
+}
+
+/** While a log changes its members, the former and the next ones could each go on alone. */
+function votersOf(topology: Topology, { log }: Skip): readonly (readonly string[])[] {
+  return logsOf(topology)
+    .filter(({ number }) => number === log)
+    .flatMap((plan) => ['copies' in plan ? plan.copies : plan.members, ...(plan.wanted ? [plan.wanted] : [])])
+    .map((ids) => ids.filter((id) => topology.lost?.includes(id) !== true).map((id) => nodeName(topology, id)));
+}
+
+function skippedText(topology: Topology, skip: Skip): string {
+  const skipped = `Skipped ${describeRun(topology, skip)}.`;
+  if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
+  if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
+  return `${skipped} It has changed nothing. It can hang again, until you publish the corrected file.`;
+}
+
+function refused(why: string): SkipAnswer {
+  return { kind: 'refused', sentence: `Nothing was skipped. ${why}` };
+}
