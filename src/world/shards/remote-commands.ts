@@ -9,6 +9,7 @@ import type { CommandContext, EntryContext, EventContext, Surroundings } from '.
 import { partsOf } from '../log-parts.ts';
 import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
 import { isRevised } from '../revision.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 import { type Answer, answered, type CommandOf, type RemoteCommand, remoteCommand } from './events.ts';
 import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
@@ -146,6 +147,11 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
   }
   const missing = missingOf(state, remote, context);
   if (missing !== undefined) {
+    if (namesGoods(state, carried)) {
+      // Its goods go home first, so the command finds them there.
+      welcome(state, remote, context.here);
+      returnAll(state, context);
+    }
     const again = {
       ...remote,
       command: missing,
@@ -163,23 +169,38 @@ export function takeRemoteCommand(state: Shards, remote: RemoteCommand, context:
 }
 
 /**
- * The command with what it has to bring, where it came with nothing: an offer that is accepted stands where its taker
- * lived when it was made, and they have moved.
+ * Returns the command with the goods that it has to bring, if it named fewer. The taker of an offer may have moved
+ * since it was made. Or a publish has changed a call's `spends` while the command was on its way.
  */
 function missingOf(
   state: Shards,
   { session, number, player, command: carried }: RemoteCommand,
   context: EventContext,
 ): Carried | undefined {
-  if (carried.gold > 0 || carried.items.length > 0 || state.stacksOf(carried).length > 0) return undefined;
+  if (namesGoods(state, carried) && !(isRevised(context.here) && isStudios(carried, context))) return undefined;
   const travel = wholeIfRevised(
     nestedContextOf(context).travelOf({ session, number, player, ...carried }),
     context.here,
   );
-  const { gold = 0, items = [] } = travel;
-  const stacks = state.stacksOf(travel);
-  if (gold === 0 && items.length === 0 && stacks.length === 0) return undefined;
-  return { ...carried, log: context.here.number, gold, items: items.slice(0, CARRIED_ITEMS_MAX), stacks };
+  const { gold = 0, items: all = [] } = travel;
+  const items = Array.from(all).slice(0, CARRIED_ITEMS_MAX);
+  const [stacks, named] = [state.stacksOf(travel), state.stacksOf(carried)];
+  const isCovered =
+    (namesGoods(state, carried) ? gold <= carried.gold : gold === 0) &&
+    items.every((id) => carried.items.includes(id)) &&
+    stacks.every(({ kind, count }) => named.some((each) => each.kind === kind && each.count >= count));
+  return isCovered ? undefined : { ...carried, log: context.here.number, gold, items, stacks };
+}
+
+function namesGoods(state: Shards, carried: Carried): boolean {
+  return carried.gold > 0 || carried.items.length > 0 || state.stacksOf(carried).length > 0;
+}
+
+function isStudios({ call }: Carried, context: EventContext): boolean {
+  const name = call.slice(0, call.indexOf('.'));
+  return partsOf(context).some(
+    ({ feature }) => (feature.name === name || feature.formerly === name) && isOwnFeature(feature),
+  );
 }
 
 /** Of a studio's feature that threw: what came with the command returns. */

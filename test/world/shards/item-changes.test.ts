@@ -151,6 +151,32 @@ test('all shards take a catalogue, and a player keeps an item that they got afte
   }
 });
 
+test('a command that is on its way while a publish raises its price pays the new price once', () => {
+  const shopAt = (gold: number) => {
+    const goods = holdings.with({ kinds: [{ kind: 'axe' }] });
+    const shop = feature('linearizable', { goods }).commands({
+      sharpen: takes({}, ({ goods: held, player }) => void held.spend(player, gold), {
+        spends: () => ({ gold, items: [1] }),
+      }),
+    });
+    return world({ shop }, { stock: [], newPlayers });
+  };
+  const { game, second } = threeShards(shopAt(6));
+  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
+  const { args } = shopAt(6).find(({ name }) => name === 'shop')?.commands['sharpen'] ?? assert.fail();
+  const journey = { log: ECONOMY, partner: 0, likely: 0, isFirst: false, isAtMost: false, gold: 6, items: [1] };
+  const carried = encodeWith(carry.args, { ...journey, call: 'shop.sharpen', args: encodeWith(args, {}) });
+  game.log(second).apply(game.log(second).command(ANN, CARRY, carried));
+  assert.deepEqual(game.publish(shopAt(7)), []);
+  settle(game);
+  game.restart();
+  assert.partialDeepStrictEqual(heldIn(game, second, ANN), {
+    gold: 93,
+    goldLocked: 0,
+    items: [{ id: 1, locked: false }],
+  });
+});
+
 test('a file that removes the catalogue is refused with the cure', () => {
   const { game } = threeShards(fileWith());
   assert.throws(() => game.publish(PLAIN, ['chest']), {
