@@ -19,7 +19,12 @@ export async function drainOwnGateway(
   const { clock } = world;
   const untilMs = clock.monotonicMs() + TRY_MS_MAX;
   for (;;) {
-    const answer = await answerWish(world, { kind: 'wish', wish: { kind: 'drain-nodes', nodes } });
+    const answer = await answerWish(world, {
+      kind: 'wish',
+      wish: { kind: 'drain-nodes', nodes },
+      by: nodes.join(),
+      mayReturn: true,
+    });
     if (!('sentence' in answer)) return 'the gateway is drained';
     if (answer.kind === 'refused' || isHurried() || clock.monotonicMs() >= untilMs)
       return `the gateway isn't drained. ${answer.sentence} Start it again, or run \`bluemarble node drain ${nodes.join(' ')}\`.`;

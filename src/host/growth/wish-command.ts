@@ -3,7 +3,7 @@
 // The nodes do the work, so the change goes on if this process or any supervisor dies. Each question may go to
 // another supervisor.
 import { askControl } from '../../adapters/node/control.ts';
-import type { Terminal } from '../../adapters/node/terminal.ts';
+import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import type { MapWish } from '../../services/map/wishes.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
@@ -87,7 +87,7 @@ async function sendWish(wish: MapWish, folder: string, { clock }: CommandPorts):
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {
-    const answer = await askAnySupervisor(folder, { kind: 'wish', wish });
+    const answer = await askAnySupervisor(folder, { kind: 'wish', wish, by: userName() });
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;

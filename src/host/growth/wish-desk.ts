@@ -17,6 +17,7 @@ import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
+import { trustedReports } from '../machines/certificate-rights.ts';
 
 /** An operator's question times out after 15 s. */
 const NODE_MS_MAX = 8_000;
@@ -24,16 +25,21 @@ const START_MS_MAX = 3_000;
 const FORWARD_MS_MAX = 12_000;
 const CHOOSING: readonly MapWish['kind'][] = ['split-zone', 'drain-nodes', 'spread-logs', 'add-site', 'add-shard'];
 
+/** Says who wants a change, for the audit log. */
+interface Wisher extends Pick<WishFacts, 'mayReturn'> {
+  readonly by?: string | undefined;
+}
+
 export type WishQuestion =
   /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
-  | { readonly kind: 'wish'; readonly wish: MapWish; readonly isForwarded?: boolean }
+  | ({ readonly kind: 'wish'; readonly wish: MapWish; readonly isForwarded?: boolean } & Wisher)
   /** `revision` is the first one that has the wish. */
   | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
 
 export type { WishAnswer };
 
 /** What a supervisor sends its node. The node answers with a `MapResult`. */
-export interface WishMessage extends Pick<WishFacts, 'running'> {
+export interface WishMessage extends Wisher, Pick<WishFacts, 'running'> {
   readonly kind: 'wish';
   readonly wish: MapWish;
 }
@@ -63,7 +69,7 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   const { view } = await askUntilClear(world, (now) => startingNode(wish, now), START_MS_MAX);
   const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
-  const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view);
+  const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view, question);
   const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
@@ -73,16 +79,22 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...(risks.length > 0 && { risks }) };
 }
 
-/** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs. */
-export async function askOwnNode(world: WishedWorld, wish: MapWish, view: WorldView): Promise<MapResult | undefined> {
+/** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs but gateways. */
+export async function askOwnNode(
+  world: WishedWorld,
+  wish: MapWish,
+  view: WorldView,
+  { by, mayReturn }: Wisher = {},
+): Promise<MapResult | undefined> {
   const facts = factsOf(view);
   const [node] = world
     .topology()
-    .nodes.toSorted((a, b) => Number(a.isDraining === true) - Number(b.isDraining === true))
+    .nodes.filter(({ isGateway }) => isGateway !== true)
+    .toSorted((a, b) => Number(a.isDraining === true) - Number(b.isDraining === true))
     .flatMap(({ name }) => (facts.running.includes(name) ? (world.home?.nodeControl(name) ?? []) : []));
   if (node === undefined) return undefined;
   const limit = waitFor(world.clock, NODE_MS_MAX);
-  const message: WishMessage = { kind: 'wish', wish, ...facts };
+  const message: WishMessage = { kind: 'wish', wish, by, mayReturn, ...facts };
   const result = (await Promise.race([node.ask(message), limit.over])) as MapResult | undefined;
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
@@ -141,8 +153,8 @@ function startingNode({ kind }: MapWish, view: WorldView): Hindrance | undefined
   return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
 }
 
-async function forwarded({ machines }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
-  const reports = 'isForwarded' in question ? [] : [...(machines?.reports ?? [])];
+async function forwarded({ machines, topology }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+  const reports = 'isForwarded' in question ? [] : [...trustedReports(topology(), machines?.reports)];
   const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
   const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
   return (answer as WishAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
