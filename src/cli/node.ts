@@ -423,9 +423,9 @@ async function changeMap(
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: WishMessage & { readonly number: number },
 ): Promise<void> {
-  const { wish, running } = asked;
-  const facts = { running, code };
-  const answer = await node.changeMap((now) => withWish(now, wish, facts), { by: 'operator', change: wish.kind });
+  const { wish, running, mayReturn, by = 'operator' } = asked;
+  const facts = { running, code, mayReturn, isRevised: node.status().isRevised };
+  const answer = await node.changeMap((now) => withWish(now, wish, facts), { by: String(by), change: wish.kind });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 
