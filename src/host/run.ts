@@ -39,7 +39,7 @@ import { Supervisor } from './supervisor.ts';
 import type { NodeFacts, WorldView } from './status/view.ts';
 import { pauseUntil, repeat, waitFor } from './waits.ts';
 import { wanDelays } from './faults/wan.ts';
-import { RATE_MS_MIN, Watch } from './status/watch.ts';
+import { type LookOptions, RATE_MS_MIN, Watch } from './status/watch.ts';
 import { isHere, KEY_FILE, nodeCommand, type NodeWishes, type RetiredNode, type World } from './world-folder.ts';
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
@@ -218,7 +218,7 @@ export class Run {
     const answer = await answerOperator(
       {
         clock: this.#doors.clock,
-        view: () => this.#lookAfresh(watch),
+        view: (options) => (options ? this.#look(watch, false, options) : this.#lookAfresh(watch)),
         counted: () => watch.count(),
         copies: openCopies(() => this.#world),
         hasStock: (feature) => hasStockFeature(this.#world, feature),
@@ -247,7 +247,7 @@ export class Run {
     return {
       clock: this.#doors.clock,
       topology: () => this.#world.topology,
-      view: () => this.#look(watch),
+      view: (options) => this.#look(watch, false, options),
       latest: () => watch,
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
@@ -419,7 +419,7 @@ export class Run {
       },
       clock: this.#doors.clock,
       facts: () => this.#facts(),
-      lookElsewhere: () => this.#apart?.machines.look(),
+      lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
       linkFaults: () => this.#network.faults,
       inHand: () => this.#inHand.work ?? this.#apart?.machines.inHand,
       crowd: () => this.#crowd?.stats,
@@ -442,8 +442,8 @@ export class Run {
     return watch;
   }
 
-  async #look(watch: Watch, recount: boolean = false): Promise<WorldView> {
-    for (const { kind, text } of await watch.look(recount)) this.#happened(kind, text);
+  async #look(watch: Watch, recount: boolean = false, options?: LookOptions): Promise<WorldView> {
+    for (const { kind, text } of await watch.look(recount, options)) this.#happened(kind, text);
     this.#page?.broadcaster.looked(watch);
     this.#reportChange(watch.view);
     this.#finishing?.goOn();
