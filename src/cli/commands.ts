@@ -27,6 +27,7 @@ import { appealsCommand, reportsCommand } from './report-commands.ts';
 import { resetCommand } from './reset-command.ts';
 import { unlinkCommand } from './unlink-command.ts';
 import { simCommand } from './sim.ts';
+import { skipCommand } from './skip-command.ts';
 import { staffCommand } from './staff-commands.ts';
 import { maelstromCommand, partitionCommands, playersCommand } from './test-commands.ts';
 import { typesCommand } from './types-command.ts';
@@ -86,6 +87,7 @@ export function makeProgram(script: string, first?: string): Command {
   program.commandsGroup('To repair a world:');
   nodeActions(program);
   memberCommands(program);
+  skipCommand(program);
   checkpointCommands(program);
   leakCommands(program);
   program.commandsGroup('To test a world:');

@@ -17,7 +17,7 @@ import { FAULTS_MAX, type Network } from './faults/network.ts';
 import { NODE_ACTIONS, type NodeAction, type NodeControl } from './node-process.ts';
 import { parsePartition } from './faults/partition.ts';
 import { promoteCopy, type Promotion, rescueGroup } from './repair/promoting.ts';
-import { type Published, publishCode } from './publish/publishing.ts';
+import { loadAhead, type Published, publishCode } from './publish/publishing.ts';
 import { type Named, notThere, unknownName } from './refusals.ts';
 import { beginReplacement } from './repair/replacing.ts';
 import { askUntilClear, passing } from './repair/hindrances.ts';
@@ -28,6 +28,7 @@ import type { WorldView } from './status/view.ts';
 import type { LookOptions } from './status/watch.ts';
 import { missingStock } from './stock-in-world.ts';
 import { pauseUntil } from './waits.ts';
+import type { SkipAnswer, SkipQuestion } from './hangs/skipping.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
@@ -43,6 +44,7 @@ export type Question =
   /** `sides` as `partition.ts` reads them. */
   | { readonly kind: 'partition'; readonly sides: string; readonly fault: LinkFault }
   | { readonly kind: 'heal' }
+  | SkipQuestion
   /** Of all regions, unless one is named. */
   | { readonly kind: 'checkpoint'; readonly region?: string }
   | { readonly kind: 'transfer'; readonly group: string; readonly node: string }
@@ -52,6 +54,8 @@ export type Question =
   | { readonly kind: 'replace'; readonly node: string; readonly host?: string }
   /** `digest`: of the code of that file, which lies in the world's folder. `over`: of the code on which it was tried, empty for none. */
   | { readonly kind: 'publish'; readonly file: string; readonly digest: string; readonly over?: string }
+  /** Makes the supervisor load slow code before its publish. */
+  | { readonly kind: 'load-code'; readonly digest: string }
   | { readonly kind: 'move-log'; readonly group: string; readonly to: 'embedded' | 'etcd' }
   /** One with its history, as `feature/number`; else all that are listed. */
   | { readonly kind: 'sagas'; readonly saga?: string | undefined }
@@ -69,6 +73,7 @@ export type Answer =
   | { readonly kind: 'sagas'; readonly sagas: readonly NamedSaga[] }
   | { readonly kind: 'locks'; readonly locks: readonly LockedName[] }
   | { readonly kind: 'shards'; readonly shards: readonly ShardView[] }
+  | Extract<SkipAnswer, { readonly kind: 'skipped' }>
   | { readonly kind: 'published'; readonly published: Published }
   /** What was done, in the order of the nodes. */
   | { readonly kind: 'acted'; readonly deeds: readonly Deed[] }
@@ -135,6 +140,7 @@ const CHANGES: ReadonlyMap<string, Answering<ChangeableWorld>> = new Map(
     replace,
     promote,
     publish,
+    'load-code': loadCode,
     'move-log': carryLog,
   }),
 );
@@ -275,6 +281,16 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
     ? `${who} ${lives} in ${shard}, which has ${count} players now`
     : `${who} ${is} still moving to ${shard}. Some wait for a shard that doesn't answer`;
   return { kind: 'acted', deeds: [{ node: 'players', done, text }] };
+}
+
+function loadCode({ home }: ChangeableWorld, { digest }: Asked): Answer {
+  try {
+    const done = home !== undefined && typeof digest === 'string' && loadAhead(home, digest);
+    return acted('supervisor', { done, text: done ? 'The code is loaded.' : 'This machine has no such code.' });
+  } catch (cause) {
+    if (cause instanceof StartError) return misused(cause.message);
+    throw cause;
+  }
 }
 
 async function publish(world: ChangeableWorld, { file, digest, over }: Asked): Promise<Answer> {

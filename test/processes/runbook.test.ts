@@ -165,6 +165,7 @@ test('every command of the runbook works on three machines with features of thei
   const back = await world.player('bob', TIPS_CALLS);
   assert.equal(valueOf(await back.ask('tips.give', { to: ann.player })), 3);
 
+  assert.match(await operator.run(runbook.words('skip smith.melt'), 1), /No node hangs/);
   await operator.run(runbook.words('down --all'));
   await waitUntil('the first machine has stopped', () => first.world.process.exitCode !== null);
   const refused = await first.run(...runbook.words('up --accept-loss global-2,global-3'));

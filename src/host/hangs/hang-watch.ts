@@ -69,7 +69,10 @@ export class HangWatch {
   /** A node's process has ended by itself. Call this before the next one starts, which removes the note. */
   ended(name: string): void {
     const hang = readHang(`${this.#o.folder}/${name}`);
-    if (hang !== undefined && this.#looks !== undefined) this.#note(name, { ...hang, hasEnded: true });
+    if (hang === undefined || this.#looks === undefined) return;
+    const isKilled = this.#o.facts().some((each) => each.name === name && each.lastExit !== each.cause);
+    // A kill may hit any short query by chance.
+    if (!isKilled || hang.index > 0 || hang.forMs >= HANG_MS) this.#note(name, { ...hang, hasEnded: true });
   }
 
   forget(name: string): void {

@@ -13,7 +13,7 @@ import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock }
 import type { MachineAnswer, MachineReport, TakeOverStep } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import { removalRefusals } from '../code/pending-removal.ts';
-import { formerFeaturesOf, giveToNodes, prepareNodes, startingAt } from '../publish/publishing.ts';
+import { giveToNodes, loadAhead, prepareNodes, startingAt } from '../publish/publishing.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 
 interface LearningMachine {
@@ -81,11 +81,8 @@ export async function takeOver(
   if (home === undefined || machines === undefined) return step === 'keep';
   if (step === 'fetch') {
     await fetchCode(home.folder, machines, host);
-    if (digest === undefined || !isCodeKept(home.folder, digest)) return false;
     // Players would wait if this supervisor loaded the code in a later step.
-    keptFeatures(home.folder, digest);
-    formerFeaturesOf(home.world());
-    return true;
+    return digest !== undefined && loadAhead(home, digest);
   }
   if (step === 'keep') {
     await fetchCode(home.folder, machines, host);

@@ -75,7 +75,7 @@ async function publishIn(
 
 async function forward(question: Question, state: string, folder: string): Promise<Answer> {
   try {
-    if (question.kind === 'publish') await sendCode(state, question.digest, folder);
+    if (question.kind === 'publish' || question.kind === 'load-code') await sendCode(state, question.digest, folder);
     const reply = await askRemoteSupervisor(folder, question);
     if (reply.kind === 'answered') return reply.answer as Answer;
     return {

@@ -2,6 +2,7 @@
 //
 // This process tries the change on a copy of the nodes' stored state, so the supervisor isn't blocked. Then it asks the
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
+import { askControl } from '../../adapters/node/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
@@ -36,6 +37,8 @@ import { forecastLoad } from './load-turns.ts';
 /** A log without a majority may need an operator first. */
 const PUBLISH_MS_MAX = 60_000;
 const ASK_EVERY_MS = 200;
+/** Together they last for two minutes. */
+const LOAD_TRIES_MAX = 8;
 
 export interface PublishOptions extends AskOptions {
   /** An absolute path. */
@@ -47,7 +50,8 @@ export interface PublishOptions extends AskOptions {
 }
 
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
-export async function publishFile(options: PublishOptions, { terminal, clock }: CommandPorts): Promise<number> {
+export async function publishFile(options: PublishOptions, doors: CommandPorts): Promise<number> {
+  const { terminal } = doors;
   const { folder, file, isDryRun, isJson } = options;
   const status = await ask(options, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
@@ -59,9 +63,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
   }
   refuseWhileHanging(world, status.view);
   const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
-  const elapsedMs = startLoadTimer();
-  await proveKept(read);
-  const { lines: loading, ...load } = forecastLoad(world.topology, elapsedMs());
+  const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
@@ -82,7 +84,7 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     );
   }
   const change = { world, read, topology, logs: changing, view: status.view };
-  const { logs, rehearsed, rollback } = await runTrials(change, options, { terminal, clock });
+  const { logs, rehearsed, rollback } = await runTrials(change, options, doors);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
     const lines =
@@ -99,13 +101,20 @@ export async function publishFile(options: PublishOptions, { terminal, clock }: 
     return 0;
   }
   keepCode(folder, read);
-  const doors = { terminal, clock };
+  if (loading.length > 0) await loadInSupervisor(read.digest, options);
   const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, doors);
   if (answer?.kind !== 'published') return refuse(answer, terminal);
   const { kind, text } = answer.published;
   const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, doors) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
+}
+
+/** Loads the file as nodes will, and returns the milliseconds that it took. Throws like `proveKept`. */
+async function timedProof(read: WorldFile): Promise<number> {
+  const elapsedMs = startLoadTimer();
+  await proveKept(read);
+  return elapsedMs();
 }
 
 /** The trial would hang in the same entry, and a hanging node takes no code. */
@@ -152,6 +161,12 @@ async function runTrials(
 
 function changesCatalogue(world: World, read: WorldFile): boolean {
   return catalogueLines(formerFeaturesOf(world), read.features).length > 0;
+}
+
+/** The supervisor answers nobody while it loads, which may take longer than a request waits. */
+async function loadInSupervisor(digest: string, { folder }: AskOptions): Promise<void> {
+  for (let tries = 0; tries < LOAD_TRIES_MAX; tries++)
+    if ((await askControl(folder, { kind: 'load-code', digest })).kind !== 'silent') return;
 }
 
 /** Returns the supervisor's last answer. That is `later` if the time ran out. */

@@ -160,6 +160,14 @@ async function loadSlowCode(world: ChangeableWorld, home: WorldHome, digest: str
   return { kind: 'later', text, nodesLeft: turn.left };
 }
 
+/** Loads this code and the world's current code in the supervisor. Returns false if it isn't kept here. */
+export function loadAhead(home: WorldHome, digest: string): boolean {
+  if (!isCodeKept(home.folder, digest)) return false;
+  keptFeatures(home.folder, digest);
+  formerFeaturesOf(home.world());
+  return true;
+}
+
 function isSlow(digest: string): boolean {
   return loadTimeMs(digest) > QUICK_LOAD_MS_MAX;
 }
