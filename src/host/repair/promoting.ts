@@ -35,6 +35,11 @@ const PROMOTE_MS_MAX = 6_000;
 const TRIES_MAX = 5;
 const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble status` shows its lag.';
 
+/** Nobody can read the lost entries any more, so the warning can't name their calls as `restore` does. */
+const ONE_SIDED =
+  'Other logs keep the requests and events of lost entries, so their goods may be doubled or lost. ' +
+  'Check a player with `bluemarble audit player NUMBER`';
+
 export interface Promotion {
   readonly region: string;
   readonly node: string;
@@ -77,7 +82,7 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
   };
   ask();
   if (await pauseUntil(world.clock, PROMOTE_MS_MAX, isPrimary)) {
-    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}` : '';
+    const loss = acceptLoss ? `; ${lossOf(placed, node)}${nextSteps(view, placed)}. ${ONE_SIDED}` : '';
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   const often = tries === 1 ? '' : ` in ${tries} tries`;
@@ -167,7 +172,7 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
   if (acceptLoss) return undefined;
   const sentence =
     `Refused: only ${run}, and ${majority(copies.length)} are needed. Start another copy. ` +
-    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}.`;
+    `If the others are gone for good, repeat this with --accept-loss. Then ${lossOf(placed, node)}. ${ONE_SIDED}.`;
   // A copy that answers may be filled or trusted again in a moment.
   return { sentence, mayPass: copies.length - silent.length >= majority(copies.length) };
 }
