@@ -31,6 +31,8 @@ export function zonedMapsWorld(isLater = false, meadow: 'kept' | 'renamed' | 're
     doors: table({ id: t.int.key, place: t.place, isClosed: t.flag.blocks }).zonedBy('place'),
     scars: table({ id: t.int.key, count: t.counter }).zonedBy('id', { of: 'maps' }),
     heroes: table({ player: t.player.key, strikes: t.counter, joins: t.counter }),
+    graves: table({ player: t.player.key, diedAt: t.place.optional }).zonedBy('player'),
+    camps: table({ player: t.player.key, wood: t.int, place: t.place }).zonedBy('place'),
   })
     .opened(({ trolls, doors }, map) => {
       for (const { id, place } of map.objects('troll'))
@@ -57,6 +59,10 @@ export function zonedMapsWorld(isLater = false, meadow: 'kept' | 'renamed' | 're
       descend({ maps, move, player }) {
         const run = maps.open('vault');
         return run ? move(player, run.spawn) : reject('no-room');
+      },
+      die({ maps, graves, camps, player }) {
+        graves.put({ player, diedAt: maps.of(player).spawn });
+        camps.put({ player, wood: 3, place: maps.of(player).spawn });
       },
       close: takes({ id: t.int }, ({ maps }, { id }) => maps.close({ id })),
     })

@@ -437,3 +437,13 @@ test('a world is refused with two sets of maps, with doors but no maps, or in a 
   assert.match(faults(130_000_000, 200), /Region eu ends at 13 degrees, .* from 0 to 14 degrees/);
   assert.match(faults(140_000_000, 1_501), /players would see into other maps/);
 });
+
+test('a walking player keeps their spot when the map grows at the left', () => {
+  const region = new Region(fileWith({ ...MAPS, town: { rows: ['....'], objects: [spawn] } }));
+  const [primary, pass] = region.primary();
+  region.step(primary, ANN, 2.5);
+  const town = { rows: ['......'], objects: [{ ...spawn, x: 2.5 }] };
+  assert.equal(region.publish(fileWith({ ...MAPS, town }, { shifted: { town: { x: 2, y: 0 } } })), undefined);
+  pass(200);
+  assert.deepEqual([region.stands(primary, ANN), region.where(ANN)[1]], [4.5, 4.5]);
+});

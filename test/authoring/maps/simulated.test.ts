@@ -87,3 +87,23 @@ test(
     played.check();
   },
 );
+
+test('a hero who lies dead in a closing instance keeps their level, and rises', async () => {
+  const heroes = table({ player: t.player.key, level: t.int, diedAt: t.place.optional, risesAt: t.time.optional });
+  const life = feature('regional', { maps, heroes })
+    .commands({
+      die(call) {
+        const diedAt = call.maps.open('vault', { lastsMs: 1_000 })?.spawn ?? null;
+        call.heroes.insert({ player: call.player, level: 60, diedAt, risesAt: call.now + 3_000 });
+      },
+    })
+    .queries({ me: (call) => call.heroes.get(call.player) ?? null })
+    .at('heroes.risesAt', (call, { player }) => void call.heroes.update(player, { level: 59, risesAt: null }));
+  await simulate(world({ life }, { stock: [] }), {}, async (played) => {
+    const ann = await played.player('ann');
+    ann.position.enter();
+    await ann.life.die().orThrow();
+    await played.pass('5 s');
+    assert.partialDeepStrictEqual(await ann.life.me().orThrow(), { level: 59, diedAt: null });
+  });
+});

@@ -152,3 +152,25 @@ test('an instance in a zone stays open while its player is there, and all logs f
     [0],
   );
 });
+
+test("a player's rows outlive an instance in another zone, whether they follow the player or their place", () => {
+  const { region, east, settle, move, command, standIn } = zoned();
+  standIn(region);
+  for (const call of ['field.descend', 'field.die']) assert.equal(command(region, call).kind, 'done');
+  assert.equal(command(region, 'field.travel', { to: 'town' }).kind, 'done');
+  const { id, plot = 0 } = region.rows('$plots.plots').find(({ isInstance }) => isInstance) ?? {};
+  move(plot, region, east);
+  assert.deepEqual([region.rows('field.graves').length, east.rows('field.camps').length], [1, 1]);
+  command(region, 'field.close', { id });
+  settle(1_000);
+  assert.deepEqual(region.rows('field.graves'), [{ player: ANN, diedAt: null }]);
+  assert.partialDeepStrictEqual(region.rows('field.camps'), [{ player: ANN, wood: 3 }]);
+});
+
+test("a new zone learns that a removed map's plot stays empty", () => {
+  const { all, region, east, settle, move } = zoned();
+  for (const log of all.logs) assert.equal(all.publish(log, laterWith('removed')).kind, 'done');
+  settle();
+  move(NEXT_PLOT, region, east);
+  assert.deepEqual(registerOf(east), ['1 0 $removed', '2 1 town', '3 2 cave']);
+});

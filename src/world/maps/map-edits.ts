@@ -1,0 +1,80 @@
+// Refuses an edit of a map that would leave stored places at other spots, or rows beyond the map's edge.
+//
+// `group-machine.ts` asks in the entry that changes the rules, so `publish`, `dev` and `up` refuse the same files.
+// `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
+import { objectLabel } from '../../base/tile-grid.ts';
+import type { FeatureRegistry } from '../feature-versions.ts';
+import { type Parts, RulesRefused } from '../parts.ts';
+import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
+import { editKindOf, renumberedObject } from './edit-kinds.ts';
+import { tilesOn } from './laid-map.ts';
+import type { PlotsFeature } from './maps-change.ts';
+import type { Plots } from './plots.ts';
+import { PLOTS } from './terrain.ts';
+
+/** Throws `RulesRefused` with what the studio must write. It names one edit, because an answer has no room for two. */
+export function checkMapEdits(before: Parts, next: Parts, rules: FeatureRegistry): void {
+  const plots = next.all.find(({ feature }) => feature.name === PLOTS)?.state as Plots | undefined;
+  const former = plots && atlasIn(before, rules);
+  if (plots === undefined || former === undefined) return;
+  const { atlas } = plots.maps;
+  // The former file's consent counts too, so that the file before it can come back.
+  const accepted = [...former.acceptedEdits, ...atlas.acceptedEdits];
+  for (const was of former.blueprints.values()) {
+    const is = blueprintFor(atlas, was.name);
+    if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
+    const fault = drawingFault(was, is) ?? edgeFault(was, is, plots);
+    if (fault !== undefined)
+      throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
+  }
+}
+
+/** A world that has retired its maps still has their rows. */
+function atlasIn({ all, disabled }: Parts, rules: FeatureRegistry): Atlas | undefined {
+  const feature =
+    all.find((part) => part.feature.name === PLOTS)?.feature ??
+    disabled.find(({ featureVersion }) => featureVersion.name === PLOTS)?.codeIn(rules);
+  return (feature as PlotsFeature | undefined)?.atlas;
+}
+
+/** Names the change between two versions in both directions. So a consent that stays in the file covers no later edit. */
+function editName(...versions: readonly Blueprint[]): string {
+  const editions = versions.map(({ edition }) => edition.slice(0, 6));
+  return editions.toSorted().join('-');
+}
+
+function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
+  const [edit, { name }] = [editKindOf(was, is), is];
+  if (edit.kind === 'shifted') {
+    const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
+    return (
+      `the drawing of the map "${name}" has moved, so players and rows would stand at other spots. To keep their spots, ` +
+      `write shifted: { ${key}: { x: ${was.shift.x + edit.by.x}, y: ${was.shift.y + edit.by.y} } } in the options of tilemaps()`
+    );
+  }
+  const object = renumberedObject(was, is);
+  if (object !== undefined)
+    return `on the map "${name}", ${objectLabel(object)} has another ID now, so rows would belong to other objects. Give it id: ${object.id}, and the others their former IDs`;
+  if (edit.kind === 'in-place') return undefined;
+  return (
+    `the map "${name}" is redrawn or has moved in parts, so players and rows could stand at other spots. ` +
+    'If all of it has moved, say how far under shifted in the options of tilemaps()'
+  );
+}
+
+function edgeFault(was: Blueprint, is: Blueprint, { register, maps }: Plots): string | undefined {
+  const [left, top] = [is.shift.x - was.shift.x, is.shift.y - was.shift.y];
+  const [right, bottom] = [is.grid.width - was.grid.width - left, is.grid.height - was.grid.height - top];
+  if (Math.min(left, top, right, bottom) >= 0) return undefined;
+  for (const map of register.allOpen().filter(({ blueprint }) => blueprint === is)) {
+    const former = tilesOn(map.plot, was, maps.atlas);
+    const cut = register.placed.find(map, (place) => former.tileAt(place) >= 0 && map.tiles.tileAt(place) < 0);
+    if (cut === undefined) continue;
+    const { x, y } = former.pointOf(cut.place);
+    return (
+      `the map "${is.name}" loses tile ${Math.floor(x)}, ${Math.floor(y)}, where a row of ${cut.table} has its place. ` +
+      'Nobody could reach such rows, so move or delete them first'
+    );
+  }
+  return undefined;
+}
