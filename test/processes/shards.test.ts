@@ -122,7 +122,7 @@ test('a stored world with a catalogue gets more shards, and a player moves there
   assert.partialDeepStrictEqual(before, { items: [{ props: { bonus: 2 }, slot: 'weapon' }], stacks: [{ count: 30 }] });
   assert.equal(await end(first, 'SIGTERM'), 0);
 
-  const world = upBy(SOURCE_PROGRAM, t, first.folder, ['--shards', '2']);
+  const world = upBy(SOURCE_PROGRAM, t, first.folder, ['--shards', '2', '--accept-missing-spends']);
   await until(world, allUp);
   await waitUntil('her axe is in the new shard', async () => {
     await ask(world, { kind: 'move', from: 1, upTo: 1, shard: 'economy-2' });
