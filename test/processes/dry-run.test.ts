@@ -160,7 +160,10 @@ test('a file takes a world back only if it was in force before, and says so firs
   publishWorld(openWorld({ folder, file: later, basePort: undefined, entropy: systemEntropy }));
   const neverInForce = write('never.ts', FORMER.replace('harbour', 'bridge'));
   keepCode(folder, await readWorldFile(neverInForce));
-  const server = await serveControl({ folder, inUse: '' }, async () => ({ kind: 'status', view: {} }));
+  const server = await serveControl({ folder, inUse: '' }, async () => ({
+    kind: 'status',
+    view: { nodes: [], groups: [], regions: [], troubles: [] },
+  }));
   t.after(() => server.close());
   const published = (file: string): Promise<Shown> => {
     return shown((terminal) =>
