@@ -27,7 +27,7 @@ const MODULE = `
 import shop from './shop.ts';
 import { sagaFeature } from 'bluemarble/feature';
 import { titles } from '${PLAY}shop.ts';
-import { buyTitle, stall } from '${PLAY}stall.ts';
+import { buyTitle, stall } from '${import.meta.resolve('../sim/worlds/stall.ts')}';
 export default [...shop, stall, titles, sagaFeature({ name: 'office', version: 1, sagas: [buyTitle] })];
 `;
 
