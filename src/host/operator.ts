@@ -2,7 +2,7 @@
 //
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
-import { NEWEST_API_LEVEL } from '../base/api-level.ts';
+import { NAMED_API_LEVEL, NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -98,6 +98,8 @@ export interface Operated extends SagaSources {
   readonly pageAddress?: string | undefined;
   /** Absent in a world on one machine. */
   readonly machines?: Pick<Machines, 'notifyAll' | 'apiLevel'> | undefined;
+  /** Whether the last node has been upgraded to 0.3.0. */
+  isRevised?(): boolean;
   /** Absent where members stay as they are, as in a drill. */
   readonly changeable?: ChangeableWorld;
 }
@@ -120,10 +122,11 @@ export const READINGS: ReadonlyMap<string, Answering<Readable>> = new Map(
 
 const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
   Object.entries<Answering<Operated>>({
-    status: async ({ view, machines }) => ({
+    status: async ({ view, machines, isRevised }) => ({
       kind: 'status',
       view: await view(),
-      apiLevel: machines?.apiLevel ?? NEWEST_API_LEVEL,
+      // After the upgrade, a machine that is down can't come back with an earlier release.
+      apiLevel: Math.max(machines?.apiLevel ?? NEWEST_API_LEVEL, isRevised?.() === true ? NAMED_API_LEVEL : 0),
     }),
     page,
     heal,

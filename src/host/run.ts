@@ -226,6 +226,7 @@ export class Run {
         network: this.#network,
         pageAddress: this.#page?.operatorAddress,
         machines: this.#apart?.machines,
+        isRevised: () => isRevised(watch),
         changeable: this.#changeable(watch),
       },
       question,
@@ -252,8 +253,7 @@ export class Run {
       membersOf: (group) => watch.membersOf(group),
       nodeControl: (name) => this.#nodeControl(name),
       adopt: (replaced, retired) => {
-        const isRevised = watch.statuses.values().some((status) => status.isRevised === true);
-        const topology = isRevised ? withMovedRevoked(this.#world.topology, replaced, retired.name) : replaced;
+        const topology = isRevised(watch) ? withMovedRevoked(this.#world.topology, replaced, retired.name) : replaced;
         this.#local.adoptReplaced(topology, [retired]);
         return this.#announceReplaced(topology, retired);
       },
@@ -546,4 +546,8 @@ export class Run {
     this.#crowd?.abort();
     this.#supervisor.abort();
   }
+}
+
+function isRevised({ statuses }: Watch): boolean {
+  return statuses.values().some((status) => status.isRevised === true);
 }
