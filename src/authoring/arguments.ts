@@ -8,6 +8,7 @@ import { type Command, surveyed } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Run } from './plan.ts';
 import { isRejection } from './reject.ts';
+import { unawaited } from './rule.ts';
 import type { StandardSchema, Taken } from './takes.ts';
 
 /** Where its author has not described the answer, any JSON may be one. */
@@ -59,7 +60,7 @@ interface Checked {
 }
 
 function checkedBy(schema: StandardSchema, input: unknown, path: string): unknown {
-  const result = schema['~standard'].validate(input) as Checked | PromiseLike<unknown>;
+  const result = unawaited(schema['~standard'].validate(input)) as Checked | PromiseLike<unknown>;
   if ('then' in result) {
     throw new InvalidInputError(
       `${path} has a schema that waits for something, but a call can't wait: check that elsewhere`,

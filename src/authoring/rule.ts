@@ -9,11 +9,18 @@ export function decide<Context = undefined>(
   work: (context: Context) => unknown,
   context?: Context,
 ): unknown {
-  const result = withinBudget(name, () => duringRule(name, work, context));
+  const result = withinBudget(name, () => unawaited(duringRule(name, work, context)));
   if (typeof result === 'object' && result !== null && 'then' in result) {
     throw new InvalidInputError(
       `${name} waits for something: every copy must come to the same result at once, so use a saga`,
     );
   }
+  return result;
+}
+
+/** Returns the result of a function that must not wait. If it's a promise, its rejection no longer ends the process. */
+export function unawaited(result: unknown): unknown {
+  const promise = result as Partial<PromiseLike<unknown>> | null | undefined;
+  if (typeof promise?.then === 'function') promise.then(undefined, () => undefined);
   return result;
 }

@@ -10,13 +10,14 @@ import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { AuditHistoryFiles } from '../adapters/node/audit-history.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
+import { isFromAsyncCode } from '../adapters/node/counted-source.ts';
 import { claimDataFolder, incarnationFile, keepMap } from '../adapters/node/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
 import { FaultGate } from '../adapters/node/fault-gate.ts';
 import { type HttpOptions, openHttp } from '../adapters/node/http.ts';
 import { proxiesAt } from '../adapters/node/http-calls.ts';
-import { openLogger, type OwnedLogger } from '../adapters/node/log.ts';
+import { openLogger, type OwnedLogger, rareLogger } from '../adapters/node/log.ts';
 import { type OpenedPeers, openPeers, type PeerPlan } from '../adapters/node/peers.ts';
 import { mayPass, StartError } from '../adapters/node/start-error.ts';
 import { openTap } from '../adapters/node/drill-files.ts';
@@ -339,14 +340,19 @@ function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<Nod
   };
 }
 
-/** Whatever fails, here or unseen, ends the process. */
+/** Whatever fails, here or unseen, ends the process. A studio's async function is the exception. */
 function endOnFaults(logger: OwnedLogger, parent: ParentLink | undefined): (cause: unknown) => void {
   const fail = (cause: unknown): void => {
     if (cause instanceof CorruptionError || cause instanceof ForeignDataError) endForGood(logger, parent, cause);
     else endBroken(logger, cause);
   };
   process.on('uncaughtException', fail);
-  process.on('unhandledRejection', fail);
+  const rarely = rareLogger(logger);
+  process.on('unhandledRejection', (cause) => {
+    // A rule that calls an async function does so on every copy, and again at each restart.
+    if (isFromAsyncCode(cause)) rarely.log('error', 'async-code-threw', { stack: cause.stack });
+    else fail(cause);
+  });
   return fail;
 }
 

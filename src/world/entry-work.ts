@@ -265,7 +265,7 @@ export class EntryWork {
         continue;
       this.#blame.finishing = part.feature;
       this.#enter(part.feature, part.feature.name, NO_CALLER);
-      part.feature.after?.(part.state, this.#contextOf(step, NO_COMMAND));
+      finish(part, this.#contextOf(step, NO_COMMAND));
     }
     return reply;
   }
@@ -523,13 +523,22 @@ export class EntryWork {
 }
 
 /** Features with tables give each rule its budget themselves. A studio's other features get one here. */
+function needsBudget(feature: Feature): boolean {
+  return feature.tables === undefined && isOwnFeature(feature);
+}
+
+function finish({ feature, state }: Part, context: CommandContext): void {
+  if (needsBudget(feature)) withinBudget(`${feature.name}.after`, () => feature.after?.(state, context));
+  else feature.after?.(state, context);
+}
+
 function applyCall(
   { part, call }: LocatedCall<Command>,
   name: string,
   args: unknown,
   context: CommandContext,
 ): Decision<unknown> {
-  if (part.feature.tables !== undefined || !isOwnFeature(part.feature)) return call.apply(part.state, args, context);
+  if (!needsBudget(part.feature)) return call.apply(part.state, args, context);
   return withinBudget(name, call.apply.bind(call, part.state, args, context));
 }
 

@@ -9,6 +9,7 @@ import type { Decision } from '../base/errors.ts';
 import type { PlayerId } from '../base/id.ts';
 import type { Pace } from '../base/pace.ts';
 import type { Loading, Slices } from '../base/slices.ts';
+import { withinBudget } from '../base/step-budget.ts';
 import type { Fact, Move } from '../wire/audit-log.ts';
 import type { Shape } from '../wire/call-shape.ts';
 import type { Place } from '../wire/calls.ts';
@@ -463,7 +464,7 @@ export function travelling<State, Args, Value>(
   travels: (args: Args, state?: State) => Travel,
   described: Command<State, Args, Value>,
 ): Command<State, Args, Value> {
-  return { ...described, travels };
+  return { ...described, travels: (args, state) => withinBudget('spends', () => travels(args, state)) };
 }
 
 /** Defines a query for a feature that writes its own bytes. It works like `command`, but `read` must change nothing. */

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { runInNewContext } from 'node:vm';
+import { isFromAsyncCode } from '../../src/adapters/node/counted-source.ts';
 import { tryKept } from '../../src/adapters/node/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
 import { StepLimitError, useStepLimits, withinBudget } from '../../src/base/step-budget.ts';
@@ -60,5 +61,21 @@ test('counted code keeps its meaning, and its errors keep their line and column'
     assert.deepEqual(results?.(), [true, 1, 'else', 2, 3, 4]);
     assert.equal(runInNewContext(`(${String(portable)})()`), 5);
     assert.throws(() => fail?.(), { stack: new RegExp(`main\\.ts:1:${failing.indexOf('new Error') + 1}\\n`) });
+  }
+});
+
+test("a node tells the errors of a studio's async functions from those that interrupt its own code", async (t) => {
+  const modules = await loadBoth(t, {
+    'main.ts': `export const plain = () => JSON.parse('{');
+      export async function waiting() {
+        plain();
+      }`,
+  });
+  for (const { plain, waiting } of modules) {
+    await assert.rejects(async () => waiting?.(), isFromAsyncCode);
+    await assert.rejects(
+      async () => plain?.(),
+      (cause) => !isFromAsyncCode(cause),
+    );
   }
 });

@@ -1,5 +1,6 @@
 // A world whose rules never end for an odd amount of ore. Load it with `loadModule`, which makes it count steps.
-import { event, feature, holdings, t, table, takes, world } from 'bluemarble';
+import { call, event, feature, holdings, t, table, takes, world } from 'bluemarble';
+import { integer, nothing, saga, sagaFeature } from 'bluemarble/feature';
 
 const ORE = { ore: t.int(0, 2 ** 30) };
 
@@ -17,6 +18,16 @@ function barsOf(ore: number): number {
 }
 
 const branches = (depth: number): number => (depth === 0 ? 1 : branches(depth - 1) + branches(depth - 1));
+
+/** A schema as another library makes it. It throws for a text that isn't JSON. */
+const scales = {
+  '~standard': {
+    version: 1,
+    vendor: 'scales',
+    types: { input: '' as string, output: 0 as number },
+    validate: (text: unknown) => ({ value: barsOf(JSON.parse(String(text))) }),
+  },
+} as const;
 
 const smith = feature('linearizable', {
   holdings,
@@ -36,6 +47,8 @@ const smith = feature('linearizable', {
         return 0;
       }
     }),
+    meltLater: takes(ORE, (async () => barsOf(3)) as () => never),
+    weigh: takes(scales, () => true),
     branch: () => branches(100),
     stare: ({ bars, player }) => {
       while (bars.get(player) === undefined) seen.rounds += 1;
@@ -66,5 +79,15 @@ const notes = feature('convergent', { sums: table({ player: t.player.key, bars: 
   melt: takes(ORE, ({ sums, player }, { ore }) => sums.add(player, { bars: barsOf(ore) }).bars),
 });
 
+const furnace = feature('linearizable', {}).commandsBy('service', { heat: call({}, () => undefined) });
+const heat = { name: 'furnace.heat', args: nothing, value: nothing };
+const order = saga('order', 1, integer(0, 99))
+  .step('first', heat, () => null)
+  .step('second', heat, ({ input }) => {
+    barsOf(input);
+    return null;
+  });
+
+export const foundry = world({ furnace }, sagaFeature({ name: 'orders', version: 1, sagas: [order] }));
 export const smithy = world({ smith });
 export default world({ smith, mine, depot, notes }, { stock: [], newPlayers: { gold: 0, items: [] } });

@@ -13,9 +13,9 @@ import type * as Endless from '../support/endless-world.ts';
 
 async function loaded() {
   const { exports } = await loadModule(join(import.meta.dirname, '../support/endless-world.ts'), '');
-  const { smithy, seen, default: world } = exports as unknown as typeof Endless;
+  const { smithy, foundry, seen, default: world } = exports as unknown as typeof Endless;
   const group = new AuthoredGroup(smithy);
-  return { world, smithy, seen, group, ann: group.player(1) };
+  return { world, smithy, foundry, seen, group, ann: group.player(1) };
 }
 
 test('an endless command, query or event handler fails alone, also with shards', async () => {
@@ -40,6 +40,31 @@ test("a rule can't catch the end of its budget and keep its changes", async () =
   const { ann } = await loaded();
   assert.equal(ann('smith.meltQuietly', { ore: 3 }), 'faulty-call');
   assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 0 });
+});
+
+test('an async rule that throws leaves no rejection that would end its node', async () => {
+  const { ann } = await loaded();
+  assert.equal(ann('smith.meltLater', { ore: 3 }), 'faulty-call');
+  await new Promise(setImmediate);
+});
+
+test('a schema that throws or never ends refuses its call, and the gateway goes on', async () => {
+  const game = await simulate((await loaded()).world, { seed: 1 });
+  const ann = await game.player('ann');
+  await assert.rejects(async () => ann.smith.weigh('{'), { reason: 'bad-arguments', message: /threw SyntaxError/ });
+  await assert.rejects(async () => ann.smith.weigh('3'), /threw StepLimitError/);
+  assert.equal(await ann.smith.weigh('4').orThrow(), true);
+});
+
+test("a saga's endless step fails that saga alone", async () => {
+  const game = await simulate((await loaded()).foundry, { seed: 1 });
+  type Orders = Record<'order' | 'saga', (args: unknown) => Promise<{ readonly value?: unknown }>>;
+  const { orders } = (await game.player('ann')) as unknown as { readonly orders: Orders };
+  const started = await Promise.all([3, 8].map((ore) => orders.order(ore)));
+  await game.pass('5 s');
+  const [step, sound] = await Promise.all(started.map(async (each) => JSON.stringify(await orders.saga(each.value))));
+  assert.match(String(step), /the step second of order took more than/);
+  assert.match(String(sound), /"state":"done","reason":""/);
 });
 
 test('a recursion without a loop ends too', async () => {

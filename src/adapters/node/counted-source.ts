@@ -27,11 +27,14 @@ interface SyntaxNode {
   readonly type: string;
   readonly loc: { readonly start: Position; readonly end: Position };
   readonly body: SyntaxNode;
+  readonly async?: boolean;
   readonly directives?: readonly SyntaxNode[];
 }
 
 interface Insertion extends Position {
   readonly text: string;
+  /** The last line of the async function that begins here. */
+  readonly asyncUntil?: number;
 }
 
 /** Changes the result of a load hook. */
@@ -58,6 +61,16 @@ export function stepCounter(): CountSteps {
   };
 }
 
+/** Whether an error came out of a studio's async function. It then rejected a promise of theirs, and interrupted nothing of ours. */
+export function isFromAsyncCode(cause: unknown): cause is Error {
+  if (!(cause instanceof Error)) return false;
+  return String(cause.stack)
+    .matchAll(STACK_FRAME)
+    .some(([, , name = '', at]) =>
+      inserted.get(name)?.some(({ line, asyncUntil = 0 }) => line <= Number(at) && Number(at) <= asyncUntil),
+    );
+}
+
 /** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
 function treeOf(text: string, isTyped: boolean, parse: typeof Parser.parse): object | undefined {
   try {
@@ -81,7 +94,10 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const waiting: object[] = [];
   for (let next = tree; next !== undefined; next = waiting.pop()) {
     const insertion = Array.isArray(next) ? undefined : insertionFor(next as SyntaxNode);
-    if (insertion !== undefined) insertions.push(insertion);
+    if (insertion !== undefined) {
+      const { async: isAsync, loc } = next as SyntaxNode;
+      insertions.push(isAsync === true ? { ...insertion, asyncUntil: loc.end.line } : insertion);
+    }
     for (const child of Object.values(next) as readonly unknown[]) {
       if (typeof child === 'object' && child !== null && ('type' in child || Array.isArray(child))) waiting.push(child);
     }

@@ -4,6 +4,7 @@
 // studio's function. Invariant: a service that is slow, away or wrong costs nothing but its own log-ins, and what it said is in no log:
 // tickets and a studio's keys are secrets.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
+import { withinBudget } from '../../base/step-budget.ts';
 import type { Clock, Identity, Issuers, Logger, Secrets } from '../../runtime/ports.ts';
 import type { StoreLogIn } from '../../wire/log-ins.ts';
 import type { KnownLogIns } from '../topology/log-rules.ts';
@@ -108,7 +109,8 @@ export class Identities {
     const late = Promise.withResolvers<'late'>();
     const cancel = clock.wakeAt(clock.monotonicMs() + STORE_MS_MAX, () => late.resolve('late'));
     try {
-      const found = await Promise.race([Promise.resolve(store({ ticket })).then((given) => ({ given })), late.promise]);
+      const asked = withinBudget(`logIns.${service}`, store, { ticket });
+      const found = await Promise.race([Promise.resolve(asked).then((given) => ({ given })), late.promise]);
       if (found === 'late')
         return this.#storeFailed(service, `its function gave no answer in ${STORE_MS_MAX / 1_000} s`);
       const { given } = found;

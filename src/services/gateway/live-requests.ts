@@ -9,6 +9,7 @@ import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/live-queri
 import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
+import { parseArgs } from '../calls/parse-args.ts';
 import { LiveSource } from './live-source.ts';
 import type { Survey } from './survey.ts';
 import { TouchedSource } from './touched-source.ts';
@@ -95,7 +96,7 @@ export class LiveRequests {
     if (call === undefined || refusal !== undefined) return refused(refusal ?? 'unknown-call', `no query ${name}`);
     let args: Uint8Array;
     try {
-      args = encodeWith(call.args, call.args.parse(call.isSurveyed === true ? survey(said, call.args) : said, 'args'));
+      args = encodeWith(call.args, parseArgs(call.args, call.isSurveyed === true ? survey(said, call.args) : said));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);

@@ -32,6 +32,7 @@ import {
 } from '../../wire/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { UNWATCH, WATCH } from '../../wire/live-queries.ts';
+import { parseArgs } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
@@ -459,7 +460,7 @@ export class PlayerSession implements Viewer {
     survey?: GatewayParts['survey'],
   ): { readonly value: Args } | undefined {
     try {
-      return { value: schema.parse(survey === undefined ? args : survey(args, schema), 'args') };
+      return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema)) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#refuse(id, 'bad-arguments', cause.message);

@@ -12,6 +12,7 @@ import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outsid
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
+import { parseArgs } from '../calls/parse-args.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import type { Pace } from '../../base/pace.ts';
 import { CallPaces } from '../gateway/token-bucket.ts';
@@ -293,7 +294,7 @@ export class OutsideCalls {
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
       const given = signed(call, asked.args, by);
-      const parsed = call.args.parse(call.isSurveyed === true ? this.#o.survey(given, call.args) : given, 'args');
+      const parsed = parseArgs(call.args, call.isSurveyed === true ? this.#o.survey(given, call.args) : given);
       const fault = this.#o.rows?.faultIn(call.name, parsed);
       if (fault !== undefined) return refused('bad-arguments', fault);
       return {

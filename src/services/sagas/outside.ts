@@ -4,6 +4,7 @@
 // what does not fit its description is as good as a throw.
 import type { Decision } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
+import { withinBudget } from '../../base/step-budget.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { REASON_MAX, STEP_BYTES_MAX, type StepAnswer, type StepToDo } from '../../wire/saga-calls.ts';
 import { decodeWith, encodeExactly, nothing, type Schema } from '../../wire/schema.ts';
@@ -54,7 +55,10 @@ async function ask(feature: SagaFeature, { call, args, key }: StepToDo): Promise
   const outside = Object.hasOwn(feature.outside, call) ? feature.outside[call] : undefined;
   const shape = shapeOf(feature, call);
   if (outside === undefined || shape === undefined) return failed(`there is no function "${call}"`);
-  const said: Decision<unknown> = await outside({ key, args: decodeWith(shape.args, args) as never });
+  const said: Decision<unknown> = await withinBudget(call, outside, {
+    key,
+    args: decodeWith(shape.args, args) as never,
+  });
   if (said.kind === 'rejected') return refused(said.reason);
   return said.kind === 'done'
     ? done(encodeExactly(shape.value, said.value))

@@ -4,6 +4,7 @@
 // anything is asked, so that a saga whose code is gone can still be undone.
 import type { ByteReader } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { withinBudget } from '../../base/step-budget.ts';
 import {
   REASON_MAX,
   type SagaDeed,
@@ -80,7 +81,9 @@ export function begin(definition: Saga, saga: RunningSaga, step: Step): RunningS
       }),
     );
     const known = { input: decodeWith(definition.input, saga.input), results, player: saga.player };
-    const args = encodeExactly(step.call.args, step.args(known));
+    // One entry answers many sagas, so a step must not use up that entry's budget.
+    const given = withinBudget(`the step ${step.name} of ${saga.name}`, step.args, known);
+    const args = encodeExactly(step.call.args, given);
     if (args.length > STEP_BYTES_MAX) throw new InvalidInputError(`arguments of ${args.length} bytes`);
     return stepOf(step, args, '');
   } catch (cause) {

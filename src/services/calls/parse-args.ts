@@ -1,0 +1,18 @@
+// Checks a caller's arguments at a gateway.
+//
+// A schema from another library runs a studio's functions. A mistake in one must cost only that call.
+import { InvalidInputError } from '../../base/errors.ts';
+import { withinBudget } from '../../base/step-budget.ts';
+import type { Schema } from '../../wire/schema.ts';
+
+/** Throws only `InvalidInputError`. */
+export function parseArgs<Args>(schema: Schema<Args>, given: unknown): Args {
+  try {
+    return withinBudget('a schema', () => schema.parse(given, 'args'));
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) throw cause;
+    // Players read this sentence, and an error's message may have a studio's secrets.
+    const name = cause instanceof Error ? cause.name : 'an error';
+    throw new InvalidInputError(`args: the call's schema threw ${name}. Send other arguments, or correct the schema`);
+  }
+}
