@@ -1,5 +1,5 @@
 // `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
-import { needApiLevel, PLACES_ON_MAPS } from '../../base/api-level.ts';
+import { NAMED_API_LEVEL, needApiLevel, PLACES_ON_MAPS } from '../../base/api-level.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
@@ -65,6 +65,8 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     names,
     options,
   );
+  // Earlier releases refuse these options, so `publish` must wait for the last machine.
+  for (const option of ['shifted', 'acceptedEdits']) if (option in options) needApiLevel(NAMED_API_LEVEL, option);
   const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
