@@ -4,6 +4,7 @@
 // No clock is involved, so all copies of a log end the same rule at the same step.
 // Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
 import { stackFrom } from './errors.ts';
+import { RuleError, ruleUnderWay } from './rule-guard.ts';
 
 /** A plain loop takes this many steps in under a tenth of a second. */
 export const STEPS_MAX = 20_000_000;
@@ -32,11 +33,26 @@ let limits = USUAL_LIMITS;
 let stepsLeft = UNLIMITED;
 let runningRule = '';
 let runningLimit: number | undefined;
-let overrun: StepLimitError | undefined;
+let overrun: Error | undefined;
 
 /** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
 export function countStep(): void {
   if (--stepsLeft < 0) runOut();
+}
+
+/**
+ * Counts the first step of a function that has an `await`. Inside a rule it returns true, and the rule fails. The
+ * function must not run then, because its rest would change the state between two entries.
+ */
+export function countWaitingStep(): boolean {
+  if (runningLimit === undefined || ruleUnderWay() === '') {
+    countStep();
+    return false;
+  }
+  overrun ??= new RuleError(
+    `${runningRule} waits for something. A rule decides at once: use a saga for work that takes time`,
+  );
+  return true;
 }
 
 /** Adds BlueMarble's own work to the running rule. It never throws: the rule's next step does. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
 import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../src/base/step-budget.ts';
@@ -65,6 +66,14 @@ test("a saga's endless step fails that saga alone", async () => {
   const [step, sound] = await Promise.all(started.map(async (each) => JSON.stringify(await orders.saga(each.value))));
   assert.match(String(step), /the step second of order took more than/);
   assert.match(String(sound), /"state":"done","reason":""/);
+});
+
+test("a rule's async helper changes nothing after its entry", async () => {
+  const { ann, group } = await loaded();
+  assert.equal(ann('smith.meltLater'), 'faulty-call');
+  await setImmediate();
+  assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 0 });
+  assert.match(group.faults.join(), /smith\.meltLater waits for something/);
 });
 
 test('a recursion without a loop ends too', async () => {

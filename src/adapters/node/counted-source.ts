@@ -5,11 +5,14 @@
 import { createRequire, type LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Parser from '@babel/parser';
-import { countStep } from '../../base/step-budget.ts';
+import { countStep, countWaitingStep } from '../../base/step-budget.ts';
 
 const COUNTER = '$bluemarbleStep';
 /** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
 const STEP = `typeof ${COUNTER}=="function"&&${COUNTER}()`;
+const WAITING_COUNTER = '$bluemarbleWaits';
+/** It's true if the function must not run. */
+const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
 const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
 const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Class|ClassPrivate)Method)$/;
 const CODE_FORMAT = /^(?:module|commonjs|typescript)/;
@@ -28,6 +31,8 @@ interface SyntaxNode {
   readonly loc: { readonly start: Position; readonly end: Position };
   readonly body: SyntaxNode;
   readonly async?: boolean;
+  /** Marks `for await`. */
+  readonly await?: boolean;
   readonly directives?: readonly SyntaxNode[];
 }
 
@@ -49,6 +54,7 @@ export function stepCounter(): CountSteps {
   if (parser === undefined) correctStacks();
   const { parse } = (parser ??= createRequire(import.meta.url)('@babel/parser') as typeof Parser);
   Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
+  Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
   return (url, loaded) => {
     const { format, source } = loaded;
     if (!source || !CODE_FORMAT.test(format ?? 'module') || DATA_FILE.test(url)) return loaded;
@@ -91,28 +97,40 @@ function treeOf(text: string, isTyped: boolean, parse: typeof Parser.parse): obj
 
 function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
-  const waiting: object[] = [];
-  for (let next = tree; next !== undefined; next = waiting.pop()) {
-    const insertion = Array.isArray(next) ? undefined : insertionFor(next as SyntaxNode);
-    if (insertion !== undefined) {
-      const { async: isAsync, loc } = next as SyntaxNode;
-      insertions.push(isAsync === true ? { ...insertion, asyncUntil: loc.end.line } : insertion);
-    }
-    for (const child of Object.values(next) as readonly unknown[]) {
-      if (typeof child === 'object' && child !== null && ('type' in child || Array.isArray(child))) waiting.push(child);
-    }
+  for (const node of nodesIn(tree)) {
+    const insertion = insertionFor(node);
+    if (insertion !== undefined)
+      insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end.line } : insertion);
   }
   return insertions.sort((one, other) => one.index - other.index);
 }
 
+function* nodesIn(tree: object | undefined): Generator<SyntaxNode> {
+  const waiting: object[] = [];
+  for (let next = tree; next !== undefined; next = waiting.pop()) {
+    if (!Array.isArray(next)) yield next as SyntaxNode;
+    for (const child of Object.values(next) as readonly unknown[]) {
+      if (typeof child === 'object' && child !== null && ('type' in child || Array.isArray(child))) waiting.push(child);
+    }
+  }
+}
+
+function isAwait(node: SyntaxNode): boolean {
+  return node.type === 'AwaitExpression' || node.await === true;
+}
+
 /** Each text is a prefix. A closing bracket could join two lines of code that has no semicolons. */
-function insertionFor({ type, body }: SyntaxNode): Insertion | undefined {
+function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | undefined {
   if (LOOP.test(type)) return { ...body.loc.start, text: ` if(${STEP});else ` };
   if (!FUNCTION.test(type)) return undefined;
-  if (body.type !== 'BlockStatement') return { ...body.loc.start, text: `${STEP}?0:` };
+  const step = isAsync === true && nodesIn(body).some(isAwait) ? WAITING_STEP : STEP;
+  if (body.type !== 'BlockStatement') return { ...body.loc.start, text: `${step}?0:` };
   const { line, column, index } = body.loc.start;
   // A directive such as 'use strict' must stay first.
-  return { ...(body.directives?.at(-1)?.loc.end ?? { line, column: column + 1, index: index + 1 }), text: `;${STEP};` };
+  return {
+    ...(body.directives?.at(-1)?.loc.end ?? { line, column: column + 1, index: index + 1 }),
+    text: `;if(${step})return;`,
+  };
 }
 
 function correctStacks(): void {
