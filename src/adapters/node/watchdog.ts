@@ -2,7 +2,7 @@
 //
 // A node starts it if the world has a studio's code, and so does the trial of a change. The supervisor reads the note.
 // The note is written early, because a full heap ends the process without warning.
-import { Worker } from 'node:worker_threads';
+import { isMainThread, Worker } from 'node:worker_threads';
 import { InvalidInputError } from '../../base/errors.ts';
 import { MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../base/running-rule.ts';
 import { type Hang, hangSchema, type RuleRun } from '../../wire/hangs.ts';
@@ -12,6 +12,7 @@ import { hasFile, readJson, removeFile } from './process-files.ts';
 const NOTE = 'running-rule.tmp';
 const LOOK_EVERY_MS = 100;
 const SLOW_MS = 1_000;
+const ORPHAN_MS_MAX = 3_000;
 /** Holds about 30,000 names. A rule beyond that goes unnamed. Unused pages take no memory. */
 const NAME_BYTES_MAX: number = 1024 * 1024;
 
@@ -21,7 +22,7 @@ const NAME_BYTES_MAX: number = 1024 * 1024;
  */
 const THREAD = `
 const { renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
-const { marks, names, file, MARK } = process.getBuiltinModule('node:worker_threads').workerData;
+const { marks, names, file, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
 const never = new Int32Array(new SharedArrayBuffer(4));
 function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
@@ -39,6 +40,8 @@ for (let last = 0, forMs = 0; ; ) {
   forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
   last = run;
   if (forMs >= ${SLOW_MS}) marks[MARK.slowRun] = run;
+  // A node ends with its supervisor, but a hanging one can't notice that by itself.
+  if (forMs > ${ORPHAN_MS_MAX} && supervisor !== undefined && process.ppid !== supervisor) process.kill(process.pid, 'SIGKILL');
   try {
     if (forMs === 0 && wasNoted) rmSync(file, { force: true });
     else if (forMs > 0 && (forMs < ${SLOW_MS} || forMs % ${SLOW_MS} === 0)) write(forMs);
@@ -72,7 +75,8 @@ export function startWatchdog(folder: string, finished: (entry: EntryName) => vo
       if (index > 0) finished({ log, index, term });
     },
   });
-  const workerData = { marks, names, file: `${folder}/${NOTE}`, MARK };
+  const supervisor = isMainThread && process.connected ? process.ppid : undefined;
+  const workerData = { marks, names, file: `${folder}/${NOTE}`, MARK, supervisor };
   new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref();
 }
 
