@@ -49,7 +49,7 @@ const smith = feature('linearizable', {
     }),
     meltLater: takes(ORE, (async () => barsOf(3)) as () => never),
     weigh: takes(scales, () => true),
-    meltLater: ({ bars, player }) => void (async () => bars.add(await Promise.resolve(player), { count: 1 }))(),
+    addLater: ({ bars, player }) => void (async () => bars.add(await Promise.resolve(player), { count: 1 }))(),
     branch: () => branches(100),
     stare: ({ bars, player }) => {
       while (bars.get(player) === undefined) seen.rounds += 1;

@@ -46,7 +46,7 @@ test("a rule can't catch the end of its budget and keep its changes", async () =
 test('an async rule that throws leaves no rejection that would end its node', async () => {
   const { ann } = await loaded();
   assert.equal(ann('smith.meltLater', { ore: 3 }), 'faulty-call');
-  await new Promise(setImmediate);
+  await setImmediate();
 });
 
 test('a schema that throws or never ends refuses its call, and the gateway goes on', async () => {
@@ -70,10 +70,10 @@ test("a saga's endless step fails that saga alone", async () => {
 
 test("a rule's async helper changes nothing after its entry", async () => {
   const { ann, group } = await loaded();
-  assert.equal(ann('smith.meltLater'), 'faulty-call');
+  assert.equal(ann('smith.addLater'), 'faulty-call');
   await setImmediate();
   assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 0 });
-  assert.match(group.faults.join(), /smith\.meltLater waits for something/);
+  assert.match(group.faults.join(), /smith\.addLater waits for something/);
 });
 
 test('a recursion without a loop ends too', async () => {
