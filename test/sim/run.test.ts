@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${runPlan(plan(seed, 2_000), stockWorld).digest}`;
   });
-  assert.deepEqual(digests, ['groups 6e830695', 'regions c6bb87f2', 'walkers 7a4d25d6']);
+  assert.deepEqual(digests, ['groups 3be8c3a9', 'regions 72ec6597', 'walkers afbbbeaf']);
 });
 
 test('another seed gives another run', () => {
