@@ -39,9 +39,16 @@ interface Machine {
 /** `first` listens, and `second` dials it where it is given the port. */
 async function start(
   t: TestContext,
-  o: { by: Issued | undefined; name: 'first' | 'second'; shows?: string; port?: number; letsPlain?: boolean },
+  o: {
+    by: Issued | undefined;
+    name: 'first' | 'second';
+    shows?: string;
+    port?: number;
+    letsPlain?: boolean;
+    generationMin?: number;
+  },
 ): Promise<Machine> {
-  const { by, name, shows = name, port = 1, letsPlain = false } = o;
+  const { by, name, shows = name, port = 1, letsPlain = false, generationMin = 0 } = o;
   const folder = folderFor(t);
   const other = name === 'first' ? TWO : ONE;
   const certificates = by && new Certificates(await certify(by, { folder, name: shows, world: WORLD }));
@@ -51,7 +58,7 @@ async function start(
     world: WORLD,
     key: new Uint8Array(32).fill(9),
     listen: { host: HOST, port: 0 },
-    nodes: [{ id: other, name: name === 'first' ? 'second' : 'first', host: HOST, port }],
+    nodes: [{ id: other, name: name === 'first' ? 'second' : 'first', host: HOST, port, generationMin }],
     dial: port === 1 ? [] : [other],
     ...(certificates && { wire: secureWire({ world: WORLD, certificates, letsPlain, handshakeMs: 2_000 }) }),
     logger: { log: (_level, event, facts) => event === 'peer-refused' && refusals.push(facts?.['cause']) },
@@ -102,6 +109,16 @@ test('a certificate of another authority is refused, and both sides say why', as
   await until(() => first.refusals.length > 0);
 });
 
+test('a revoked certificate gets no link, whichever side dials', async (t) => {
+  const by = await authority();
+  const called = await start(t, { by, name: 'first', generationMin: 7 });
+  await start(t, { by, name: 'second', port: called.peers.port });
+  const revoked = await start(t, { by, name: 'first' });
+  const caller = await start(t, { by, name: 'second', port: revoked.peers.port, generationMin: 7 });
+  await until(() => [called, caller].every(({ refusals }) => refusals.includes('other-certificate')));
+  assert.ok(!called.peers.connected(TWO) && !caller.peers.connected(ONE));
+});
+
 test("a node that shows another one's certificate is refused", async (t) => {
   const by = await authority();
   const first = await start(t, { by, name: 'first' });
@@ -118,7 +135,10 @@ test('a renewed certificate is shown by the next connection, and links stand mea
   const first = await start(t, { by, name: 'first' });
   const second = await start(t, { by, name: 'second', port: first.peers.port });
   await until(() => second.peers.connected(ONE));
-  for (const [folder, name] of [[first.folder, 'first'], [second.folder, 'second']] as const) {
+  for (const [folder, name] of [
+    [first.folder, 'first'],
+    [second.folder, 'second'],
+  ] as const) {
     await certify(next, { folder, name, world: WORLD });
   }
   assert.ok(second.peers.connected(ONE));
@@ -143,7 +163,10 @@ test('what is wrong with certificates is said in a sentence', async (t) => {
   const [by, other] = [await authority(), await authority()];
   const of = { folder: folderFor(t), name: 'global-1', world: WORLD };
   const says = (pattern: RegExp, what: typeof of = of): void => {
-    assert.throws(() => new Certificates(what), (cause) => cause instanceof StartError && pattern.test(cause.message));
+    assert.throws(
+      () => new Certificates(what),
+      (cause) => cause instanceof StartError && pattern.test(cause.message),
+    );
   };
   says(/authority.crt is missing: `bluemarble certs` makes a folder for each machine/);
   await certify(by, of, 0);
@@ -169,8 +192,16 @@ test('a faulty renewal is named with its file, and the next connections use the 
   const { certificate } = by;
   for (const [name, damage, sentence] of [
     // TLS would believe the first one alone, and pass over the rest of the file.
-    ['authority.crt', (text: string) => text.trimEnd() + next.certificate, /authority\.crt is damaged: put a line end before "-----BEGIN CERTIFICATE-----" in line \d+/],
-    ['authority.crt', (text: string) => text + next.certificate.slice(0, 300), /authority\.crt is damaged: the certificate that begins in line \d+/],
+    [
+      'authority.crt',
+      (text: string) => text.trimEnd() + next.certificate,
+      /authority\.crt is damaged: put a line end before "-----BEGIN CERTIFICATE-----" in line \d+/,
+    ],
+    [
+      'authority.crt',
+      (text: string) => text + next.certificate.slice(0, 300),
+      /authority\.crt is damaged: the certificate that begins in line \d+/,
+    ],
     ['authority.crt', () => '', /authority\.crt has no certificate in it/],
     ['global-1.crt', (text: string) => text + certificate.slice(0, 300), /global-1\.crt is damaged/],
     ['global-1.key', () => 'no key', /global-1\.key has no private key/],
@@ -191,18 +222,23 @@ test('certificates of an authority with a weak key are refused before a connecti
   const former = certificates.credentials;
   const weak = await weakAuthority();
   const own = await weak.issue(certifiedName(of.name, of.world));
-  for (const [name, text] of [['authority.crt', weak.own.certificate], ['global-1.crt', own.certificate], ['global-1.key', own.key]] as const) {
+  for (const [name, text] of [
+    ['authority.crt', weak.own.certificate],
+    ['global-1.crt', own.certificate],
+    ['global-1.key', own.key],
+  ] as const) {
     writeFileSync(join(of.folder, 'certs', name), text);
   }
   assert.equal(certificates.credentials, former);
   assert.match(certificates.trouble() ?? '', /authority\.crt has an upper certificate whose key is too short for TLS/);
 });
 
-test('what else lies in the folder is nobody\'s certificate', async (t) => {
+test("what else lies in the folder is nobody's certificate", async (t) => {
   const folder = folderFor(t);
   const file = (name: string): string => join(folder, 'certs', name);
   mkdirSync(join(folder, 'certs'));
-  for (const name of ['README.md', '.DS_Store', 'players.crt', 'players.key', 'old.key', 'ca-bundle.crt']) writeFileSync(file(name), name);
+  for (const name of ['README.md', '.DS_Store', 'players.crt', 'players.key', 'old.key', 'ca-bundle.crt'])
+    writeFileSync(file(name), name);
   assert.equal(hasCertificates(folder, 'eu'), false);
   assert.deepEqual(certifiedIn(folder), []);
   const by = await authority();
@@ -219,8 +255,11 @@ test('what else lies in the folder is nobody\'s certificate', async (t) => {
 test('where the clock of a machine has not been set yet, the certificate is said to begin later', async (t) => {
   const of = await certify(await authority(), { folder: folderFor(t), name: 'global-1', world: WORLD }, 90);
   t.mock.timers.enable({ apis: ['Date'], now: 0 });
-  assert.throws(() => new Certificates(of), (cause) => {
-    assert.match(String(cause), /global-1\.crt begins on .*: set this machine's clock/);
-    return isArriving(cause);
-  });
+  assert.throws(
+    () => new Certificates(of),
+    (cause) => {
+      assert.match(String(cause), /global-1\.crt begins on .*: set this machine's clock/);
+      return isArriving(cause);
+    },
+  );
 });
