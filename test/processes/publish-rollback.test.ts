@@ -10,6 +10,7 @@ import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { planRollback, rollbackLines, triedRollback } from '../../src/host/publish/rollback.ts';
+import { checkDuringUpgrade } from '../../src/host/publish/unfinished-upgrade.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -17,7 +18,7 @@ const HEAD = `import { feature, holdings, t, table, tilemaps, world } from 'blue
 const grid = (row) => ({ rows: ['...', row], objects: [{ id: 1, name: 'spawn', type: 'spawn', x: 0, y: 0 }] });`;
 const land = (maps: string): string => `land: feature('regional', { maps: tilemaps({ ${maps} }, { start: 'town' }) })`;
 
-async function tried(t: TestContext, before: string, after: string, filled: readonly string[] = []) {
+async function tried(t: TestContext, before: string, after: string, ends = new Map<string, number>()) {
   const project = studioFolder(t);
   const read = (name: string, features: string) => {
     writeFileSync(join(project, name), `${HEAD}\nexport default world({ ${features} }, { stock: [] });`);
@@ -30,7 +31,7 @@ async function tried(t: TestContext, before: string, after: string, filled: read
   const planned = planRollback(world, next, change.topology);
   const own = { file: next.file, digest: next.digest };
   const { logs, refusal } = await tryChange(
-    { ...change, folder: world.folder, own, filled, back: planned.toTry },
+    { ...change, folder: world.folder, own, ends, back: planned.toTry },
     { clock },
   );
   const warning = rollbackLines(triedRollback(planned, logs)).join('\n');
@@ -60,6 +61,16 @@ test('changed maps are listed, and a new one keeps the previous file out', async
 });
 
 test("a trial that can't read a log's entries refuses the change", async (t) => {
-  const { refusal } = await tried(t, '', "shop: feature('linearizable', {})", ['economy']);
+  const { refusal } = await tried(t, '', "shop: feature('linearizable', {})", new Map([['economy', 1]]));
   assert.match(refusal ?? '', /^economy: no copy of its rows could be read/);
+});
+
+test('during an upgrade, no map or property is removed, and a new property has no way back yet', () => {
+  const none = { added: [], changed: [], renamed: [], removed: [] };
+  const check = (maps: object, props: object) =>
+    checkDuringUpgrade({ ...none, ...maps }, { kinds: none, props: { ...none, ...props } });
+  assert.deepEqual(check({ changed: ['town'] }, {}), []);
+  assert.deepEqual(check({}, { added: ['wear'] }), ['a machine runs an earlier release']);
+  assert.throws(() => check({ removed: ['cave'] }, {}), /delete players' rows with the map "cave"/);
+  assert.throws(() => check({}, { removed: ['wear'] }), /can't drop the property "wear"/);
 });

@@ -3,8 +3,11 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
+import { systemClock } from '../../src/adapters/node/clock.ts';
 import { checkTypes } from '../../src/adapters/node/studio-project.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
+import { tryChange } from '../../src/host/publish/change-trial.ts';
+import { findWorld } from '../../src/host/world-folder.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { Computer, TODAY, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
@@ -105,6 +108,13 @@ test('publish tries a change on all rows of a world, and knows the way back', { 
     assert.deepEqual(sources, []);
     for (const folder of ['my-world', 'keys', 'monday'])
       assert.equal(readFileSync(join(groups.project, folder, '.gitignore'), 'utf8'), '*\n');
+  });
+
+  await t.test('a trial refuses a copy that is behind its log', async () => {
+    const world = findWorld(join(regions.project, 'my-world')) ?? assert.fail();
+    const change = { ...world, own: world.own, logs: ['west'], ends: new Map([['west', 1e9]]) };
+    const { refusal = '' } = await tryChange(change, { clock: systemClock });
+    assert.match(refusal, /^west: the copy for the trial ends at entry \d+ of 1000000000/);
   });
 
   await t.test('a change is refused while no machine has its rows', async () => {

@@ -10,7 +10,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
 import { newestCheckpoint } from '../../runtime/checkpoints.ts';
 import { restOfLog } from '../../runtime/external-log-reader.ts';
-import { newestStates, type StoredState } from '../../runtime/stored-log.ts';
+import { endOfState, newestStates, type StoredState } from '../../runtime/stored-log.ts';
 import type { Clock, ReadDisk } from '../../runtime/ports.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
@@ -55,8 +55,8 @@ export interface ChangeToTry {
   readonly own: { readonly file: string; readonly digest: string } | undefined;
   /** A folder with copies of the logs that other machines have. It's laid out like the world's. */
   readonly fetched?: string | undefined;
-  /** These logs are known to have entries, so the trial must find some. */
-  readonly filled?: readonly string[];
+  /** Each log has reached this position, so the trial refuses a copy that ends earlier. */
+  readonly ends?: ReadonlyMap<string, number>;
   /** The previous code, and the topology after a rollback to it. */
   readonly back?: { readonly topology: Topology; readonly digest: string } | undefined;
 }
@@ -174,7 +174,7 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
       current = name;
       try {
         const state = await stored();
-        if (state === undefined && change.filled?.includes(name) === true) throw new ChangeRefused(UNREADABLE);
+        mustReach(state, change.ends?.get(name) ?? 0);
         const trial = tryLog({
           isRegion,
           stored: state,
@@ -200,6 +200,15 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
     refusals.push(`${current}: ${why}`);
   }
   say(refusals.length === 0 ? { kind: 'done' } : { kind: 'refused', sentence: refusals.join('.\n') });
+}
+
+function mustReach(state: StoredState | undefined, end: number): void {
+  const reached = state === undefined ? 0 : endOfState(state).index;
+  if (reached >= end) return;
+  if (state === undefined) throw new ChangeRefused(UNREADABLE);
+  throw new ChangeRefused(
+    `the copy for the trial ends at entry ${reached} of ${end}, so it may lack rows. Publish again, or on the machine that leads this log`,
+  );
 }
 
 /** The new code isn't kept yet, so only its registry finds the features of both files. */

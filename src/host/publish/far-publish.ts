@@ -36,7 +36,7 @@ export async function withWorldState(
   if (status?.kind !== 'status') return refuse(status, terminal);
   return withWorkFolder(folder, async (state) => {
     const code = await fetchState(folder, state, doors);
-    return code === 0 ? publishIn(state, folder, doors, publish) : code;
+    return code === 0 ? publishIn({ state, folder, status }, doors, publish) : code;
   });
 }
 
@@ -50,15 +50,15 @@ async function fetchState(folder: string, into: string, { clock, terminal }: Com
   }
 }
 
+/** `status` is from before the copy. By a later one, the trial would find the copy outdated. */
 async function publishIn(
-  state: string,
-  folder: string,
+  { state, folder, status }: { readonly state: string; readonly folder: string; readonly status: Answer },
   { terminal, exit }: StateDoors,
   publish: (folder: string) => Promise<number>,
 ): Promise<number> {
   const inUse = `A world runs in ${state}. Stop it, and publish again.`;
-  const server = await serveControl({ folder: state, inUse }, (question) =>
-    forward(question as Question, state, folder),
+  const server = await serveControl({ folder: state, inUse }, async (question) =>
+    (question as Question).kind === 'status' ? status : forward(question as Question, state, folder),
   );
   // The copy has players' data, so it must not stay on this computer.
   const stopListening = terminal.onStop(() => {

@@ -33,12 +33,14 @@ export function isLogHere(world: World, log: string): boolean {
     .some((node) => isHere(world, node));
 }
 
-/** Returns the logs that have entries. A trial that finds none of theirs proves nothing. */
-export function filledLogs({ groups, regions }: WorldView): readonly string[] {
-  return [
-    ...groups.filter(({ commit }) => commit > 0).map(({ group }) => group),
-    ...regions.filter(({ copies }) => copies.some(({ last = 0 }) => last > 0)).map(({ region }) => region),
-  ];
+/** Returns a position that each log has reached. A trial on a copy that ends earlier proves nothing. */
+export function logEnds({ groups, regions }: WorldView): ReadonlyMap<string, number> {
+  const ofRegions = regions.map(({ region, primary, copies }) => {
+    // Another copy may have entries that the region has given up, so it only shows that the log isn't empty.
+    const ends = copies.map(({ name, last = 0 }) => (name === primary ? last : Math.min(last, 1)));
+    return [region, Math.max(0, ...ends)] as const;
+  });
+  return new Map([...groups.map(({ group, commit }) => [group, commit] as const), ...ofRegions]);
 }
 
 /** `work` gets the folder of the fetched logs, if any were needed. Throws `StartError` if a log can't be had. */
@@ -70,21 +72,22 @@ function holdersOf({ groups, regions, nodes }: WorldView, log: string): readonly
 }
 
 async function fetchAll(wanted: WantedLogs, into: string): Promise<void> {
-  const { world, logs, terminal } = wanted;
+  const { world, view, logs, terminal } = wanted;
   terminal.note(`Fetching ${logs.join(', ')} from other machines to try the change on …\n`);
   const others = await openOthers(world.folder);
   const copied = new Set<string>();
   try {
     for (const log of logs) {
-      if (others !== undefined && (await fetchLog(log, { ...wanted, others, into, copied }))) continue;
-      if (!isLogHere(world, log)) {
+      const isFetched = others !== undefined && (await fetchLog(log, { ...wanted, others, into, copied }));
+      if (!isFetched && !isLogHere(world, log)) {
         throw new StartError(
           `Nothing was published, because the change can't be tried on the rows of ${log}. This machine has no copy, ` +
             'and no other machine sent one. Those may be unreachable, or run an earlier release. Look at ' +
             `\`bluemarble status\`, or publish on a machine that has ${log}.`,
         );
       }
-      terminal.note(`No other machine sent ${log}. The trial uses this machine's copy, which may lack recent rows.\n`);
+      if (!isFetched || holdersOf(view, log).every(({ lag }) => lag > LAG_MAX))
+        terminal.note(`No machine sent a current copy of ${log}, so the trial may miss recent rows.\n`);
     }
   } finally {
     others?.caller.close();
@@ -103,7 +106,7 @@ async function fetchLog(log: string, { world, view, others: { machines }, into, 
   const { topology } = world;
   // Etcd has the entries of its logs, so their journals may be empty.
   const plans = [...topology.groups.filter((group) => group.log !== 'etcd'), ...topology.regions].filter(
-    ({ name }) => name === log && filledLogs(view).includes(log),
+    ({ name }) => name === log && (logEnds(view).get(log) ?? 0) > 0,
   );
   const isReadable = (folder: string): boolean =>
     newestStates([lookInto(folder)], plans, topology.world).size === plans.length;

@@ -4,7 +4,7 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { askControl } from '../../adapters/node/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { API_LEVEL, FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { API_LEVEL, FIRST_API_LEVEL, NAMED_API_LEVEL } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/catalogue.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
@@ -23,12 +23,13 @@ import { StockChange } from '../code/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';
+import { checkDuringUpgrade } from './unfinished-upgrade.ts';
 import { zonedChangeFault } from './zoned-change.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
 import { mapChanges, mapLines } from '../code/map-changes.ts';
 import type { WorldView } from '../status/view.ts';
-import { filledLogs, withFetchedLogs } from './fetched-logs.ts';
+import { logEnds, withFetchedLogs } from './fetched-logs.ts';
 import { planRollback, rollbackLines, triedRollback } from './rollback.ts';
 import { startLoadTimer } from '../../adapters/node/load-time.ts';
 import { hangText } from '../status/hanging-rules.ts';
@@ -83,7 +84,8 @@ export async function publishFile(options: PublishOptions, doors: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const change = { world, read, topology, logs: changing, view: status.view };
+  const obstacles = (status.apiLevel ?? 0) < NAMED_API_LEVEL ? checkDuringUpgrade(maps, catalogue) : [];
+  const change = { world, read, topology, logs: changing, view: status.view, obstacles };
   const { logs, rehearsed, rollback } = await runTrials(change, options, doors);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
@@ -129,16 +131,18 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
   readonly read: WorldFile;
   readonly view: WorldView;
+  /** The obstacles to a rollback that no trial finds. */
+  readonly obstacles: readonly string[];
 }
 
 /** Runs all trials, and warns if the change can't be rolled back. Throws `StartError` if a trial fails. */
 async function runTrials(
-  { world, read, view, ...change }: PlannedChange,
+  { world, read, view, obstacles, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
   { terminal, clock }: PublishDoors,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
   const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
-  const toTry = { ...change, folder, own: { file, digest: read.digest }, filled: filledLogs(view) };
+  const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
   const tryOnRows = async (tried: ChangeToTry): Promise<readonly LogTrial[]> => {
     const { logs, refusal } = await tryChange(tried, { clock, limitMs });
     if (refusal !== undefined) throw new StartError(refusalOf(refusal));
@@ -147,7 +151,7 @@ async function runTrials(
   const planned = planRollback(world, read, change.topology);
   const found = await withFetchedLogs(wanted, async (fetched) => {
     const logs = await tryOnRows({ ...toTry, fetched, back: planned.toTry });
-    const rollback = triedRollback(planned, logs);
+    const rollback = triedRollback({ ...planned, obstacles: [...obstacles, ...planned.obstacles] }, logs);
     for (const line of rollbackLines(rollback)) terminal.note(`${line}\n`);
     const rehearsed = change.logs.length === 0 ? [] : ((await rehearse?.({ ...toTry, fetched })) ?? []);
     return { logs, rehearsed, rollback };

@@ -1,0 +1,20 @@
+// Corrects what a trial promises while a node may still run an earlier release.
+//
+// `publish.ts` calls it. The trial decides by the newest revision, but until the upgrade ends, the logs don't.
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { CatalogueChanges } from '../code/catalogue-change.ts';
+import type { MapChanges } from '../code/map-changes.ts';
+
+/** Returns the further obstacles to a rollback. Throws `StartError` for a change that must wait for the upgrade. */
+export function checkDuringUpgrade(maps: MapChanges, { props }: CatalogueChanges): readonly string[] {
+  const [harm] = [
+    ...maps.removed.map((name) => `would delete players' rows with the map "${name}"`),
+    ...props.removed.map((name) => `can't drop the property "${name}"`),
+  ];
+  if (harm !== undefined) {
+    throw new StartError(
+      `Nothing was published: a machine may still run an earlier release, which ${harm}. Publish again when all machines run this one.`,
+    );
+  }
+  return props.added.length + props.changed.length > 0 ? ['a machine runs an earlier release'] : [];
+}
