@@ -48,7 +48,7 @@ function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
   if (edit.kind === 'shifted') {
     const key = /^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name);
     return (
-      `the drawing of the map "${name}" has moved, so players and rows would stand at other spots. To keep their spots, ` +
+      `the drawing of the map "${name}" seems to have moved, so players and rows would stand at other spots. If it has, ` +
       `write shifted: { ${key}: { x: ${was.shift.x + edit.by.x}, y: ${was.shift.y + edit.by.y} } } in the options of tilemaps()`
     );
   }
