@@ -40,8 +40,8 @@ const SEGMENT_BYTES = 256 * 1_024;
 const CHECKPOINTS_KEPT = 2;
 /** Of a digest: enough to tell saved files apart. */
 const NAME_LENGTH = 16;
-/** What whoever holds the folder has there. */
-const HOLDING = /^control\./;
+/** A reset keeps the files of this process, and hidden ones such as `.git`. */
+const KEPT_BY_RESET = /^(?:control)?\./;
 
 /** A saved file under a name that only this save has, and the world with its features. */
 export interface Save {
@@ -103,7 +103,7 @@ export class DevFolder {
     const path = makeFolder(folder);
     const inUse = `Another \`bluemarble dev\` runs with the data in ${path}: end it, or choose another folder with --data.`;
     const control = await serveControl({ folder: path, inUse }, answer);
-    if (isAnew) for (const name of namesIn(path)) if (!HOLDING.test(name)) removeFolder(`${path}/${name}`);
+    if (isAnew) for (const name of namesIn(path)) if (!KEPT_BY_RESET.test(name)) removeFolder(`${path}/${name}`);
     hideFromProject(path);
     return new DevFolder({ path, basePort, control, found: isAnew ? undefined : found });
   }

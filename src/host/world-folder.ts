@@ -5,6 +5,7 @@
 // reads it), `world.key`, the control socket, and one folder for each node.
 // A folder that is not ours is never written to; one that a newer BlueMarble made is left alone.
 import { holderOf, ownerOf } from '../adapters/node/data-folder.ts';
+import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
 import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -39,6 +40,21 @@ export const BASE_PORT = 7400;
 export const WORLD_FILE = 'world.json';
 /** Hidden files are the system's; the others are what a start that was cut off may leave. */
 const LEFT_BY_A_START = /^\.|\.(?:draft|tmp)$|^control\.(?:sock|json)$|^topology\.json$|^code$|^certs$|^world\.key$/;
+/** A world writes these beside its nodes' folders. Any other name in its folder is the user's. */
+const OWN_NAMES = [
+  [
+    'world.json',
+    'topology.json',
+    'map.json',
+    'code',
+    'certs',
+    '*.key',
+    'archive.db*',
+    'players.json',
+    'players-*.json',
+  ],
+  ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
+].flat();
 /** Of a world whose logs have the rules that they began with: the first release reads it. */
 const FOUNDED = 1;
 /** Of a world in which rules have changed. */
@@ -130,6 +146,7 @@ export function publishWorld({
   published,
   inForce: known = [],
 }: World): void {
+  keepOutOfGit(folder, [...OWN_NAMES, ...topology.nodes.map(({ name }) => name)]);
   if (opened !== undefined) keepCode(folder, opened);
   const hasChanged = [...topology.groups, ...topology.regions].some(({ began }) => began !== undefined);
   const file = readJson(folder, WORLD_FILE);

@@ -5,8 +5,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { openSqliteArchive } from '../../src/adapters/archive/sqlite.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { makeCertificates } from '../../src/host/machines/certs.ts';
+import { publishWorld } from '../../src/host/world-folder.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { writeText } from '../../src/adapters/node/drill-files.ts';
 
@@ -53,6 +55,26 @@ test("the results of fault tests stay out of git, also beside a project's own fi
   for (const out of ['.', 'results']) for (const seed of [1, 2]) writeText(join(project, out), `seed-${seed}.svg`, '');
   assert.deepEqual(addedByGit(project), ['.gitignore', 'world.ts']);
   assert.equal(readFileSync(join(project, '.gitignore'), 'utf8'), 'node_modules/\n/seed-*\n');
+});
+
+test("a world in a repository's own folder hides its data from git, and none of the user's files", needsGit, (t) => {
+  for (const name of ['.editorconfig', '.gitignore']) {
+    const [folder, topology] = [repository(t), smallTopology({ basePort: 7400, gateways: 0 })];
+    writeFileSync(join(folder, name), '');
+    publishWorld({ folder, topology, basePort: 7400 });
+    for (const node of topology.nodes) writeText(join(folder, node.name), 'node.json', '');
+    for (const later of ['world.key', 'world.ts']) writeText(folder, later, '');
+    assert.deepEqual(new Set(addedByGit(folder)), new Set([name, '.gitignore', 'world.ts']));
+  }
+});
+
+test("an archive beside a project's files stays out of git", needsGit, async (t) => {
+  const project = repository(t);
+  writeFileSync(join(project, 'world.ts'), '');
+  const archive = openSqliteArchive(join(project, 'history.db'), 'earth');
+  assert.equal((await archive.clear()).kind, 'done');
+  assert.deepEqual(addedByGit(project), ['.gitignore', 'world.ts']);
+  await archive.close();
 });
 
 for (const [git, docker, folders] of [

@@ -45,7 +45,7 @@ import {
   unfit,
   WRITTEN,
 } from './tables.ts';
-import { keepFolderOutOfGit } from '../node/keep-out-of-git.ts';
+import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/keep-out-of-git.ts';
 
 const DIALECT: Dialect = { number: 'integer', text: 'text', flag: 'integer', time: 'integer', json: 'text' };
 const READING = readingStatements({ mark: '?', time: (parameter) => parameter, all: '*' });
@@ -63,6 +63,7 @@ class UnfitFile extends Error {}
 function openFile(file: string, world: ArchivedWorld): DatabaseSync {
   const isNewFolder = mkdirSync(dirname(file), { recursive: true }) !== undefined;
   if (isNewFolder) keepFolderOutOfGit(dirname(file));
+  else keepDatabaseOutOfGit(file);
   const database = new DatabaseSync(file, { timeout: BUSY_MS_MAX });
   try {
     // What is deleted is overwritten, and not only taken out of the tables.

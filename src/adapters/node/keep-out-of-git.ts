@@ -2,7 +2,7 @@
 //
 // Data, backups, keys and the results of fault tests may lie in any folder of a project. So each gets its own `.gitignore`.
 import { existsSync, readFileSync } from 'node:fs';
-import { join, matchesGlob } from 'node:path';
+import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import { namesIn } from './process-files.ts';
 import { publishFile } from './publish.ts';
 import { StartError } from './start-error.ts';
@@ -27,6 +27,16 @@ export function keepOutOfGit(folder: string, patterns: readonly string[]): void 
   const missing = patterns.map((pattern) => `/${pattern}`).filter((line) => !known.includes(line));
   if (known.includes(ALL) || missing.length === 0) return;
   write(folder, `${text}${known.at(-1) === '' ? '' : '\n'}${missing.join('\n')}\n`);
+}
+
+/** Ignores a database and its side files. Outside a repository, it leaves the folder alone. */
+export function keepDatabaseOutOfGit(file: string): void {
+  const [folder, name] = [dirname(resolve(file)), basename(file)];
+  if (isInRepository(folder)) keepOutOfGit(folder, [name, `${name}-shm`, `${name}-wal`]);
+}
+
+function isInRepository(folder: string): boolean {
+  return existsSync(join(folder, '.git')) || (dirname(folder) !== folder && isInRepository(dirname(folder)));
 }
 
 function write(folder: string, text: string): void {

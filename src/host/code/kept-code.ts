@@ -32,7 +32,6 @@ import { asFeature, type Feature, type GivenFeature } from '../../world/feature.
 import { withoutRetiredStock } from './retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
-import { keepFolderOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
 import { keptSkips } from './kept-skips.ts';
 import { startLoadTimer } from '../../adapters/node/load-time.ts';
 
@@ -63,9 +62,8 @@ export function keepCode(
   publishJson(`${folder}/${digest}`, DESCRIPTION, { ...described, code: digest });
 }
 
-/** Hides a world's folder from git and from the compiler of a project around it. No node may run in the folder. */
+/** Hides a world's code from the compiler of a project around it. No node may run in the folder. */
 export function hideFromProject(worldFolder: string): void {
-  keepFolderOutOfGit(worldFolder);
   renameKeptSources(codeFolder(worldFolder));
 }
 
