@@ -3,19 +3,30 @@ import { InvalidInputError } from '../base/errors.ts';
 import { duringRule } from '../base/rule-guard.ts';
 import { withinBudget } from '../base/step-budget.ts';
 
+/** `decide` hands its rule to `runNext` here, because a closure would cost each rule an allocation. */
+let nextName = '';
+let nextWork: (context: never) => unknown;
+
 /** Throws for a rule that waits, or takes too many steps. `name` is `feature.call`. */
 export function decide<Context = undefined>(
   name: string,
   work: (context: Context) => unknown,
   context?: Context,
 ): unknown {
-  const result = withinBudget(name, () => unawaited(duringRule(name, work, context)));
+  nextName = name;
+  nextWork = work;
+  const result = withinBudget(name, runNext, context);
   if (typeof result === 'object' && result !== null && 'then' in result) {
     throw new InvalidInputError(
       `${name} waits for something: every copy must come to the same result at once, so use a saga`,
     );
   }
   return result;
+}
+
+function runNext(context: unknown): unknown {
+  const result = duringRule(nextName, nextWork, context as never);
+  return typeof result === 'object' && result !== null && 'then' in result ? unawaited(result) : result;
 }
 
 /** Returns the result of a function that must not wait. If it's a promise, its rejection no longer ends the process. */

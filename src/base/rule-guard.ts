@@ -4,7 +4,7 @@
 // for good (`adapters/node/module-file`): that costs a rule 20 ns. The simulator puts them in place for each rule and takes
 // them out again, which costs 2.5 us and leaves a test's own process alone.
 import { stackFrom } from './errors.ts';
-import { beginRun, endRun, enterRule } from './running-rule.ts';
+import { beginRun, endRun, enterRule, runDepth } from './running-rule.ts';
 
 /** Thrown at the line of a rule that copies of a world can't all come to the same by. */
 export class RuleError extends Error {
@@ -43,12 +43,13 @@ export function duringRule<Result, Given = undefined>(
 ): Result {
   const outer = underWay;
   if (outer === '') underWay = name;
-  beginRun(0, 0, 0, 0);
+  const isOwnRun = runDepth === 0;
+  if (isOwnRun) beginRun(0, 0, 0, 0);
   try {
     if (outer === '') enterRule(name);
     return run(given as Given);
   } finally {
-    endRun();
+    if (isOwnRun) endRun();
     underWay = outer;
   }
 }

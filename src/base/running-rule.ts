@@ -35,7 +35,8 @@ const NONE: ReadonlySet<string> = new Set();
 let watcher: RuleWatcher | undefined;
 let marks: Float64Array = new Float64Array(MARK_COUNT);
 let runs = 0;
-let depth = 0;
+/** Counts the runs under way. A run inside another changes no mark. */
+export let runDepth = 0;
 let isEntry = false;
 let caller = 0;
 let eventPlace = 0;
@@ -64,7 +65,7 @@ export function skipInReads(keys: ReadonlySet<string>): void {
 
 /** An entry begins, or with index 0 anything else that runs rules. Each call needs its `endRun`. */
 export function beginRun(log: number, index: number, term: number, timeMs: number): void {
-  if (depth++ > 0) return;
+  if (runDepth++ > 0) return;
   isEntry = index > 0;
   skippedInEntry = NONE;
   enterCall('', 0, 0);
@@ -76,7 +77,7 @@ export function beginRun(log: number, index: number, term: number, timeMs: numbe
 }
 
 export function endRun(): void {
-  if (--depth > 0) return;
+  if (--runDepth > 0) return;
   marks[MARK.run] = 0;
   if (marks[MARK.slowRun] === runs) watcher?.slowRunEnded();
 }
@@ -90,7 +91,8 @@ export function enterCall(name: string, player: number, event: number): void {
   eventPlace = event;
   marks[MARK.player] = player;
   marks[MARK.event] = event;
-  enterRule(name);
+  if (name === '') marks[MARK.rule] = 0;
+  else enterRule(name);
   marks[MARK.call] = marks[MARK.rule] as number;
 }
 

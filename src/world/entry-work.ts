@@ -241,7 +241,7 @@ export class EntryWork {
   #begin(step: Step): void {
     this.#step = step;
     skipInEntry(step.idle);
-    this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults(), step.timeMs);
+    this.#limits.begin(step.reduced, this.#isAgain ? undefined : this.#o.faults, step.timeMs);
     this.#blame.begin();
     this.#eventsTaken = 0;
     this.#marks.decidedWithin = 0;

@@ -70,7 +70,7 @@ export class FeatureReads {
 
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
     this.#overruns.expire(timeMs);
-    this.#limits.begin(this.#overruns.reducedRules(timeMs), this.#overruns, timeMs);
+    this.#limits.begin(this.#overruns.reducedRules(timeMs), () => this.#overruns, timeMs);
     const outerLimits = useStepLimits(this.#limits);
     beginRun(this.#o.here.number, 0, 0, 0);
     try {

@@ -149,7 +149,7 @@ class FeatureMachine implements StateMachine {
   readonly #zones = new ZoneHolder();
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
-  readonly #skipped: SkippedRules;
+  readonly #skipped: SkippedRules | undefined;
   #parts: Parts;
   #scopes: LogScopes;
   #faults = new Faults();
@@ -157,6 +157,8 @@ class FeatureMachine implements StateMachine {
   readonly #foundingRevision: number;
   /** The revision that an entry has raised the log to, or 0. */
   #raisedRevision = 0;
+  /** The higher of the two. */
+  #revision: number;
   readonly #offer: SecretOffer;
   /** All that its studio has by the code that decides here; `undefined` where no feature of a studio's does. */
   #own: readonly Feature[] | undefined;
@@ -181,13 +183,15 @@ class FeatureMachine implements StateMachine {
 
   constructor({ rules, here, failed, auditLog, sessions }: FeatureMachineOptions) {
     this.#sessions = sessions;
-    this.#skipped = new SkippedRules(rules.skips?.());
+    const skips = rules.skips?.() ?? [];
+    this.#skipped = skips.length === 0 ? undefined : new SkippedRules(skips);
     this.#auditLog = auditLog;
     const [events, faults] = [() => this.#parts.events, () => this.#faults];
     const command: EntryWorkOptions['command'] = (name) => this.#parts.command(name);
     // What the world has by now, copies learn at different entries.
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
+    this.#revision = this.#foundingRevision;
     const revised = withRevision({ ...here, homeOf }, () => this.#revision);
     const decided = withParts(withGuard(revised, this.#zones), () => this.#parts.all);
     this.#here = decided;
@@ -244,10 +248,6 @@ class FeatureMachine implements StateMachine {
 
   get states(): ReadonlyMap<string, Uint8Array> {
     return new Map(this.#parts.all.map((part) => [part.featureVersion.name, savedWhole(part)]));
-  }
-
-  get #revision(): number {
-    return Math.max(this.#foundingRevision, this.#raisedRevision);
   }
 
   get #isRevisionDue(): boolean {
@@ -342,7 +342,7 @@ class FeatureMachine implements StateMachine {
       asked,
       edits: undefined,
       isFaulty: command !== undefined && this.#faults.isTooOften(command, timeMs),
-      idle: this.#skipped.idleAt(index, timeMs, this.#faults),
+      idle: this.#skipped?.idleAt(index, timeMs, this.#faults) ?? this.#faults.idle,
       reduced: this.#revision > 0 ? this.#faults.reducedRules(timeMs) : undefined,
       secret: this.#secret?.bytes,
       lost: NO_EVENTS,
@@ -516,6 +516,7 @@ class FeatureMachine implements StateMachine {
 
   #setRevision(revision: number): void {
     this.#raisedRevision = revision;
+    this.#revision = Math.max(this.#foundingRevision, revision);
     if (revision === REVISION) this.#rules.revised?.();
   }
 

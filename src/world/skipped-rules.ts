@@ -9,13 +9,13 @@ import type { Faults } from './faults.ts';
 export class SkippedRules {
   readonly #byIndex: ReadonlyMap<number, readonly Skip[]>;
 
-  constructor(skips: readonly Skip[] = []) {
+  constructor(skips: readonly Skip[]) {
     this.#byIndex = Map.groupBy(skips, ({ index }) => index);
   }
 
   /** Returns the features and rules that don't run in this entry. Turns a rule off if its skip says so. */
   idleAt(index: number, timeMs: number, faults: Faults): ReadonlySet<string> {
-    const found = this.#byIndex.size === 0 ? undefined : this.#byIndex.get(index);
+    const found = this.#byIndex.get(index);
     return found === undefined ? faults.idle : withSkips(found, timeMs, faults);
   }
 }

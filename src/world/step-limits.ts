@@ -7,14 +7,14 @@ import type { Faults } from './faults.ts';
 
 export class ReducingLimits implements StepLimits {
   #reduced: ReadonlySet<string> | undefined;
-  #faults: Faults | undefined;
+  #faults: (() => Faults) | undefined;
   #nowMs = 0;
 
   /**
    * Begins an entry or a query. `reduced` names the rules with a reduced budget; without it, no rule has a limit.
    * `faults` counts the overruns. A repeated entry passes none, because its overruns were counted the first time.
    */
-  begin(reduced: ReadonlySet<string> | undefined, faults: Faults | undefined, nowMs: number): void {
+  begin(reduced: ReadonlySet<string> | undefined, faults: (() => Faults) | undefined, nowMs: number): void {
     this.#reduced = reduced;
     this.#faults = faults;
     this.#nowMs = nowMs;
@@ -28,6 +28,6 @@ export class ReducingLimits implements StepLimits {
   exceeded(rule: string): void {
     if (this.#reduced === undefined || this.#reduced.has(rule)) return;
     this.#reduced = new Set(this.#reduced).add(rule);
-    this.#faults?.ranOutOfSteps(rule, this.#nowMs);
+    this.#faults?.().ranOutOfSteps(rule, this.#nowMs);
   }
 }
