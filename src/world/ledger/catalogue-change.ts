@@ -6,7 +6,7 @@
 // Shards must all take a catalogue or all refuse it, so they don't look at their goods. The trial before a publish does.
 // Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.
 import { CatalogueIndex } from '../../wire/item-catalogue.ts';
-import { SHARDS } from '../../wire/journeys.ts';
+import { HUB_MARK, SHARDS } from '../../wire/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { catalogueOf } from '../world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';
@@ -61,10 +61,10 @@ export function catalogueRefusal(
   return faults.length === 0 ? undefined : faults.slice(0, NAMED_MAX).join('. ');
 }
 
-/** The hub goes by its players' homes, because a replay may have a topology with more shards. */
+/** The hub goes by its mark and its players' homes, because a replay may have a topology with more shards. */
 function hasOtherShards(parts: readonly HasState[], { shard = 0 }: Surroundings): boolean {
   const shards = parts.find(({ feature }) => feature.name === SHARDS)?.state as ShardsState | undefined;
-  return shard > 0 || (shards?.tables?.homes?.size ?? 0) > 0;
+  return shard > 0 || (shards?.tables?.homes?.size ?? 0) > 0 || parts.some(({ feature }) => feature.name === HUB_MARK);
 }
 
 /** Items of a kind that no catalogue has listed may stay, because an older world can hold any text as a kind. */
