@@ -2,7 +2,10 @@
 //
 // The methods of `holdings` call it. Without it, the rule would take a rich player for a poor one.
 // A rule that only gives, or only moves goods that are set aside, needs no `spends` and passes.
+// So does a rule that looks first, and then calls `bring`.
+import { NAMED_API_LEVEL } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
@@ -19,24 +22,30 @@ export class AbsentGoods {
     this.#call = call;
   }
 
-  /** Throws if the rule hasn't brought this player's goods. */
-  mustBeHere(method: string, player: number): void {
-    if (this.#isAbsent(player)) throw this.#fault(method, player);
+  /** The rule reads a player's goods. If they are elsewhere, it fails at its end, unless it calls `bring`. */
+  noteRead(method: string, player: number): void {
+    if (this.#misleads(player)) this.#call.lacksGoods(player, () => this.#fault(method, player));
   }
 
   /** Records and returns a refusal. Throws instead if the goods in the player's own shard might have been enough. */
   refuse<Reason extends string>(method: string, reason: Reason, player: number, gold: number = 0): Reason {
-    if (MISSING.includes(reason)) this.mustBeHere(method, player);
+    if (MISSING.includes(reason) && this.#isAbsent(player)) throw this.#fault(method, player);
     const holder = reason === 'not-enough-gold' && this.#isChecked ? this.#ledger.holder(player) : undefined;
     if (holder !== undefined && gold <= this.#ledger.goldOf(holder)) throw this.#fault(method, player);
     return this.#call.refuse(method, reason);
   }
 
-  /** Returns the result of `holdings.of`. Its fields throw if the rule hasn't brought the player's goods. */
+  /** Returns the result of `holdings.of`. Only reading one of its fields counts as reading goods. */
   guarded<View extends object>(view: View | undefined, player: number): View | undefined {
-    return view !== undefined && this.#isAbsent(player)
-      ? unreadable(view, () => this.#fault('holdings.of', player))
+    return view !== undefined && this.#misleads(player)
+      ? watchedView(view, () => this.#call.lacksGoods(player, () => this.#fault('holdings.of', player)))
       : view;
+  }
+
+  /** Below API level 3, a rule may read back the goods that it has just given or freed. */
+  #misleads(player: number): boolean {
+    if (!this.#isAbsent(player)) return false;
+    return (this.#call.author?.apiLevel ?? 0) >= NAMED_API_LEVEL || !hasFreeGoods(this.#ledger, player);
   }
 
   get #isChecked(): boolean {
@@ -55,10 +64,23 @@ export class AbsentGoods {
   }
 }
 
-/** Returns a view whose fields throw. A rule can still test whether there is one. */
-export function unreadable<View extends object>(view: View, fault: () => Error): View {
-  const get = (): never => {
-    throw fault();
-  };
-  return Object.defineProperties(view, Object.fromEntries(Object.keys(view).map((field) => [field, { get }])));
+/** Returns a view that calls `onRead` before each read of a field. */
+export function watchedView<View extends object>(view: View, onRead: () => void): View {
+  for (const [field, value] of Object.entries(view)) {
+    Object.defineProperty(view, field, {
+      get(): unknown {
+        onRead();
+        return value;
+      },
+    });
+  }
+  return view;
+}
+
+function hasFreeGoods(ledger: Ledger, player: number): boolean {
+  return (
+    (ledger.rows.balance(player)?.gold ?? 0) > 0 ||
+    ledger.rows.itemsOf(player).some(({ lockedIn }) => lockedIn === 0) ||
+    (ledger instanceof ItemLedger && ledger.stacks.of(player).some(({ count }) => count > 0))
+  );
 }

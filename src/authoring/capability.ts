@@ -47,6 +47,10 @@ export interface CallUnderWay {
   restrictionOf(owner: number): Restriction | undefined;
   /** Records that gold or items leave an owner. If the owner is restricted, the whole rule is rejected when it ends. */
   takesFrom(owner: number, way: 'given' | 'otherwise'): void;
+  /** Records that the rule has read goods which are in another shard. It fails with `fault` when it ends. */
+  lacksGoods(player: number, fault: () => Error): void;
+  /** Records that the rule fetches a player's goods, so its reads of them are no fault. */
+  bringsGoods(player: number): void;
   /**
    * Records and returns a refusal. If the rule ignores the refusal, the call fails with an error that explains this.
    */

@@ -50,7 +50,14 @@ export function runRule(
 ): Decision<unknown> {
   const takeBack = nestedContextOf(entry).mark();
   const context = call.begin(entry, o);
-  const result = decide(o.at, work, context);
+  let result: unknown;
+  try {
+    result = decide(o.at, work, context);
+  } finally {
+    call.isRunning = false;
+    // Missing goods also explain an exception of the rule, so their fault replaces it.
+    if (call.lacking !== undefined) throwFirst(call.lacking.values());
+  }
   if (isRejection(result)) {
     takeBack();
     return result;
@@ -72,6 +79,10 @@ export function runRule(
   return done(o.answered === undefined ? plain(result) : result);
 }
 
+function throwFirst(faults: Iterable<(() => Error) | undefined>): void {
+  for (const fault of faults) if (fault !== undefined) throw fault();
+}
+
 type Context = Readonly<Record<string, unknown>>;
 /** What each entry has anew. Features may have parts with these names, which are younger than some of them. */
 const YOUNGER = ['order', 'origin', 'here', 'standsAt'];
@@ -86,6 +97,9 @@ export class Call implements CallUnderWay {
   restricted: Decision<never> | undefined;
   /** Whether an event found no room. */
   isCrowded = false;
+  isRunning = false;
+  /** The fault for each player whose absent goods the rule has read. It's `undefined` if the rule brings them. */
+  lacking: Map<number, (() => Error) | undefined> | undefined;
   /** In a world with maps, it corrects the places of players whom an earlier entry has moved to another map. */
   placed: ((entry: Entry) => Entry) | undefined;
   /** Only a regional feature has it. */
@@ -130,6 +144,8 @@ export class Call implements CallUnderWay {
     this.refused = undefined;
     this.restricted = undefined;
     this.isCrowded = false;
+    this.isRunning = true;
+    this.lacking = undefined;
     this.#hasMovedCaller = false;
     if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
     const context = this.#context;
@@ -190,6 +206,16 @@ export class Call implements CallUnderWay {
     // A guest may use their goods up. A held player may not.
     if (restriction === undefined || (restriction === 'may-not-give' && way !== 'given')) return;
     this.restricted ??= refusalOf(restriction, owner);
+  }
+
+  lacksGoods(player: number, fault: () => Error): void {
+    // The rule has returned the goods as its result.
+    if (!this.isRunning) throw fault();
+    if (this.lacking?.has(player) !== true) (this.lacking ??= new Map()).set(player, fault);
+  }
+
+  bringsGoods(player: number): void {
+    (this.lacking ??= new Map()).set(player, undefined);
   }
 
   refuse<Reason extends string>(at: string, reason: Reason): Reason {

@@ -5,7 +5,7 @@ import type { Catalogued } from '../wire/goods.ts';
 import type { Catalogue } from '../wire/item-catalogue.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
-import { unreadable } from './absent-goods.ts';
+import { watchedView } from './absent-goods.ts';
 import type { Capability } from './capability.ts';
 import { changeItems, type ItemHoldings, readItems } from './item-holdings.ts';
 import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
@@ -54,7 +54,10 @@ export const holdings: HoldingsPart = {
     of(player) {
       const view = heldBy(ledger as Ledger, player);
       const isAbsent = (ledger as Ledger).others?.isAbsent?.(player) === true;
-      return view !== undefined && isAbsent ? unreadable(view, () => notInQuery('of', player)) : view;
+      if (view === undefined || !isAbsent) return view;
+      return watchedView(view, () => {
+        throw notInQuery('of', player);
+      });
     },
     has: (player) => (ledger as Ledger).rows.balance(player) !== undefined,
     kindsOf: (items) => (ledger as Ledger).told(items),

@@ -138,8 +138,8 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
     earn: (player, gold) => plain.earn(player, gold),
     bring(player, given, event, value) {
       const { stacks, ...stake } = wholeIfRevised(given, call.here);
-      const needed = { player, ...stake, stacks: stackList(stacks) };
-      return ledger.others?.fetch(needed, call.event(event), value, undefined) === true;
+      const needed = { ...stake, stacks: stackList(stacks) };
+      return plain.bring(player, needed, event, value);
     },
   } as ItemHoldings;
 }
@@ -159,11 +159,11 @@ function reading({ ledger, absent }: Tools): Reading {
     ...read,
     of: (player) => absent.guarded(read.of(player), player),
     item(player, item) {
-      if (ledger.rows.item(item) === undefined) absent.mustBeHere('holdings.item', player);
+      if (ledger.rows.item(item) === undefined) absent.noteRead('holdings.item', player);
       return read.item(player, item);
     },
     equipped(player) {
-      absent.mustBeHere('holdings.equipped', player);
+      absent.noteRead('holdings.equipped', player);
       return read.equipped(player);
     },
   };

@@ -177,7 +177,9 @@ export class LedgerHoldings {
 
   bring(player: number, stake: Stake, event: string, value: object): boolean {
     const { others } = this.#ledger;
-    return others !== undefined && others.fetch({ player, ...stake }, this.#call.event(event), value, undefined);
+    const isComing = others?.fetch({ player, ...stake }, this.#call.event(event), value, undefined) === true;
+    if (isComing) this.#call.bringsGoods(player);
+    return isComing;
   }
 
   useUp(player: number, items: readonly number[]): Reason | undefined {

@@ -90,6 +90,58 @@ test('so does a rule that needs stacks or equipment', () => {
   });
 });
 
+test('a timer may look for gold first, and bring it if it finds none', () => {
+  const rent = parts
+    .commands({ rent: (c) => c.houses.insert({ player: c.player, rentAt: c.now + 1_000, taxAt: 0 }) })
+    .at('houses.rentAt', (c, { player }) => {
+      c.houses.delete(player);
+      const isShort = (c.holdings.of(player)?.gold ?? 0) < 5;
+      return isShort && c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player);
+    })
+    .on(parts, 'due', (c, { player }) => charge(c, player));
+  return simulate(world({ rent }, OPTIONS), { shards: 2 }, async (game) => {
+    const ann = await game.player('ann');
+    await ann.rent.rent().orThrow();
+    await game.pass('5 s');
+    assert.equal((await ann.holdings.mine().orThrow()).gold, 95);
+  });
+});
+
+const chest = feature('linearizable', { holdings }).commands({
+  open(c) {
+    const made = c.holdings.make(c.player, 'lamp');
+    return c.holdings.of(c.player)?.items.find(({ id }) => id === made)?.kind;
+  },
+  all: (c) => c.holdings.of(c.player),
+});
+
+test('a rule may read back what it has given, unless its file names API level 3', async () => {
+  await simulate(world({ chest }, OPTIONS), { shards: 2 }, async (game) => {
+    const ann = await game.player('ann');
+    assert.equal(await ann.chest.open().orThrow(), 'lamp');
+    await assert.rejects(async () => ann.chest.all(), /chest\.all lacks `spends`/);
+  });
+  await simulate(world({ chest }, { ...OPTIONS, apiLevel: 3 }), { shards: 2 }, async (game) => {
+    await assert.rejects(async () => (await game.player('ann')).chest.open(), /chest\.open lacks `spends`/);
+  });
+});
+
+test('a call with `spends` finds no equipment of a player whose holdings are not open', () => {
+  const goods = holdings.with({ kinds: [{ kind: 'sword', slot: 'hand' }] });
+  const guard = feature('linearizable', { goods }).commandsBy('service', {
+    search: takes(
+      { player: t.player },
+      (c, { player }) => reject(c.goods.equipped(player).hand ? 'armed' : 'unarmed'),
+      {
+        spends: ({ player }) => ({ player }),
+      },
+    ),
+  });
+  const { hub } = new LinkedShards(world({ guard }, OPTIONS));
+  hub.serve('shards.settle', { player: 1, among: [SECOND] });
+  assert.equal(reasonOf(hub.serve('guard.search', { player: 1 })), 'unarmed');
+});
+
 test('entries of release 0.2.0 keep their refusal', () => {
   const shards = new LinkedShards(world({ shop }), unrevisedMachine);
   shards.enter(1, SECOND);

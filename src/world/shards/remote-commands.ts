@@ -189,7 +189,9 @@ function missingOf(
     (namesGoods(state, carried) ? gold <= carried.gold : gold === 0) &&
     items.every((id) => carried.items.includes(id)) &&
     stacks.every(({ kind, count }) => named.some((each) => each.kind === kind && each.count >= count));
-  return isCovered ? undefined : { ...carried, log: context.here.number, gold, items, stacks };
+  if (isCovered) return undefined;
+  const isAtMost = isRevised(context.here) ? Boolean(travel.isAtMost) : carried.isAtMost;
+  return { ...carried, log: context.here.number, gold, isAtMost, items, stacks };
 }
 
 function namesGoods(state: Shards, carried: Carried): boolean {

@@ -278,7 +278,7 @@ export class Shards implements OtherShards {
   }
 
   isAbsent(player: number): boolean {
-    return player !== this.#guest.player && this.tables.homes.has(player);
+    return player !== this.#guest.player && this.tables.homes.has(player) && this.hasHoldings(player);
   }
 
   atHome(player: number): Guest {
