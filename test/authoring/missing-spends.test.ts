@@ -126,22 +126,6 @@ test('a rule may read back what it has given, unless its file names API level 3'
   });
 });
 
-test('a call with `spends` finds no equipment of a player whose holdings are not open', () => {
-  const goods = holdings.with({ kinds: [{ kind: 'sword', slot: 'hand' }] });
-  const guard = feature('linearizable', { goods }).commandsBy('service', {
-    search: takes(
-      { player: t.player },
-      (c, { player }) => reject(c.goods.equipped(player).hand ? 'armed' : 'unarmed'),
-      {
-        spends: ({ player }) => ({ player }),
-      },
-    ),
-  });
-  const { hub } = new LinkedShards(world({ guard }, OPTIONS));
-  hub.serve('shards.settle', { player: 1, among: [SECOND] });
-  assert.equal(reasonOf(hub.serve('guard.search', { player: 1 })), 'unarmed');
-});
-
 test('entries of release 0.2.0 keep their refusal', () => {
   const shards = new LinkedShards(world({ shop }), unrevisedMachine);
   shards.enter(1, SECOND);

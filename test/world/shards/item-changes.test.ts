@@ -9,9 +9,10 @@ import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodeReply, encodeQuery } from '../../../src/wire/command.ts';
 import { deliverEvents, encodeEvent } from '../../../src/wire/events.ts';
 import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
-import { CARRY, carry } from '../../../src/wire/journeys.ts';
+import { CARRY, carry, HUB_MARK } from '../../../src/wire/journeys.ts';
 import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
+import { joinRules, RULES_JOIN } from '../../../src/world/joined-features.ts';
 import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
@@ -149,6 +150,35 @@ test('all shards take a catalogue, and a player keeps an item that they got afte
     game.restart();
     assert.partialDeepStrictEqual(heldIn(game, second, ANN).items, [{ id: 1, kind: 'axe' }]);
   }
+});
+
+test('the hub takes a catalogue like an added shard that has no players yet', () => {
+  const game = new StoredWorld(
+    fileWith(),
+    withShards(withAllFeatures(seedTopology({ world: 'stored' }), fileWith()), 2),
+  );
+  const hub = game.log(ECONOMY);
+  for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);
+  hub.apply(hub.command(ANN, 'holdings.open', null));
+  hub.apply(serviceCommand(RULES_JOIN, encodeWith(joinRules.args, HUB_MARK)));
+  assert.deepEqual(game.publish(fileWith({ stack: 5 })), []);
+});
+
+test('a call with `spends` may read the equipment of a player whose holdings are not open', () => {
+  const guard = feature('linearizable', {
+    goods: holdings.with({ kinds: [{ kind: 'axe', slot: 'hand' }] }),
+  }).commandsBy('operator', {
+    search: takes({ player: t.player }, ({ goods }, { player }) => goods.equipped(player), {
+      spends: ({ player }) => ({ player }),
+    }),
+  });
+  const file = world({ guard }, { stock: [], newPlayers });
+  const { game, second } = threeShards(file);
+  const hub = game.log(ECONOMY);
+  hub.apply(REVISE);
+  hub.serve('shards.settle', { player: 3, among: [second] });
+  const { args } = file.find(({ name }) => name === 'guard')?.commands['search'] ?? assert.fail();
+  assert.equal(decodeReply(hub.apply(serviceCommand('guard.search', encodeWith(args, { player: 3 })))).kind, 'done');
 });
 
 test('a command that is on its way while a publish raises its price pays the new price once', () => {
