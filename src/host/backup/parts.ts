@@ -37,7 +37,7 @@ export interface Parts {
   readonly isRunning: boolean;
   /** `undefined` for a world that does not run. */
   view(): Promise<WorldView | undefined>;
-  /** What each machine answers, or those named; `undefined` where nobody does. */
+  /** What each machine answers, or those named; `undefined` where nobody does. Machines of gateways aren't asked. */
   askAll(step: PartQuestion['step'], hosts?: readonly string[]): Promise<ReadonlyMap<string, PartAnswer | undefined>>;
   /** Reads the next piece of a file that was set apart. */
   read(file: FetchedFile, from: number): Promise<Uint8Array>;
@@ -118,7 +118,7 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
       throw new StartError('No supervisor of the world answers: start it, or copy the folder of each machine.');
     },
     async askAll(step, hosts) {
-      const all = hosts ?? [...machines.reports.keys()];
+      const all = hosts ?? [...trustedReports(topology, machines.reports).keys()];
       const answers = all.map(
         async (host) => [host, await machines.askOne(host, question(step), STEP_MS_MAX)] as const,
       );

@@ -188,7 +188,9 @@ async function cutAll(parts: Parts, clock: Clock): Promise<Moment> {
   const silent = hosts.find((host) => !cuts.has(host) || released.get(host)?.kind !== 'released');
   if (silent !== undefined) throw new StartError(`${silent} stopped answering meanwhile: take the backup again.`);
   const heldMs = Math.max(...[...released.values()].map((answer) => (answer?.kind === 'released' ? answer.heldMs : 0)));
-  const away = topology.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
+  const away = topology.nodes.flatMap(({ name, isGateway }) =>
+    isGateway === true || nodes.includes(name) ? [] : name,
+  );
   return { cuts, takenAtMs, heldMs: Math.round(heldMs), nodes, away };
 }
 
@@ -236,7 +238,7 @@ function withRenamedCode(draft: string, files: readonly SummedFile[]): readonly 
 /** What the world is, and its keys where it has one machine. */
 async function describe(
   { world, isApart, isRunning }: Parts,
-  { away }: Moment,
+  { nodes }: Moment,
   draft: string,
 ): Promise<readonly SummedFile[]> {
   const { topology: latest } = withKeptMaps({ folder: draft, topology: world.topology });
@@ -245,7 +247,8 @@ async function describe(
     throw new StartError(
       `No backup was made, because ${change ?? 'a node was added'}. Take it again when that is done.`,
     );
-  const topology = editedOffline(latest, away.reduce(withAnother, latest));
+  const blank = latest.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
+  const topology = editedOffline(latest, blank.reduce(withAnother, latest));
   const { own, stock, basePort, inForce } = world;
   publishWorld({ folder: draft, basePort, topology, own, stock, inForce });
   const described = ['world.json', 'topology.json'].map((path) => summed(draft, path));
