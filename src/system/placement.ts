@@ -170,6 +170,7 @@ export const placement: Feature<Placement> = {
           region.search?.promises.some((promise) => promise.node === copy && promise.isBlank) === true;
         const living = copies.filter((copy) => !state.hasFailed(copy) && !isBlank(copy)).length;
         if (living >= majority(copies.length)) return rejected('majority-lives');
+        if (isRevised(context.here)) state.noted.push(forcedPrimary(region, to, context.nowMs));
       } else {
         if (region.search !== null) return rejected('being-fenced');
         if (to === primary) return rejected('is-primary');
@@ -360,6 +361,12 @@ function change(state: Placement, region: SoughtRegion, context: CommandContext)
 
 function push({ tell, here }: CommandContext, regions: PushedChanges['regions']): void {
   tell(NODES, PLACEMENT_PUSH, { group: here.number, regions });
+}
+
+function forcedPrimary({ number }: SoughtRegion, primary: NodeId, atMs: number): Fact {
+  const author = JSON.stringify({ by: 'operator', change: 'accept-loss' });
+  const parts = JSON.stringify([[`regions ${number}`, null, JSON.stringify({ primary })]]);
+  return { of: TOPOLOGY_CHANGES, key: `loss ${number} ${atMs}`, row: { atMs, author, parts } };
 }
 
 /** A world without a map replaces nodes and gives them up outside its logs. This is the first entry that knows of it. */

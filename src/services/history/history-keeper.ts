@@ -4,6 +4,7 @@
 // 1. A holder fills its gaps from the other holders, and from former ones.
 // 2. A former holder removes its files once all holders have their lines, because it hears of no more erasures.
 // 3. A drain ends only when most holders have the lines. If the node is silent, one holder must have a whole history.
+// 4. Operators give members up outside the map, so the map's leader records that afterwards.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { AuditHistory } from '../../runtime/ports.ts';
@@ -12,9 +13,9 @@ import type { NodeRequests } from '../links/node-requests.ts';
 import { confirmedOf, type LogPlan, logsOf } from '../map/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
-import { holdersOf } from '../topology/growth.ts';
+import { hasMap, holdersOf } from '../topology/growth.ts';
 import { mapGroupOf } from '../topology/sites.ts';
-import { findNode, type NodePlan } from '../topology/topology.ts';
+import { findNode, lostIn, type NodePlan, type Topology } from '../topology/topology.ts';
 import { HistoryExchange, type HistoryReport } from './history-exchange.ts';
 
 const TROUBLE = 'audit history';
@@ -86,7 +87,12 @@ export class HistoryKeeper {
     [this.#isWorking, this.#isWoken] = [true, false];
     const problems: string[] = [];
     let isDone = isWorldRevised(this.#setting);
-    const steps = [() => this.#fillGaps(), () => this.#handOver(), () => this.#releaseSilent(problems)];
+    const steps = [
+      () => this.#recordLosses(),
+      () => this.#fillGaps(),
+      () => this.#handOver(),
+      () => this.#releaseSilent(problems),
+    ];
     for (const step of isDone ? steps : []) {
       const failed = (cause: unknown): void =>
         void problems.push(`can't copy the audit history, and tries again: ${String(cause)}`);
@@ -98,7 +104,15 @@ export class HistoryKeeper {
     if (!isDone || this.#isWoken) this.#workLater();
   }
 
-  /** Like the next two steps, it returns whether nothing is left to do. */
+  /** Like the other steps, it returns whether nothing is left to do. */
+  async #recordLosses(): Promise<boolean> {
+    const { topology, map } = this.#setting;
+    if (!hasMap(topology) || lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
+    const role = this.#roleInMapGroup();
+    if (role !== 'leader') return role === undefined;
+    return (await map?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';
+  }
+
   async #fillGaps(): Promise<boolean> {
     const [held, whole] = [this.#logsAt(this.#setting.node), this.#whole];
     for (const plan of held.filter(({ name }) => !whole.has(name))) {
@@ -139,11 +153,11 @@ export class HistoryKeeper {
   /** The leader of the map's group acts for draining nodes that don't answer. */
   async #releaseSilent(problems: string[]): Promise<boolean> {
     const { topology } = this.#setting;
-    const group = this.#role.groups().find((status) => status.group === mapGroupOf(topology)?.name);
+    const role = this.#roleInMapGroup();
     const leaving = topology.nodes.filter(
       ({ id, handsOver }) => handsOver !== undefined && this.#logsAt(id).length === 0,
     );
-    if (group?.role !== 'leader') return group === undefined || leaving.length === 0;
+    if (role !== 'leader') return role === undefined || leaving.length === 0;
     const answering = await this.#reports(
       '',
       leaving.map(({ id }) => id),
@@ -186,6 +200,10 @@ export class HistoryKeeper {
     this.#wake();
   }
 
+  #roleInMapGroup(): string | undefined {
+    return this.#role.groups().find(({ group }) => group === mapGroupOf(this.#setting.topology)?.name)?.role;
+  }
+
   #logsAt(node: NodeId): readonly LogPlan[] {
     return logsOf(this.#setting.topology).filter((plan) => holdersOf(plan).includes(node));
   }
@@ -197,6 +215,11 @@ export class HistoryKeeper {
     const isWriting = (copy.role === 'primary' || copy.role === 'replica') && copy.committed >= copy.checkpoint;
     return isWriting ? Math.min(copy.applied, copy.committed) : 0;
   }
+}
+
+function withLossesMarked(now: Topology): Topology {
+  const lost = lostIn(now);
+  return { ...now, nodes: now.nodes.map((node) => (lost.includes(node) ? { ...node, isGivenUp: true } : node)) };
 }
 
 function isWhole({ gaps }: AuditExtent): boolean {

@@ -56,6 +56,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     playersMax: integer(1, 1_000_000),
     isGateway: boolean(),
     isDraining: boolean(),
+    isGivenUp: boolean(),
     losesCertificate: boolean(),
     handsOver: list(log, LOG_NUMBER_MAX),
     replaces: list(node, REPLACED_IDS_MAX),

@@ -31,7 +31,7 @@ export function replaceNode(
     const given = names.filter((name) => plan[name] !== undefined);
     return { ...plan, ...Object.fromEntries(given.map((name) => [name, (plan[name] as NodeId[]).map(exchanged)])) };
   };
-  const successorOf = (node: NodePlan): NodePlan => ({
+  const successorOf = ({ isGivenUp: _, ...node }: NodePlan): NodePlan => ({
     ...node,
     id: fresh,
     ...(host === undefined ? {} : { host }),

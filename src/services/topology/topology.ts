@@ -72,6 +72,8 @@ export interface NodePlan {
   readonly isGateway?: boolean;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
+  /** Whether the map, and so the audit log, has recorded that this node is in `lost`. */
+  readonly isGivenUp?: boolean;
   /** Whether the end of the drain revokes the node's certificate. */
   readonly losesCertificate?: boolean;
   /** The logs whose audit history this draining node has yet to hand over. */

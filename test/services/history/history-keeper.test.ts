@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AuditHistoryFiles } from '../../../src/adapters/node/audit-history.ts';
 import { readAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
 import { nodeId } from '../../../src/base/id.ts';
+import { withLost } from '../../../src/host/repair/promoting.ts';
 import { unfinishedChanges } from '../../../src/services/map/unfinished-changes.ts';
 import { type MapWish, withWish } from '../../../src/services/map/wishes.ts';
 import { type AuditLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
@@ -88,4 +89,13 @@ test("a region's former copy removes its history once all copies have it", async
     [6, 7, 8].map((id) => has(id, 'hello')),
     [true, true, true],
   );
+});
+
+test('the audit log of a grown world says that a member was given up', async (t) => {
+  const { world, has, until } = await worldWith(t, 'world', 3);
+  await world.change((now) => ({ ...now, drained: ['spare'] }));
+  await world.kill(nodeId(2));
+  const later = withLost(world.map, [nodeId(2)], world.clock.wallMs());
+  for (const node of world.nodes.values()) node.adopt(later);
+  await until(() => has(3, 'accept-loss') && has(3, 'isGivenUp'));
 });
