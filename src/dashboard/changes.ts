@@ -79,7 +79,8 @@ export class Changes {
     while (this.#proposal === proposal) {
       const now = await this.#o.ask({ kind: 'wish-progress', wish, revision: answer.revision });
       if (now?.kind === 'refused') return show('refused', now.sentence);
-      if (now?.kind === 'wish-progress' && now.awaited.length === 0) return show('finished', endOf(proposal, entered));
+      if (now?.kind === 'wish-progress' && now.awaited.length === 0)
+        return show('finished', [endOf(proposal, entered), ...(answer.warnings ?? [])].join(' '));
       show('unfinished', now?.kind === 'wish-progress' ? `Not finished yet: ${now.awaited.join('; ')}.` : whyNot(now));
       await this.#o.pause();
     }

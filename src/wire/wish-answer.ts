@@ -7,6 +7,8 @@ export type WishAnswer =
   | {
       readonly kind: 'wished';
       readonly risks?: readonly string[];
+      /** Says what a drain leaves to the operator. */
+      readonly warnings?: readonly string[];
       readonly isChanged: boolean;
       readonly revision: number;
     }

@@ -1,7 +1,7 @@
 // What a gateway's folder can do in a world on several machines: while it runs, after it has left, and after a drain.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync } from 'node:fs';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
@@ -11,7 +11,7 @@ import { connect } from '../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../src/host/machines/far-world.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
-import { loopbackWorld, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
+import { loopbackWorld, NODES, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
 import { valueOf } from '../support/players.ts';
 import { until } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
@@ -63,12 +63,15 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   assert.match((await gateway.run('key', 'me', '--all')).err, /is a gateway's key/);
   assert.match((await gateway.run('node', 'set', 'west', '--url', 'ws://127.0.0.4')).err, /only lets a gateway/);
   assert.match(await askForKey(gateway.data), /only lets a gateway/);
+  const saved = JSON.parse(await done('backup saved --json')) as { nodes: string[]; away: string[] };
+  assert.deepEqual([saved.nodes.includes('gate'), saved.away], [false, []]);
 
   // A gateway that stops by itself may come back.
   await gateway.stop();
   assert.match(await gateway.world.out, /the gateway is drained/);
   await joined();
-  await Promise.all([done('node drain gate'), once(gateway.world.process, 'exit')]);
+  const [drained] = await Promise.all([done('node drain gate --json'), once(gateway.world.process, 'exit')]);
+  assert.match(drained, /"warnings":.*replace-key/s);
   assert.match((await gateway.run('up', ...words())).err, /certificate of gate was revoked/);
 
   // A new certificate doesn't bring the old one back.
@@ -79,4 +82,16 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   assert.match(await askForKey(kept), /was revoked/);
   await waitUntil('the drain is in the audit log', async () => /"revoked gate"/.test(await done('audit topology')));
   assert.match(await done('audit staff'), /topology.add-nodes by gate: .*127.0.0.4/);
+
+  // The gateway joins a restored world from a new folder.
+  await gateway.stop();
+  await Promise.all(machines.map((machine) => machine.stop()));
+  for (const [at, { data }] of [...machines, gateway].entries()) {
+    rmSync(data, { recursive: true });
+    cpSync(join(operator.project, `keys/127.0.0.${at + 1}`), data, { recursive: true });
+  }
+  const restored = ['--world', 'world.ts', '--topology', 'my.json', '--backup', join(operator.project, 'saved')];
+  for (const [at, machine] of machines.entries()) machine.up(...restored, '--only', NODES[at] ?? '');
+  await until(first.world, ({ nodes }) => nodes.filter(({ condition }) => condition === 'up').length === 6);
+  await joined();
 });

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { stockFeatures } from '../../src/presets/catalogue.ts';
 import { forbiddenIn } from '../../src/services/gateway-rights.ts';
-import { withoutDrained } from '../../src/services/map/drained-nodes.ts';
+import { drainWarnings, withoutDrained } from '../../src/services/map/drained-nodes.ts';
 import type { WishFacts } from '../../src/services/map/wish-kind.ts';
 import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
@@ -39,12 +39,10 @@ test("a gateway serves players and passes staff calls on, but can't change the m
   assert.deepEqual(refused(), []);
 
   const before = world.map;
-  void world
-    .node(GATE)
-    .changeMap((now) => ({
-      ...now,
-      nodes: now.nodes.map((node) => (node.id === 8 ? { ...node, url: 'wss://other.example' } : node)),
-    }));
+  void world.node(GATE).changeMap((now) => ({
+    ...now,
+    nodes: now.nodes.map((node) => (node.id === 8 ? { ...node, url: 'wss://other.example' } : node)),
+  }));
   await world.until('the change is refused', () => refused().length > 0);
   await world.clock.live(1_000);
   assert.deepEqual([refused()[0], world.map], [{ from: GATE, sent: '$map.write' }, before]);
@@ -86,4 +84,17 @@ test("an operator's drain and a move to another machine revoke a certificate, bu
   assert.ok(revokes([drain, { mayReturn: true }], [drain]));
   assert.ok(revokes([{ kind: 'replace-node', id: GATE, host: 'elsewhere' }]));
   assert.ok(!revokes([{ kind: 'replace-node', id: GATE, host: null }]));
+});
+
+test('a drain says what it leaves to the operator, and keeps a running node with data during an upgrade', () => {
+  const apart = { ...topology, nodes: nodes.map((node) => ({ ...node, host: node.name })) };
+  const said = (name: string, isRevised: boolean, dead = ''): string => {
+    const running = nodes.map((node) => node.name).filter((each) => each !== dead);
+    const next = withWish(apart, { kind: 'drain-nodes', nodes: [name] }, { running, isRevised });
+    return typeof next === 'string' ? next : drainWarnings(next, [name], true).join(' ');
+  };
+  assert.match(said('gate-10', true), /^The world.key of gate-10 .*replace-key/);
+  assert.match(said('gate-10', false), /revokes no certificate.*node drain gate-10/);
+  assert.match(said('global-2', false), /^Nothing was changed.*Finish the upgrade/);
+  assert.match(said('global-2', false, 'global-2'), /history of global-2 isn't handed over/);
 });

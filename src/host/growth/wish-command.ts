@@ -38,6 +38,8 @@ export interface WishReport {
   readonly awaited: readonly string[];
   /** Names the machines that the world can't lose after the change. It's absent if there are none. */
   readonly risks?: readonly string[];
+  /** Says what a drain leaves to the operator. It's absent if nothing is left. */
+  readonly warnings?: readonly string[];
   readonly text: string;
 }
 
@@ -49,7 +51,7 @@ export async function runWish(wish: MapWish, options: WishOptions, ports: Comman
   const end = (report: WishReport, code: number): number => {
     if (isJson || code === 0) printResult(ports.terminal, isJson, report, [report.text]);
     if (code !== 0) ports.terminal.note(`${report.text}\n`);
-    for (const risk of report.risks ?? []) ports.terminal.note(`${risk}\n`);
+    for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
     return code;
   };
   const answer = await sendWish(wish, folder, ports);
@@ -64,10 +66,13 @@ export async function runWish(wish: MapWish, options: WishOptions, ports: Comman
     const text = `${why}The change may still take effect. It's safe to run this command again.`;
     return end({ state: 'unknown', ...unchanged, text }, EXIT_NOT_DONE);
   }
-  const { isChanged, revision, risks } = answer;
+  const { isChanged, revision, risks, warnings } = answer;
   const { state, ...rest } = await follow({ kind: 'wish-progress', wish, revision }, { ...options, isChanged }, ports);
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
-  return end({ state, isChanged, revision, ...rest, ...(risks && { risks }) }, isDone ? 0 : EXIT_NOT_DONE);
+  return end(
+    { state, isChanged, revision, ...rest, ...(risks && { risks }), ...(warnings && { warnings }) },
+    isDone ? 0 : EXIT_NOT_DONE,
+  );
 }
 
 /**

@@ -3,6 +3,7 @@
 // `run.ts` passes each question here before `operator.ts`. The desk keeps nothing, so any supervisor can answer the
 // next question about the same wish.
 import { InvalidInputError } from '../../base/errors.ts';
+import { drainWarnings } from '../../services/map/drained-nodes.ts';
 import { isOfRules } from '../../services/open-rules.ts';
 import type { WishFacts } from '../../services/map/wish-kind.ts';
 import { awaitedBy, type MapWish, parseWish } from '../../services/map/wishes.ts';
@@ -76,7 +77,10 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
   const { isChanged, topology } = result;
   const risks = plannedRisks(topology);
-  return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...(risks.length > 0 && { risks }) };
+  const drained = wish.kind === 'drain-nodes' && question.mayReturn !== true ? wish.nodes : [];
+  const warnings = drainWarnings(topology, drained, world.machines !== undefined);
+  const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
+  return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
 }
 
 /** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs but gateways. */

@@ -40,6 +40,9 @@ export const drainNodes: WishKind<DrainNodes> = {
     const isKnown = (name: string): boolean => now.nodes.some((node) => node.name === name);
     const unknown = nodes.find((name) => !isKnown(name) && now.drained?.includes(name) !== true);
     if (unknown !== undefined) return noSuchNode(now, unknown);
+    const early = now.nodes.find((node) => nodes.includes(node.name) && wouldKeepHistory(node, facts));
+    if (early !== undefined)
+      return `Nothing was changed, because ${early.name} can't hand over its audit history during an upgrade. Finish the upgrade first: see \`bluemarble status\`.`;
     const revokes = facts.isRevised === true && facts.mayReturn !== true;
     const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
     const marked = now.nodes.map((node) =>
@@ -92,6 +95,29 @@ export function withoutDrained(now: Topology, ids: readonly NodeId[]): Topology 
   const drained = [...(now.drained ?? []).filter((name) => !names.includes(name)), ...names].slice(-DRAINED_MAX);
   const revoked = gone.filter((node) => node.losesCertificate === true).map(({ name }) => name);
   return { ...withRevoked(now, revoked), nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
+}
+
+/** Says what the drain of these nodes leaves to the operator. `now` has the wish. */
+export function drainWarnings(now: Topology, names: readonly string[], isApart: boolean): readonly string[] {
+  const leaving = now.nodes.filter(({ name }) => names.includes(name));
+  const early = leaving.filter(({ losesCertificate }) => losesCertificate !== true);
+  const hosts = new Set(now.nodes.filter(({ isDraining }) => isDraining !== true).map(({ host }) => host));
+  const keyed = isApart ? leaving.filter(({ host }) => !hosts.has(host)) : [];
+  const storing = early.filter(({ isGateway }) => isGateway !== true);
+  const named = (nodes: readonly NodePlan[], between = ', '): string => nodes.map(({ name }) => name).join(between);
+  return [
+    early.length > 0 &&
+      `A drain revokes no certificate during an upgrade. Run \`bluemarble node drain ${named(early, ' ')}\` again afterwards.`,
+    storing.length > 0 &&
+      `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble audit player 1\` reports no gap.`,
+    keyed.length > 0 &&
+      `The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble replace-key --certs keys\`.`,
+  ].filter((warning) => warning !== false);
+}
+
+/** A dead node may be drained all the same, because an upgrade can't finish with it. */
+function wouldKeepHistory({ name, isGateway, isDraining }: NodePlan, { isRevised, running }: WishFacts): boolean {
+  return isRevised === false && isGateway !== true && isDraining !== true && running.includes(name);
 }
 
 /** `history-keeper.ts` removes this mark once other nodes have the node's audit history. */
