@@ -26,13 +26,12 @@ import {
   lineHeads,
   markOf,
   RESUMED,
+  TRIMMED,
 } from '../../wire/audit-log.ts';
 import { ERASED } from '../../wire/personal.ts';
 import { AuditLogAppender } from './audit-log-appender.ts';
 import { publishFile } from './publish.ts';
 
-/** Where other lines have the command that did it. */
-const TRIMMED = 'trimmed';
 const MARK_BYTES_MAX = 256;
 /** What is read at once; a longer line is read whole. */
 const PAGE_BYTES: number = 512 * 1024;

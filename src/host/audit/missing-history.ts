@@ -1,6 +1,7 @@
 // Says in sentences what a history lacks, so that no command shows a part as the whole.
 //
 // `audit`, `export` and the support console call it with what all machines and the archive have sent.
+import { TRIMMED, UNRECORDED } from '../../wire/audit-log.ts';
 import { type LogSpan, missingFrom, uncovered } from '../../wire/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';
 
@@ -13,28 +14,68 @@ interface Answer {
 
 /** Names this many gaps, and counts the rest. */
 const NAMED_MAX = 5;
+const SEE_RUNBOOK = 'See "The audit history is incomplete" in docs/operate/runbook.md.';
 
-/** `spans` were read here. Only gaps in the logs that `matters` accepts count. Returns nothing for a whole history. */
+export interface HistoryGaps {
+  /** Has a sentence for each fault that makes the history incomplete. */
+  readonly missing: readonly string[];
+  /** Has a sentence for lines that were trimmed or never recorded. No command fails for these. */
+  readonly expected: readonly string[];
+  /** Whether the world is older than its audit logs. */
+  readonly beganLate?: boolean;
+}
+
+interface Reading {
+  /** Only gaps in the logs that it accepts count. */
+  readonly matters?: (log: string) => boolean;
+  /** A silent archive may have the trimmed lines. */
+  readonly isArchiveSilent?: boolean | undefined;
+  /** Other logs have shown that the world is older than its audit logs. The marks of regions never do. */
+  readonly isOldWorld?: boolean;
+}
+
+/** `spans` were read here. Returns no sentences for a whole history. */
 export function missingHistory(
   spans: readonly LogSpan[],
   answers: readonly Answer[],
-  matters: (log: string) => boolean = () => true,
-): readonly string[] {
+  { matters = () => true, isArchiveSilent = false, isOldWorld = false }: Reading = {},
+): HistoryGaps {
   const refusals = answers.flatMap((answer) =>
     answer.kind === 'refused' ? `This history is incomplete, because a machine refused: ${answer.sentence}` : [],
   );
-  const theirs = answers.map((answer) => answer.spans);
-  const gaps = missingFrom([...spans, ...theirs.flatMap((each) => each ?? [])]).filter(({ log }) => matters(log));
-  if (refusals.length > 0 || gaps.length === 0) return [...new Set(refusals)];
+  if (refusals.length > 0) return { missing: [...new Set(refusals)], expected: [] };
+  const all = [...spans, ...answers.flatMap((answer) => answer.spans ?? [])];
+  // One log's mark speaks for the world, because a log without rows has no state to put into its own.
+  const beganLate = isOldWorld || all.some(({ earlier }) => earlier === UNRECORDED);
+  const gaps = missingFrom(all).filter(({ log }) => matters(log));
+  const { trimmed, early, lost } = Object.groupBy(gaps, (gap) => {
+    if (all.some(({ log, after, earlier }) => earlier === TRIMMED && log === gap.log && after >= gap.upTo))
+      return isArchiveSilent ? 'lost' : 'trimmed';
+    return beganLate && gap.after === 0 ? 'early' : 'lost';
+  });
+  const isKnown = answers.every((answer) => answer.spans !== undefined);
+  return {
+    beganLate,
+    missing: sentenceOn(lost, (entries) =>
+      isKnown
+        ? `This history is incomplete: no audit log that was read has ${entries}. ${SEE_RUNBOOK}`
+        : `This history may lack ${entries}, because an earlier release doesn't say what it has. Finish the upgrade.`,
+    ),
+    expected: [
+      ...sentenceOn(trimmed, (entries) => `This history lacks ${entries}, because the audit log was trimmed.`),
+      ...sentenceOn(
+        early,
+        (entries) => `This history lacks ${entries}, because the audit log begins later. ${SEE_RUNBOOK}`,
+      ),
+    ],
+  };
+}
+
+function sentenceOn(gaps: readonly LogSpan[] | undefined, sentence: (entries: string) => string): readonly string[] {
+  if (gaps === undefined) return [];
   const named = gaps.slice(0, NAMED_MAX).map(({ log, after, upTo }) => `${after + 1} to ${upTo} of ${log}`);
-  const entries = `entries ${named.join(', ')}${gaps.length > NAMED_MAX ? ` and ${gaps.length - NAMED_MAX} more ranges` : ''}`;
-  if (theirs.includes(undefined))
-    return [
-      `This history may lack ${entries}, because an earlier release doesn't say what it has. Finish the upgrade.`,
-    ];
-  return [
-    `This history is incomplete: no audit log that was read has ${entries}. See "The audit history is incomplete" in docs/operate/runbook.md.`,
-  ];
+  const more = gaps.length > NAMED_MAX ? ` and ${gaps.length - NAMED_MAX} more ranges` : '';
+  return [sentence(`entries ${named.join(', ')}${more}`)];
 }
 
 /** Returns the parts of the logs that an archive has. */

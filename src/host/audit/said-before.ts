@@ -13,6 +13,7 @@ export interface SaidBefore {
   readonly rows: readonly (PersonalRow & { readonly log: string })[];
   /** The parts of the regions' logs that were read. */
   readonly spans: readonly LogSpan[];
+  readonly isArchiveSilent?: boolean;
 }
 
 export async function saidBefore(folder: string, player: number): Promise<SaidBefore> {
@@ -42,7 +43,8 @@ export async function saidInArchive({ folder, topology }: World, player: number)
   const archive = await openArchive(address, { folder, world: topology.world });
   try {
     const [places, gaps, said] = [await archive.places(), await archive.gaps(), await archive.said(player)];
-    if (places.kind !== 'done' || gaps.kind !== 'done' || said.kind !== 'done') return none;
+    if (places.kind !== 'done' || gaps.kind !== 'done' || said.kind !== 'done')
+      return { ...none, isArchiveSilent: true };
     const rows = said.value.map(({ log, number, ...row }) => ({
       log,
       of: 'chat',

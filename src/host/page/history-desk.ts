@@ -37,9 +37,14 @@ async function readHistory(subject: Subject, { folder, topology }: World): Promi
   const notes: string[] = [];
   const note = (text: string): void => void notes.push(text.trim());
   const others = await openOthers(folder);
-  const { told, silent, missing, isCut } = await storyAbout(subject, { folder, others, topology }, { note }, READ_MAX);
+  const { told, silent, missing, expected, isCut } = await storyAbout(
+    subject,
+    { folder, others, topology },
+    { note },
+    READ_MAX,
+  );
   if (silent.length > 0) note(`Lines may be missing, because these machines don't answer: ${silent.join(', ')}.`);
-  missing.forEach(note);
+  for (const sentence of [...expected, ...missing]) note(sentence);
   if (isCut) note(`Older lines weren't read. Run \`bluemarble audit ${subject.kind} ${subject.id}\` to see them all.`);
   return { kind: 'history', lines: told.slice(-LINES_MAX).map(lineOf).toReversed(), count: told.length, notes };
 }

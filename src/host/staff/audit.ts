@@ -31,7 +31,7 @@ import { findWorld, type World } from '../world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
 import type { LogSpan } from '../../wire/audit-spans.ts';
 import { mapGroupOf } from '../../services/topology/sites.ts';
-import { archivedSpans, missingHistory } from '../audit/missing-history.ts';
+import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
 
 /** One entry may hold a batch of many commands. */
 const IDS_SHOWN_MAX = 4;
@@ -63,7 +63,7 @@ export async function showAudit(
   }
   const subject = await subjectOf({ kind, of }, operatedWorld(folder), doors);
   if (typeof subject === 'number') return subject;
-  const { told, silent, missing } = await storyAbout(
+  const { told, silent, missing, expected } = await storyAbout(
     subject,
     { folder, others, topology: world?.topology ?? others?.topology },
     terminal,
@@ -71,24 +71,22 @@ export async function showAudit(
   const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
   const isWhole = missing.length + silent.length === 0;
   printResult(terminal, isJson, told, told.length === 0 && isWhole ? [none] : told.map(textOf));
-  return reportMissing({ silent, missing }, terminal);
+  return reportMissing({ silent, missing, expected }, terminal);
 }
 
 /** Prints what a history lacks, and returns the exit code. */
 export function reportMissing(
-  { silent, missing }: Pick<MergedStory, 'silent' | 'missing'>,
+  { silent, missing, expected }: HistoryGaps & Pick<MergedStory, 'silent'>,
   terminal: Terminal,
 ): number {
-  for (const sentence of missing) terminal.note(`${sentence}\n`);
+  for (const sentence of [...expected, ...missing]) terminal.note(`${sentence}\n`);
   return Math.max(reportSilentMachines(silent, terminal), missing.length === 0 ? 0 : EXIT_NOT_DONE);
 }
 
-export interface MergedStory {
+export interface MergedStory extends HistoryGaps {
   readonly told: readonly AuditLineWithStaff[];
   /** Lists the machines that didn't answer. */
   readonly silent: readonly string[];
-  /** Has a sentence for each other reason why the history is incomplete. */
-  readonly missing: readonly string[];
   /** Whether the limit has left older lines out. */
   readonly isCut: boolean;
 }
@@ -104,7 +102,13 @@ export async function storyAbout(
   terminal: Pick<Terminal, 'note'>,
   limit?: StoryLimit,
 ): Promise<MergedStory> {
-  const { lines, after, spans, staff: archived } = await archivedStory(subject, { folder, topology }, terminal);
+  const {
+    lines,
+    after,
+    spans,
+    staff: archived,
+    isArchiveSilent,
+  } = await archivedStory(subject, { folder, topology }, terminal);
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'books', subject, after, limit });
   const elsewhere = reported.flatMap((found) => (found.kind === 'books' ? [found] : []));
@@ -113,11 +117,12 @@ export async function storyAbout(
     spans.some((span) => span.log === group && span.after < order && order <= span.upTo);
   const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
   const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
-  const missing = missingHistory([...spans, ...here.spans], reported, (log) => mayBeIn(log, subject, topology));
+  const matters = (log: string): boolean => mayBeIn(log, subject, topology);
+  const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent });
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);
-  return { told: withStaff(story, history.of(subject, story)), silent, missing, isCut };
+  return { told: withStaff(story, history.of(subject, story)), silent, ...gaps, isCut };
 }
 
 function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined): boolean {
@@ -181,6 +186,7 @@ interface ArchivedStory {
   readonly after: LogPositions;
   /** The parts of the logs that the archive has. */
   readonly spans: readonly LogSpan[];
+  readonly isArchiveSilent?: boolean;
 }
 
 /** Returns an empty story if the world has no archive, or it doesn't answer. The audit logs then supply everything. */
@@ -213,7 +219,7 @@ async function archivedStory(
       return { lines: known.map(({ log: group, line }) => ({ group, ...line })), staff, after, spans };
     }
     terminal.note(`The archive doesn't answer, so this comes from the nodes' audit logs.\n`);
-    return none;
+    return { ...none, isArchiveSilent: true };
   } finally {
     await archive.close();
   }

@@ -27,7 +27,7 @@ import { nameInRegion } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
 import type { World } from '../world-folder.ts';
 
-type Lacks = Pick<MergedStory, 'silent' | 'missing'>;
+type Lacks = Pick<MergedStory, 'silent' | 'missing' | 'expected'>;
 
 interface ExportWish {
   /** Any name of the player. */
@@ -72,32 +72,36 @@ export async function exportPlayer(
     }
   };
   const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
-  const lacks: Lacks[] = [];
   for (const character of characters) {
     const hindrance = await printRows(world, { player: character, why, clock }, printer(character));
     if (hindrance !== undefined) {
       terminal.note(`\n${hindrance}\n`);
       return EXIT_NOT_DONE;
     }
-    const said = await printSaid(world, character, printer(character));
-    if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
   }
   const stories = await historyOf(characters, world, terminal);
+  const isOldWorld = stories.some(({ beganLate }) => beganLate);
+  const lacks: Lacks[] = [];
+  for (const character of characters) {
+    const said = await printSaid(world, { player: character, isOldWorld }, printer(character));
+    if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
+  }
   const history = stories.flatMap(({ lines }) => lines);
-  const { silent, missing } = together([...lacks, ...stories]);
-  const incomplete = [...missing, ...silent.map((host) => `The data on ${host} is missing.`)];
+  const { silent, missing, expected } = together([...lacks, ...stories]);
+  const incomplete = [...expected, ...missing, ...silent.map((host) => `The data on ${host} is missing.`)];
   const flag = incomplete.length === 0 ? '' : `"incomplete":${JSON.stringify(incomplete)},\n`;
   const purposes = Object.fromEntries([...tables, 'moves', 'staff'].map((of) => [of, purposeOf(of, own)]));
   terminal.print(
     `\n],\n"history":[${history.map((line) => `\n${JSON.stringify(line)}`).join()}\n],\n${flag}"purposes":${JSON.stringify(purposes, null, 1)}}\n`,
   );
-  return reportMissing({ silent, missing }, terminal);
+  return reportMissing({ silent, missing, expected }, terminal);
 }
 
 function together(all: readonly Lacks[]): Lacks {
   return {
     silent: [...new Set(all.flatMap(({ silent }) => silent))],
     missing: [...new Set(all.flatMap(({ missing }) => missing))],
+    expected: [...new Set(all.flatMap(({ expected }) => expected))],
   };
 }
 
@@ -110,7 +114,7 @@ async function historyOf(
   const others = await openOthers(folder);
   const stories = [];
   for (const character of characters) {
-    const { told, silent, missing } = await storyAbout(
+    const { told, ...lacks } = await storyAbout(
       { kind: 'player', id: character },
       { folder, others, topology },
       terminal,
@@ -120,7 +124,7 @@ async function historyOf(
       ...(line.staff === undefined ? {} : { staff: shownTo(character, line.staff) }),
       ...(characters.length > 1 ? { character } : {}),
     }));
-    stories.push({ lines, silent, missing });
+    stories.push({ lines, ...lacks });
   }
   return stories;
 }
@@ -187,7 +191,7 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
 /** Prints the player's older chat messages from the audit logs of all machines. */
 async function printSaid(
   world: World,
-  player: number,
+  { player, isOldWorld }: { readonly player: number; readonly isOldWorld: boolean },
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks> {
   const { folder } = world;
@@ -195,14 +199,16 @@ async function printSaid(
   const { reported, silent } =
     others === undefined ? NO_REMOTE_ANSWERS : await askFolders(others, { kind: 'said', player });
   const here = await saidBefore(folder, player);
-  const near = missingHistory(here.spans, reported).length === 0 ? [here] : [await saidInArchive(world, player), here];
+  const { missing, expected } = missingHistory(here.spans, reported);
+  const near = missing.length + expected.length === 0 ? [here] : [await saidInArchive(world, player), here];
   for (const { rows } of [...near, ...reported.filter((answer) => answer.kind === 'said')])
     for (const row of rows) print(row.log, [row]);
   return {
     silent,
-    missing: missingHistory(
+    ...missingHistory(
       near.flatMap(({ spans }) => spans),
       reported,
+      { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
     ),
   };
 }

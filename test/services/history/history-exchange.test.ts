@@ -54,10 +54,10 @@ function bench(t: TestContext) {
         lines()
           .filter(({ call }) => call === 'who')
           .map(({ order }) => order),
-      missing(): string {
+      missing(kind: 'missing' | 'expected' = 'missing', isArchiveSilent = false): string {
         const read = new ReadSpans(LOG, 0);
         read.note(lines());
-        return missingHistory(read.all, []).join();
+        return missingHistory(read.all, [], { isArchiveSilent })[kind].join();
       },
       async copyFrom(...others: readonly { id: NodeId }[]): Promise<void> {
         const reports = await exchange.reports(
@@ -99,12 +99,28 @@ test('a copy that is cut off says what it lacks, and goes on later', async (t) =
   assert.deepEqual(await new AuditHistoryFiles(fresh.folder).extent(LOG), { end: 300, gaps: [] });
 });
 
-test('trimmed lines are reported as missing, and no node fetches them again', async (t) => {
+test('trimmed lines are a fault only while the archive is silent, and no node fetches them again', async (t) => {
   const { node } = bench(t);
   const [whole, trimmed] = [node([line(1), line(5)]), node([line(1)], [line(5)])];
   trimAuditLog(trimmed.folder, { mayGo: () => true });
   await trimmed.copyFrom(whole);
-  assert.match(trimmed.missing(), /entries 1 to 4/);
+  assert.match(trimmed.missing('missing', true), /entries 1 to 4/);
+  const fresh = node([gap(5)]);
+  await fresh.copyFrom(trimmed);
+  for (const each of [trimmed, fresh]) {
+    assert.equal(each.missing(), '');
+    assert.match(each.missing('expected'), /entries 1 to 4 .* trimmed/);
+  }
+});
+
+test('a history that began after its log is no fault, even after a move, but a later gap is one', async (t) => {
+  const { node } = bench(t);
+  for (const stateBytes of [10, 5_000_000]) {
+    const fresh = node([gap(6)], [gap(9)]);
+    await fresh.copyFrom(node([{ ...line(4, 'x'.repeat(stateBytes)), call: RESUMED }, line(6)]));
+    assert.match(fresh.missing('expected'), /entries 1 to 4 .* begins later/);
+    assert.match(fresh.missing(), /has entries 7 to 9 of economy\./);
+  }
 });
 
 test("an erasure also covers lines that arrive after it, from a node that hasn't erased them", async (t) => {
