@@ -110,6 +110,12 @@ test('publish tries a change on all rows of a world, and knows the way back', { 
       assert.equal(readFileSync(join(groups.project, folder, '.gitignore'), 'utf8'), '*\n');
   });
 
+  await t.test("an operator's folder tries the change on the copy that it fetches", async () => {
+    writeFileSync(join(groups.project, 'world.ts'), source({ column: 'rank' }));
+    const said = await groups.run('publish', 'world.ts', '--dry-run', '--no-simulation', '--data', 'keys/operator');
+    assert.match(said.out, /deletes the values of camp\.heroes\.level in 1 row/, said.err);
+  });
+
   await t.test('a trial refuses a copy that is behind its log', async () => {
     const world = findWorld(join(regions.project, 'my-world')) ?? assert.fail();
     const change = { ...world, own: world.own, logs: ['west'], ends: new Map([['west', 1e9]]) };
