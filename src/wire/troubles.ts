@@ -26,7 +26,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   // A studio may name its feature as it likes: `stores.buy in economy`.
   [/ in /, 'A feature has an error'],
   [/^(link |sanctions of |site$)/, 'A machine is cut off'],
-  [/^(rules|sessions) of /, "An upgrade or a publish isn't finished"],
+  [/^((rules|sessions) of |upgrade$)/, "An upgrade or a publish isn't finished"],
   [/^audit log$/, 'A disk is filling up'],
   [/^(clock$|store of )/, 'The clock is wrong'],
   [/^hang$/, 'A rule hangs'],
