@@ -13,7 +13,7 @@ import { isWhole } from '../support/world-on-machines.ts';
 /** Every process works for a while. A node then stays blocked, until the test renames its file. */
 const blocking = (folder: string): string => `
 import { execFileSync } from 'node:child_process';
-for (const began = process.threadCpuUsage(); process.threadCpuUsage(began).user < 300_000; );
+for (const began = process.threadCpuUsage(); process.threadCpuUsage(began).user < 550_000; );
 const hold = 'touch "$0"; while [ -e "$0" ]; do sleep 0.1; done';
 if (process.argv[2] === 'node') execFileSync('sh', ['-c', hold, ${JSON.stringify(folder)} + '/loading-' + process.pid]);`;
 

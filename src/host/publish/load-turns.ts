@@ -10,10 +10,10 @@ import { grouped } from '../lines.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import type { LoadOrder } from './code-loader.ts';
 
-/** Quicker code loads on all nodes at once, because a hand-over would cost players more. */
-export const QUICK_LOAD_MS_MAX = 250;
 /** About how long a player waits for another leader or primary, or to reach another gateway. */
 const HAND_OVER_MS = 500;
+/** Quicker code loads on all nodes at once, because a hand-over would cost players more. */
+export const QUICK_LOAD_MS_MAX: number = HAND_OVER_MS;
 const BEGIN_MS_MAX = 2_000;
 /** The other gateways must have room for the players of those that load. */
 const GATEWAYS_PER_LOADING = 4;
