@@ -4,6 +4,7 @@
 import { relative } from 'node:path';
 import type { Command } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
+import { announceHangs } from '../adapters/node/watchdog.ts';
 import type { News } from '../dev/development.ts';
 import { EXIT_HELP, folder, PORT, wholeNumber } from './options.ts';
 import { DEV_FOLDER } from './running-dev.ts';
@@ -55,6 +56,10 @@ ${EXIT_HELP}`,
 async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {
   const { Development } = await import('../dev/development.ts');
   const terminal = openTerminal();
+  announceHangs(
+    `Look for a slow regular expression. End this process with \`kill -9 ${process.pid}\`, and correct the rule. ` +
+      'If the next start hangs too, add --reset.',
+  );
   const ended = Promise.withResolvers<number>();
   let address = '';
   const development = new Development({

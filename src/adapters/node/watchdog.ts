@@ -12,6 +12,7 @@ import { hasFile, readJson, removeFile } from './process-files.ts';
 const NOTE = 'running-rule.tmp';
 const LOOK_EVERY_MS = 100;
 const SLOW_MS = 1_000;
+const ANNOUNCE_MS = 3_000;
 const ORPHAN_MS_MAX = 3_000;
 /** Holds about 30,000 names. A rule beyond that goes unnamed. Unused pages take no memory. */
 const NAME_BYTES_MAX: number = 1024 * 1024;
@@ -21,13 +22,17 @@ const NAME_BYTES_MAX: number = 1024 * 1024;
  * so a paused process doesn't seem to hang.
  */
 const THREAD = `
-const { renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs');
-const { marks, names, file, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
+const { renameSync, rmSync, writeFileSync, writeSync } = process.getBuiltinModule('node:fs');
+const { marks, names, file, advice, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
 const never = new Int32Array(new SharedArrayBuffer(4));
 function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
   const { log, index, term, timeMs, player, event } = now;
   const rule = Buffer.from(names.slice(now.rule, names.indexOf(0, now.rule))).toString();
+  if (file === undefined) {
+    if (forMs === ${ANNOUNCE_MS} && rule !== '') writeSync(2, rule + " doesn't return. " + advice + '\\n');
+    return;
+  }
   const isRecurring = index > 0 && event === 0 && (player === ${NO_CALLER} || now.call !== now.rule);
   const run = { log, index, term, timeMs, rule, player: Math.max(0, player), event };
   writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
@@ -36,7 +41,7 @@ function write(forMs) {
 for (let last = 0, forMs = 0; ; ) {
   Atomics.wait(never, 0, 0, ${LOOK_EVERY_MS});
   const run = marks[MARK.run];
-  const wasNoted = forMs > 0;
+  const wasNoted = forMs > 0 && file !== undefined;
   forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
   last = run;
   if (forMs >= ${SLOW_MS}) marks[MARK.slowRun] = run;
@@ -56,6 +61,19 @@ export type EntryName = Pick<RuleRun, 'log' | 'index' | 'term'>;
 /** Call it once in a thread. `finished` hears of each slow entry that ends after all, before anybody has its result. */
 export function startWatchdog(folder: string, finished: (entry: EntryName) => void = () => {}): void {
   removeHang(folder);
+  const supervisor = isMainThread && process.connected ? process.ppid : undefined;
+  startWatching({ file: `${folder}/${NOTE}`, supervisor }, finished);
+}
+
+/** Prints the name of a hanging rule, and then `advice`. A process without a supervisor calls this instead. */
+export function announceHangs(advice: string): void {
+  startWatching({ advice }, () => {});
+}
+
+function startWatching(
+  task: { readonly file: string; readonly supervisor: number | undefined } | { readonly advice: string },
+  finished: (entry: EntryName) => void,
+): void {
   const marks = new Float64Array(new SharedArrayBuffer(MARK_COUNT * Float64Array.BYTES_PER_ELEMENT));
   const names = Buffer.from(new SharedArrayBuffer(NAME_BYTES_MAX));
   const numbers = new Map<string, number>();
@@ -75,8 +93,7 @@ export function startWatchdog(folder: string, finished: (entry: EntryName) => vo
       if (index > 0) finished({ log, index, term });
     },
   });
-  const supervisor = isMainThread && process.connected ? process.ppid : undefined;
-  const workerData = { marks, names, file: `${folder}/${NOTE}`, MARK, supervisor };
+  const workerData = { ...task, marks, names, MARK };
   new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref();
 }
 
