@@ -48,7 +48,7 @@ export function watchRules(given: RuleWatcher): void {
   ({ marks } = given);
 }
 
-/** Returns the key of a skipped rule. `only` limits it to one event of an entry, or to one player's reads. */
+/** Returns the key of a skipped rule. `only` limits it to one event, or to one player's calls outside entries. */
 export function skipKey(rule: string, only?: number): string {
   return only === undefined ? SKIPPED + rule : `${SKIPPED}${rule} #${only}`;
 }
@@ -96,12 +96,23 @@ export function enterCall(name: string, player: number, event: number): void {
   marks[MARK.call] = marks[MARK.rule] as number;
 }
 
+/** Runs code that no log repeats, such as a gateway's check or a convergent call. Throws if the call is skipped. */
+export function duringCall<Result>(name: string, player: number, run: () => Result, event: number = 0): Result {
+  beginRun(0, 0, 0, 0);
+  try {
+    if (runDepth === 1) enterCall(name, player, event);
+    return run();
+  } finally {
+    endRun();
+  }
+}
+
 /** One rule of that call runs next. Throws if it's skipped. */
 export function enterRule(name: string): void {
   if (watcher !== undefined) marks[MARK.rule] = name === '' ? 0 : watcher.numberOf(name);
   const skipped = isEntry ? skippedInEntry : skippedInReads;
   if (skipped.size === 0) return;
   if (skipped.has(skipKey(name))) throw new Error(`${name} hung, so an operator turned it off until the next publish`);
-  if (skipped.has(skipKey(name, isEntry ? eventPlace : caller)))
+  if (skipped.has(skipKey(name, isEntry ? eventPlace : eventPlace || caller)))
     throw new Error(`${name} hung, so an operator skipped it`);
 }

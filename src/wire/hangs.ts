@@ -14,7 +14,7 @@ export interface RuleRun {
   readonly rule: string;
   /** It's 0 if no player has called. */
   readonly player: number;
-  /** Which of the entry's events the rule handles, from 1. It's 0 for any other rule. */
+  /** Which of the entry's events the rule handles, from 1. Outside an entry, it's the event's id. It's 0 for any other rule. */
   readonly event: number;
 }
 

@@ -93,12 +93,14 @@ export class EntryWork {
 
   readonly #within: Omit<NestedCommandContext, 'session' | 'number'> = {
     decide: (command) => this.#decideWithin(command),
-    travelOf: ({ call: name, args: bytes }) => {
+    travelOf: ({ call: name, args: bytes, player }) => {
       const { part, call } = this.#o.command(name) ?? {};
       const args = call && argsOf(call.args, bytes);
-      return args instanceof InvalidInputError
-        ? {}
-        : this.#nested(name, () => call?.travels?.(args, part?.state) ?? {});
+      if (part === undefined || args instanceof InvalidInputError) return {};
+      return this.#nested(name, () => {
+        this.#enter(part.feature, name, player);
+        return call?.travels?.(args, part.state) ?? {};
+      });
     },
     commandsNamed: (name) =>
       this.#parts.flatMap(({ feature }) => (Object.hasOwn(feature.commands, name) ? [`${feature.name}.${name}`] : [])),

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, t, table, world } from '../../src/index.ts';
+import { MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../src/base/running-rule.ts';
+import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
+import { simulate } from '../../src/sim/simulate/index.ts';
 import type { Skip } from '../../src/wire/hangs.ts';
+import { nothing } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { AskedCopies } from '../support/asked-copies.ts';
 import { AskedGroup, START_MS } from '../support/asked-group.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
@@ -49,4 +53,46 @@ test('a rule that is turned off stays off in a copy that begins with a later sna
   assert.deepEqual(ask(group, 'melt', 'melt', 'forge'), [1, 'faulty-call', 11]);
   later.machine.restore(group.machine.snapshot());
   assert.deepEqual([later.ask(8, 'smith.melt').kind, later.ask(8, 'smith.forge').kind], ['rejected', 'done']);
+});
+
+/** Returns a function that says what a watchdog would note at that moment. */
+function watchdog(): () => Pick<Skip, 'rule' | 'player' | 'event'> {
+  const [marks, names] = [new Float64Array(MARK_COUNT), ['']];
+  watchRules({ marks, numberOf: (name) => names.push(name) - 1, slowRunEnded() {} });
+  return () => {
+    const [run, rule = 0, player = 0, id = 0] = [MARK.run, MARK.rule, MARK.player, MARK.event].map((at) => marks[at]);
+    return { rule: run === 0 ? '' : (names[rule] ?? ''), player, event: id };
+  };
+}
+
+test('the watchdog names a schema and a `spends`, wherever they run', async () => {
+  const [look, seen] = [watchdog(), new Set<string>()];
+  const validate = (value: unknown) => (seen.add(`schema of ${look().rule}`), { value });
+  const spends = () => (seen.add(`spends of ${look().rule}`), { gold: 1 });
+  const shop = feature('linearizable', { holdings }).commands({
+    buy: takes({ '~standard': { version: 1, vendor: 'test', validate } }, () => null, { spends }),
+  });
+  await simulate(world({ shop }, { stock: [], newPlayers: { gold: 9, items: [] } }), { shards: 2 }, async (game) => {
+    for (const me of [await game.player('ann'), await game.player('bob')]) await me.shop.buy({} as never).orThrow();
+  });
+  assert.deepEqual([...seen], ['schema of shop.buy', 'spends of shop.buy']);
+});
+
+test("a skip in a convergent feature costs one player's calls, or one event", (context) => {
+  const look = watchdog();
+  const skipped = new Set<string>();
+  const skipThisRun = (): void => void skipped.add(skipKey(look().rule, look().event || look().player));
+  const rang = { name: 'tower.rang', args: nothing };
+  const notes = feature('convergent', { marks: table({ player: t.player.key, count: t.counter }) })
+    .commands({ note: skipThisRun })
+    .onEvent(rang, skipThisRun);
+  const copies = new AskedCopies(world({ notes }).filter(({ name }) => name === 'notes') as never);
+  skipInReads(skipped);
+  context.after(() => skipInReads(new Set()));
+  for (const each of [7, 8]) {
+    copies.value(0, each, 'notes.note');
+    copies.emit(0, rang, null, each);
+  }
+  assert.throws(() => copies.ask(1, 7, 'notes.note'), /skipped it/);
+  assert.throws(() => copies.emit(1, rang, null, 7), /skipped it/);
 });

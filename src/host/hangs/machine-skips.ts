@@ -14,6 +14,7 @@ import { trustedReports } from '../machines/certificate-rights.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
 import type { NodeProcess } from '../node-process.ts';
 import { hasFinished, holderNames } from './finished-entries.ts';
+import { acceptAhead } from './node-skips.ts';
 
 const STEPS = ['check', 'stop', 'store', 'give-up'] as const;
 
@@ -93,7 +94,7 @@ export class MachineSkips {
       const finished = skips.map((skip) => (added.includes(skip) ? this.#finishedAt(nodes, skip) : []));
       return { kind: 'skip-step', nodes, finished };
     }
-    if (step === 'store') this.#store(added);
+    if (step === 'store') this.#store(nodes, added);
     if (this.#o.isEnding?.() !== true) for (const name of this.#stopped) this.#o.nodeControl(name)?.start();
     this.#stopped.clear();
     return { kind: 'skip-step', nodes, finished: [] };
@@ -119,9 +120,14 @@ export class MachineSkips {
       .filter((name) => retryIfFileVanishes(() => hasFinished(`${this.#o.folder}/${name}`, topology, skip)));
   }
 
-  #store(skips: readonly Skip[]): void {
+  #store(nodes: readonly string[], skips: readonly Skip[]): void {
     const { folder, hangs } = this.#o;
     keepSkips(codeFolder(folder), skips);
+    for (const skip of skips) {
+      const finished = this.#finishedAt(nodes, skip);
+      for (const name of holderNames(this.#o.topology(), skip))
+        if (nodes.includes(name) && !finished.includes(name)) acceptAhead(`${folder}/${name}`, skip);
+    }
     this.#all = keptSkips(codeFolder(folder));
     for (const { name, hang } of hangs.facts) {
       if (this.#stopped.has(name) || skips.some(({ rule }) => rule === hang?.rule)) hangs.forget(name);

@@ -4,7 +4,7 @@
 // Invariant: a node accepts a skip only if its copy hasn't finished that entry. Nodes connect only if they have accepted
 // the same skips. So a copy that finished an entry never works with one that skipped it.
 import { openFolder, setAside } from '../../adapters/node/disk.ts';
-import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { namesIn, publishJson, readJson } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { startWatchdog } from '../../adapters/node/watchdog.ts';
 import { skipInReads, skipKey } from '../../base/running-rule.ts';
@@ -28,6 +28,19 @@ export interface NodeSkipsOptions {
   readonly data: string;
   readonly live: Pick<LiveCode, 'digest' | 'watch'>;
   readonly logger: Logger;
+}
+
+/**
+ * Accepts a skip for a stopped node that hasn't finished the entry. A restore may replace its copy before it starts.
+ * The restored copy is past the entry, so the node would give it up.
+ */
+export function acceptAhead(nodeFolder: string, skip: Skip): void {
+  if (namesIn(nodeFolder).length > 0) publishJson(nodeFolder, ACCEPTED, [...acceptedIn(nodeFolder), skipId(skip)]);
+}
+
+function acceptedIn(nodeFolder: string): readonly unknown[] {
+  const found = readJson(nodeFolder, ACCEPTED);
+  return found.kind === 'json' && Array.isArray(found.value) ? found.value : [];
 }
 
 export class NodeSkips {
@@ -57,8 +70,7 @@ export class NodeSkips {
 
   #accept(skips: readonly Skip[], topology: Topology): void {
     const { data, name } = this.#o;
-    const found = readJson(data, ACCEPTED);
-    const accepted: readonly unknown[] = found.kind === 'json' && Array.isArray(found.value) ? found.value : [];
+    const accepted = acceptedIn(data);
     const ofEntries = skips.filter(({ index }) => index > 0);
     const ids = ofEntries.map(skipId);
     if (accepted.some((id) => !ids.includes(String(id)))) {
@@ -93,7 +105,9 @@ export class NodeSkips {
   #followCode(): void {
     const { data, live } = this.#o;
     const reads = this.#skips.filter(({ index, code }) => index === 0 && code === live.digest);
-    skipInReads(new Set(reads.map(({ rule, isOff, player }) => skipKey(rule, isOff ? undefined : player))));
+    skipInReads(
+      new Set(reads.map(({ rule, isOff, player, event }) => skipKey(rule, isOff ? undefined : event || player))),
+    );
     if (this.#isWatched || live.digest === '') return;
     this.#isWatched = true;
     startWatchdog(data, (entry) => noteFinished(data, entry));

@@ -5,7 +5,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { WorldView } from '../../wire/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
-import type { World } from '../world-folder.ts';
+import { isHere, type World } from '../world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
 import { type HangingWorld, type SkipAnswer, skipQuestion, skipRule } from './skipping.ts';
 
@@ -42,6 +42,11 @@ export class SkipDesk {
   async #skip(asked: object): Promise<SkipAnswer> {
     const { here, machines, world, view, event } = this.#o;
     const question = skipQuestion.parse(asked, 'skip');
+    if (world().topology.nodes.every(({ name, isGateway }) => isGateway === true || !isHere(world(), name)))
+      return {
+        kind: 'refused',
+        sentence: "A gateway can't skip. Use the folder keys/operator, or a machine that stores data.",
+      };
     const hangs = (await view()).nodes.flatMap(({ hang }) => hang ?? []);
     await here.catchUp(machines?.reports);
     const { topology, own } = world();

@@ -8,6 +8,7 @@ import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
+import { storingHosts } from '../machines/certificate-rights.ts';
 import type { Machines } from '../machines/machines.ts';
 import { describeRun } from '../status/hanging-rules.ts';
 import { holderNames } from './finished-entries.ts';
@@ -49,6 +50,8 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   const { topology, hangs, here, machines } = world;
   const wanted = hangs.filter(({ rule }) => rule === question.rule).map((hang) => skipOf(hang, question, world));
   const skips = missingSkips(here.all, wanted);
+  // An interrupted skip may have stopped nodes. Without them, the others never get to the entry.
+  if (hangs.length === 0) await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
   if (skips.length === 0) return withoutNewSkip(world, question.rule);
   if (here.all.length + skips.length > SKIPS_MAX) return refused(`A world keeps at most ${SKIPS_MAX} skips.`);
   const older = [...(machines?.reports ?? [])].find(([, report]) => report.skips === undefined);
@@ -71,7 +74,7 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
 
 function skipOf(hang: Hang, { untilPublish }: SkipQuestion, { code }: HangingWorld): Skip {
   const { log, index, term, timeMs, rule, player, event, isRecurring } = hang;
-  const isOff = untilPublish || isRecurring || (index === 0 && player === 0);
+  const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
   return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 ? code : '' };
 }
 
@@ -84,12 +87,19 @@ function withoutNewSkip({ hangs, here }: HangingWorld, rule: string): SkipAnswer
   return refused(`No node hangs in ${rule}. ${hint}.`);
 }
 
-async function askMachines({ here, machines }: HangingWorld, step: SkipStep): Promise<readonly SkipStepAnswer[]> {
+async function askMachines(
+  { topology, here, machines }: HangingWorld,
+  step: SkipStep,
+): Promise<readonly SkipStepAnswer[]> {
   const [own, others] = await Promise.all([
     here.perform(step),
     machines?.askAll(step, (host) => (machines.reports.has(host) ? STEP_MS_MAX : GONE_MS_MAX)),
   ]);
-  const answers = [own, ...(others?.values() ?? [])] as readonly (SkipStepAnswer | undefined)[];
+  // A gateway's machine can't speak for a copy.
+  const answers = [own, ...[...storingHosts(topology)].map((host) => others?.get(host))] as readonly (
+    | SkipStepAnswer
+    | undefined
+  )[];
   return answers.filter((answer): answer is SkipStepAnswer => answer?.kind === 'skip-step');
 }
 
@@ -116,7 +126,10 @@ function obstacleTo(skip: Skip, { topology, reached, finished, acceptLoss }: Cop
   if (!votersOf(topology, skip).every(isMost))
     return `${unknown} A skip needs most copies, so start their machines with \`bluemarble up\` first.`;
   if (acceptLoss) return undefined;
-  return `${unknown} A skip would then undo what players were told. Bring it back first, or add --accept-loss.`;
+  // Etcd knows nothing of skips, so it would let such a member lead.
+  const isInEtcd = topology.groups.some(({ number, log }) => number === skip.log && log === 'etcd');
+  const otherwise = isInEtcd ? 'make sure that it has stopped and add' : 'add';
+  return `${unknown} A skip would then undo what players were told. Bring it back first, or ${otherwise} --accept-loss.`;
 }
 
 /** While a log changes its members, the former and the next ones could each go on alone. */
@@ -130,6 +143,7 @@ function votersOf(topology: Topology, { log }: Skip): readonly (readonly string[
 function skippedText(topology: Topology, skip: Skip): string {
   const skipped = `Skipped ${describeRun(topology, skip)}.`;
   if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
+  if (skip.index === 0 && skip.event > 0) return `${skipped} The handler misses this one event for good.`;
   if (skip.index === 0) return `${skipped} The rule fails for this player, until you publish the corrected file.`;
   return `${skipped} It has changed nothing. It can hang again, until you publish the corrected file.`;
 }

@@ -2,13 +2,14 @@
 //
 // A schema from another library runs a studio's functions. A mistake in one must cost only that call.
 import { InvalidInputError } from '../../base/errors.ts';
+import { duringCall } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import type { Schema } from '../../wire/schema.ts';
 
-/** Throws only `InvalidInputError`. */
-export function parseArgs<Args>(schema: Schema<Args>, given: unknown): Args {
+/** Throws only `InvalidInputError`. The watchdog names `call` and `player` if the schema hangs. */
+export function parseArgs<Args>(schema: Schema<Args>, given: unknown, call: string, player: number): Args {
   try {
-    return withinBudget('a schema', () => schema.parse(given, 'args'));
+    return duringCall(call, player, () => withinBudget('a schema', () => schema.parse(given, 'args')));
   } catch (cause) {
     if (cause instanceof InvalidInputError) throw cause;
     // Players read this sentence, and an error's message may have a studio's secrets.

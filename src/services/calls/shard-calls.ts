@@ -4,6 +4,7 @@
 // `player-session.ts` asks through it. Commands always go to the shard that the token names, so that a repeat finds
 // its answer at any gateway; queries go after a player who has moved.
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
+import { duringCall } from '../../base/running-rule.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
@@ -73,7 +74,7 @@ export class ShardCalls {
 
   /** The arguments of `shards.carry` for a command. */
   carried({ name, group = 0, travels }: GroupCall, value: unknown, args: Uint8Array): Uint8Array {
-    const { to = 0, made, isFirst = false, gold = 0, isAtMost, items = [], stacks } = travelOf(travels, value);
+    const { to = 0, made, isFirst = false, gold = 0, isAtMost, items = [], stacks } = travelOf(name, travels, value);
     const log = made === undefined ? (to === 0 ? group : 0) : (this.#logs[shardOf(made)] ?? group);
     const likely = to === 0 ? 0 : (firstHomeOf(to, this.#opened) ?? 0);
     const goods = { gold, isAtMost: Boolean(isAtMost), items, stacks: stacksToBring(stacks) };
@@ -201,9 +202,9 @@ export class KnownShards {
  * If a studio's `spends` throws, the command goes without goods. A log that needs them runs `spends` again, fails the
  * call and reports the fault. The gateway can't refuse it, because the command may be a repeat of one that was done.
  */
-function travelOf(travels: GroupCall['travels'], args: unknown): Travel {
+function travelOf(name: string, travels: GroupCall['travels'], args: unknown): Travel {
   try {
-    const travel = travels?.(args) ?? {};
+    const travel = duringCall(name, 0, () => travels?.(args)) ?? {};
     return { ...travel, ...wholeGoods(travel) };
   } catch {
     return {};

@@ -96,7 +96,8 @@ export class LiveRequests {
     if (call === undefined || refusal !== undefined) return refused(refusal ?? 'unknown-call', `no query ${name}`);
     let args: Uint8Array;
     try {
-      args = encodeWith(call.args, parseArgs(call.args, call.isSurveyed === true ? survey(said, call.args) : said));
+      const given = call.isSurveyed === true ? survey(said, call.args) : said;
+      args = encodeWith(call.args, parseArgs(call.args, given, call.name, player));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);

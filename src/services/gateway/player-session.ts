@@ -455,12 +455,12 @@ export class PlayerSession implements Viewer {
 
   /** The checked arguments, in a box since `null` is a value; `undefined` when they were refused. */
   #args<Args>(
-    { id, args }: PlayerFrame,
+    { id, call, args }: PlayerFrame,
     schema: Schema<Args>,
     survey?: GatewayParts['survey'],
   ): { readonly value: Args } | undefined {
     try {
-      return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema)) };
+      return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema), call, this.player) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       this.#refuse(id, 'bad-arguments', cause.message);

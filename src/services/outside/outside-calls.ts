@@ -294,7 +294,8 @@ export class OutsideCalls {
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
       const given = signed(call, asked.args, by);
-      const parsed = parseArgs(call.args, call.isSurveyed === true ? this.#o.survey(given, call.args) : given);
+      const surveyed = call.isSurveyed === true ? this.#o.survey(given, call.args) : given;
+      const parsed = parseArgs(call.args, surveyed, call.name, 0);
       const fault = this.#o.rows?.faultIn(call.name, parsed);
       if (fault !== undefined) return refused('bad-arguments', fault);
       return {

@@ -8,6 +8,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, ForeignDataError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
+import { duringCall } from '../../base/running-rule.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
@@ -146,7 +147,7 @@ export class ConvergentStates implements StateMachine {
     try {
       return replyOf(
         found,
-        withinBudget(query.call, () =>
+        runCall(query, () =>
           call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
         ),
         index,
@@ -310,7 +311,7 @@ export class ConvergentStates implements StateMachine {
     const context = { ...this.#contextOf({ index, timeMs }, notices, false), player: playerId(command.player) };
     try {
       const reply = this.#change(part, () => {
-        const decision = withinBudget(command.call, () => call.apply(part.view, args, context));
+        const decision = runCall(command, () => call.apply(part.view, args, context));
         return { isDone: decision.kind === 'done', value: replyOf(found, decision, index) };
       });
       return { reply, notices };
@@ -346,12 +347,12 @@ export class ConvergentStates implements StateMachine {
     }
     const notices: Notice[] = [];
     const context = { ...this.#contextOf(at, notices, true), origin: batch.origin };
-    for (const { body } of batch.events) this.#takeEvent(body, context);
+    for (const { body, number } of batch.events) this.#takeEvent(body, eventId(batch.origin, number), context);
     const upTo = batch.events.at(-1)?.number ?? 0;
     return { reply: valueReply(deliverEvents.value, done({ upTo }), at.index), notices };
   }
 
-  #takeEvent(body: Uint8Array, context: UpdateEventContext): void {
+  #takeEvent(body: Uint8Array, id: number, context: UpdateEventContext): void {
     const name = readable(body, openEvent)?.name;
     if (name === undefined) return;
     for (const part of this.#holdings.awake.values()) {
@@ -360,9 +361,8 @@ export class ConvergentStates implements StateMachine {
       try {
         this.#change(part, () => {
           // Each reads it from its beginning.
-          withinBudget(taker.event.name, () =>
-            taker.take(part.view, taker.event.args.decode(openEvent(body).args), context),
-          );
+          const take = (): unknown => taker.take(part.view, taker.event.args.decode(openEvent(body).args), context);
+          duringCall(`${part.feature.name} on ${name}`, 0, () => withinBudget(name, take), id);
           return { isDone: true, value: undefined };
         });
       } catch (cause) {
@@ -475,6 +475,15 @@ export class ConvergentStates implements StateMachine {
 interface LocatedCall<Call> {
   readonly part: Holding;
   readonly call: Call;
+}
+
+function runCall<Result>({ call, player }: Pick<QueryEnvelope, 'call' | 'player'>, run: () => Result): Result {
+  return duringCall(call, player, () => withinBudget(call, run));
+}
+
+/** A skip names one event by this number, so that the handler still gets all others. */
+function eventId(origin: number, number: number): number {
+  return origin * 2 ** 32 + (number % 2 ** 32);
 }
 
 function wholeOf(parts: readonly Uint8Array[]): Uint8Array {

@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
+import { existsSync, mkdirSync } from 'node:fs';
 import test from 'node:test';
-import type { SkipStep, SkipStepAnswer } from '../../../src/host/hangs/machine-skips.ts';
+import { openFolder } from '../../../src/adapters/node/disk.ts';
+import { holderNames } from '../../../src/host/hangs/finished-entries.ts';
+import { MachineSkips, type SkipStep, type SkipStepAnswer } from '../../../src/host/hangs/machine-skips.ts';
+import { NodeSkips } from '../../../src/host/hangs/node-skips.ts';
 import { skipRule } from '../../../src/host/hangs/skipping.ts';
+import { COPIES_FOLDER } from '../../../src/runtime/copy-journal.ts';
+import { writeRestored } from '../../../src/runtime/copy-restore.ts';
 import type { Hang } from '../../../src/wire/hangs.ts';
 import { smallTopology } from '../../support/small-topology.ts';
+import { studioFolder } from '../../support/studio-folder.ts';
 
 const topology = smallTopology({ basePort: 7_400, gateways: 0 });
 const MEMBERS = ['global-1', 'global-2', 'global-3'];
@@ -35,4 +42,33 @@ test('a skip without one copy needs consent, and a skip without most copies is r
   assert.match(await skipWith(MEMBERS.slice(1), false), /^check: .*--accept-loss/);
   assert.match(await skipWith(MEMBERS.slice(1), true), /1 skipped/);
   assert.match(await skipWith(MEMBERS.slice(2), true), /^check: .*needs most copies/);
+});
+
+test('a repeated command starts the nodes that an interrupted one stopped, even if no node hangs any more', async (t) => {
+  const started: string[] = [];
+  const hangs = { facts: [{ name: 'global-2' }], forget() {} };
+  const nodeControl = (name: string): never => ({ facts: {}, stop() {}, start: () => started.push(name) }) as never;
+  const here = new MachineSkips({ folder: studioFolder(t), topology: () => topology, hangs, nodeControl });
+  await here.perform({ kind: 'skip-step', step: 'stop', skips: [{ ...RUN, isOff: false, code: '' }] });
+  const question = { kind: 'skip', rule: RUN.rule, untilPublish: false, acceptLoss: false } as const;
+  await skipRule({ topology, code: 'abc', hangs: [], here }, question);
+  assert.deepEqual(started, ['global-2']);
+});
+
+test('a region that is restored between a skip and the next start keeps its restored copy', async (t) => {
+  const [folder, region = assert.fail()] = [studioFolder(t), topology.regions[0]];
+  const skip = { ...RUN, log: region.number, isOff: false, code: '' };
+  const [name = ''] = holderNames(topology, skip);
+  const copy = `${folder}/${name}/${COPIES_FOLDER}/${region.name}`;
+  mkdirSync(copy, { recursive: true });
+  const hangs = { facts: [{ name }], forget() {} };
+  const here = new MachineSkips({ folder, topology: () => topology, hangs, nodeControl: () => undefined });
+  await here.perform({ kind: 'skip-step', step: 'store', skips: [skip] });
+  const mark = { epoch: 1, sequence: 10, timeMs: 6, digest: 0, runs: [{ epoch: 1, first: 10 }] };
+  const found = { sequence: 4, timeMs: 2, state: new Uint8Array(1), replies: [], mark, newestEpoch: 1 };
+  writeRestored(openFolder(copy), { ...region, world: topology.world }, { kind: 'found', ...found });
+  const [live, logger] = [{ digest: '', watch() {} }, { log() {} }];
+  const node = new NodeSkips({ name, worldFolder: folder, data: `${folder}/${name}`, live, logger }, topology);
+  assert.notEqual(node.mark, '');
+  assert.ok(existsSync(copy));
 });
