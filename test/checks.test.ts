@@ -9,8 +9,6 @@ import { dirname, join, relative } from 'node:path';
 import test from 'node:test';
 import { HOST_FOLDERS, MAY_IMPORT } from '../oxlint.config.ts';
 import { stockFeatures } from '../src/presets/catalogue.ts';
-import { makeProgram } from '../src/cli/commands.ts';
-import { checkAdvisedCommands } from '../tools/advised-commands.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
@@ -49,14 +47,6 @@ test('every new or changed file is formatted: `npm run format` does it', (contex
 test('the documents point at what exists and tell what operators meet', () => {
   const lines = checkDocs(readTree(root)).map(({ path, line, text }) => `${path}:${line} ${text}`);
   assert.deepEqual(lines, []);
-});
-
-test('every command that a message or a page advises exists, with its options', () => {
-  const found = (tree: ReturnType<typeof readTree>) =>
-    checkAdvisedCommands(tree, makeProgram('')).map(({ path, line, text }) => `${path}:${line} ${text}`);
-  assert.deepEqual(found(readTree(root)), []);
-  const wrong = ['`bluemarble mend`', '`call --like 7`', '`bluemarble zone cut eu`', '`bluemarble decline 7`'];
-  for (const advice of wrong) assert.equal(found(new Map([['src/a.ts', `Run ${advice}.`]])).length, 1, advice);
 });
 
 test('reference pages are what the sources say: `npm run reference` writes them', () => {

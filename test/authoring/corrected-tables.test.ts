@@ -6,10 +6,9 @@ import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level
 import type { AnyColumn } from '../../src/wire/columns.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
+import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 function answersAt(level: number): readonly unknown[] {
   const lots = atApiLevel(level, () =>
@@ -41,8 +40,7 @@ test('add begins the row that t.id numbers next, unless the file names level 3 o
   );
   assert.equal(new AuthoredGroup(world({ pot }, { apiLevel: 3 })).player(1)('pot.add'), 'faulty-call');
   const old = new AuthoredGroup(world({ pot }));
-  const here = { number: 0, name: 'old', otherRegions: [], homeOf: () => undefined };
-  old.machine = createVersionedMachine({ ...onlyThese(old.features), foundingRevision: 0 }, here).machine;
+  old.machine = unrevisedMachine(old.features);
   assert.equal(old.player(1)('pot.add'), 'faulty-call');
 });
 

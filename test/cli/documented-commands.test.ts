@@ -14,9 +14,14 @@ const MANUAL =
 const IN_SHELL =
   /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;
 const IN_TEXT = /\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]*)&?\\?`/g;
+/** A page may leave out the program's name. `node` is also the command of Node.js. */
+const BARE = /`((?!node (?:--|bin/))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
+const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;
+const COMMANDS = makeProgram('').commands.map((each) => each.name());
 
 interface Named {
   readonly where: string;
+  readonly isMessage?: boolean;
   readonly words: readonly string[];
 }
 
@@ -34,23 +39,27 @@ function namedIn(path: string, text: string): readonly Named[] {
     ),
   );
   const mentioned = [...text.replace(/^ *```[^]*?^ *```$/gm, '').matchAll(IN_TEXT)].map(([, words = '']) => words);
-  return [...typed, ...mentioned]
+  const bare = [...text.matchAll(BARE)].map(([, words = '']) => words).filter((words) => COMMANDS.includes(wordsOf(words)[0] ?? ''));
+  const lone = [...text.matchAll(LONE_OPTION)].map(([, option, command]) => `${command} ${option}`);
+  return [...typed, ...mentioned, ...bare, ...lone]
     .map(wordsOf)
     .filter((words) => words.length > 0)
     .map((words) => ({ where: path, words }));
 }
 
-/** What is wrong with it; `undefined` where the program takes it. */
-function faultOf(program: Command, [name = '', ...words]: readonly string[]): string | undefined {
+/** What is wrong with it; `undefined` where the program takes it. People paste the commands of messages. */
+function faultOf(program: Command, [name = '', ...words]: readonly string[], isMessage = false): string | undefined {
   if (name.startsWith('-')) return undefined;
   const command = program.commands.find((each) => each.name() === name);
   if (command === undefined) return `there is no command ${name}`;
-  if (command.commands.some((each) => each.name() === words[0])) return faultOf(command, words);
+  if (command.commands.some((each) => each.name() === words[0])) return faultOf(command, words, isMessage);
   // What follows these belongs to another program.
   if (['run', 'test'].includes(name)) return undefined;
   try {
     const { operands, unknown } = command.parseOptions([...words]);
     if (unknown.length > 0) return `${name} has no option ${unknown[0]}`;
+    const missing = command.options.find((each) => each.mandatory && command.getOptionValue(each.attributeName()) === undefined);
+    if (isMessage && operands.length > 0 && missing !== undefined) return `${name} needs ${missing.long}`;
     const most = command.registeredArguments.some(({ variadic }) => variadic)
       ? Infinity
       : command.registeredArguments.length;
@@ -66,17 +75,25 @@ test('each command of the manual and of messages is one that the program takes',
   const named = [...readTree(ROOT)].flatMap(([path, text]) => {
     if (MANUAL.test(path)) return namedIn(path, text);
     if (!/^src\/.*\.tsx?$/.test(path)) return [];
-    return [...text.matchAll(IN_TEXT)].map(([, words = '']) => ({
+    return [...text.matchAll(IN_TEXT)].map(({ 1: words = '', index }) => ({
+ isMessage: !/^\s*(?:\/\/|\/?\*)/.test(text.slice(text.lastIndexOf('\n', index) + 1, index)),
       where: path,
       words: wordsOf(words.replace('${option}', '').replaceAll(/\$\{[^}]*\}/g, '1')),
     }));
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
-  const faults = named.flatMap(({ where, words }) => {
-    const fault = faultOf(makeProgram(''), words);
+  const faults = named.flatMap(({ where, words, isMessage }) => {
+    const fault = faultOf(makeProgram(''), words, isMessage);
     return fault === undefined ? [] : [`${where}: bluemarble ${words.join(' ')}: ${fault}`];
   });
   assert.deepEqual(faults, []);
+});
+
+test('an unknown option is found also without the name of the program, and so is a missing one', () => {
+  const named = namedIn('page.md', 'Run `call --like 7`. `--for` is the option of `bluemarble who`.');
+  const faults = named.flatMap(({ words }) => faultOf(makeProgram(''), words) ?? []);
+  assert.deepEqual(faults, ['call has no option --like', 'who has no option --for']);
+  assert.equal(faultOf(makeProgram(''), ['decline', '7'], true), 'decline needs --why');
 });
 
 test('messages that the runbook quotes are what the program says', () => {

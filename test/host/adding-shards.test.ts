@@ -1,6 +1,6 @@
 // A world on several machines gets more shards only while no machine runs without them.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
@@ -11,6 +11,7 @@ import { publishWorld, withFolder, type World } from '../../src/host/world-folde
 import { shardsOf } from '../../src/services/topology/shards.ts';
 import { folderOf } from '../support/real-world.ts';
 import { smallTopology } from '../support/small-topology.ts';
+import { studioFolder } from '../support/studio-folder.ts';
 
 const ONLY = [
   ['global-1', 'west'],
@@ -70,7 +71,9 @@ test('a machine that added shards alone is told how the others get them', async 
 });
 
 test('a stored world whose rules lack `spends` gets shards only with consent, and then starts without it', async (t) => {
-  const worldFile = join(import.meta.dirname, '../../examples/bank.ts');
+  // Other tests in this process have imported the example, so a copy is loaded.
+  const worldFile = join(studioFolder(t), 'bank.ts');
+  copyFileSync(join(import.meta.dirname, '../../examples/bank.ts'), worldFile);
   const wish = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
   const start = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<void> =>
     publishWorld(

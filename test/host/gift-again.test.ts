@@ -53,7 +53,7 @@ test("a person without the world's files can give stacks, and hears of a wrong k
   await world.enter();
   const send = (kind: string) =>
     world.run((options, doors) => sendGift({ ...wish, stacks: [{ kind, count: 5 }] }, options, doors));
-  assert.match((await send('jems')).err, /the catalogue has no kind "jems"/);
+  assert.match((await send('jems')).err, /the catalogue has no stack or currency "jems"/);
   assert.deepEqual(await world.valueOf('gifts.sent', null), []);
   assert.equal((await world.confirm(sentIn(await send('gems')).staffCall)).kind, 'done');
 });

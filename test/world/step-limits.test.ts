@@ -6,11 +6,10 @@ import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
 import { loadModule } from '../../src/adapters/node/module-file.ts';
 import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../src/base/step-budget.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { REVISE } from '../../src/world/revision.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import type * as Endless from '../support/endless-world.ts';
+import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 async function loaded() {
   const { exports } = await loadModule(join(import.meta.dirname, '../support/endless-world.ts'), '');
@@ -117,8 +116,7 @@ test('hundreds of endless timers cost little, and the timers behind them fire', 
 
 test('entries before the revision replay without a budget, also behind a checkpoint', async () => {
   const { group } = await loaded();
-  const here = { number: 0, name: 'old', otherRegions: [], homeOf: () => undefined };
-  const open = () => createVersionedMachine({ ...onlyThese(group.features), foundingRevision: 0 }, here).machine;
+  const open = () => unrevisedMachine(group.features);
   const restart = () => {
     const saved = group.machine.snapshot();
     group.machine = open();

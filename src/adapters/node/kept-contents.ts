@@ -1,7 +1,7 @@
 // Describes the files of kept code, and names them so that no compiler, linter or test runner takes them for sources.
 //
 // `kept-module.ts` calls it. A world's folder and its backups may lie in the studio's project. Earlier releases kept a
-// source as `0.ts`, which broke that project's `tsc`. They find each file by `module.json`, so they load either name.
+// source with its own ending, which broke that project's `tsc`. They find each file by `module.json`, so they load either name.
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { publishFile } from './publish.ts';

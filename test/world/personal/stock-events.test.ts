@@ -94,5 +94,6 @@ test('each event that a stock log may skip names its player, and has no unknown 
     for (const [field, { kind }] of Object.entries(form.kind === 'object' ? form.fields : {}))
       if (kind === 'text') assert.ok(known.includes(field) || marks.includes(`"${field}":{`), `${name} ${field}`);
   }
-  assert.deepEqual(unnamed, ['wilds.left']);
+  // Taking a piece only stores it. If the whole event fails, the log keeps that under its own name.
+  assert.deepEqual(unnamed, ['shards.widePiece', 'shards.returnDue', 'wilds.left']);
 });
