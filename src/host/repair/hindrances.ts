@@ -1,7 +1,7 @@
 // Lets a repair command ask the nodes before it acts, and wait for what will soon be true.
 //
 // An idle supervisor polls only its own nodes, so what it remembers of the others may be hours old.
-// Invariant: a command acts only after one fresh poll has shown no hindrance at all.
+// Invariant: a command acts only after one fresh poll has passed all its checks.
 import { majority } from '../../base/quorum.ts';
 import { troublesOf } from '../../wire/troubles.ts';
 import type { NodeCondition, WorldView } from '../status/view.ts';
@@ -16,6 +16,8 @@ export interface Hindrance {
   readonly sentence: string;
   /** It may end by itself within seconds, like an election or the start of a node. */
   readonly mayPass: boolean;
+  /** The nodes check this themselves, so the command goes ahead when its wait is over. */
+  readonly isLeftToNodes?: boolean;
 }
 
 export function lasting(sentence: string): Hindrance {
@@ -37,7 +39,7 @@ export async function askUntilClear(
     const view = await world.view({ isPatient: true });
     const hindrance = judge(view);
     if (hindrance?.mayPass !== true || world.clock.monotonicMs() >= untilMs)
-      return { view, refusal: hindrance?.sentence };
+      return { view, refusal: hindrance?.isLeftToNodes === true ? undefined : hindrance?.sentence };
     await waitFor(world.clock, AGAIN_MS).over;
   }
 }

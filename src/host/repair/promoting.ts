@@ -165,10 +165,10 @@ function copiesHindrance(view: WorldView, { region, node, acceptLoss }: Promotio
     return passing(
       `Nothing needs to be lost yet: ${coming} is starting. If it can't, run \`bluemarble kill ${coming}\` first.`,
     );
-  if (living.length + undecided.length >= majority(copies.length))
-    return passing(
-      `Nothing needs to be lost yet: the global nodes still hear ${undecided.join(' and ')}. Try from another machine.`,
-    );
+  if (living.length + undecided.length >= majority(copies.length)) {
+    const heard = `Nothing needs to be lost yet: the global nodes still hear ${undecided.join(' and ')}.`;
+    return { ...passing(`${heard} Try from another machine.`), isLeftToNodes: acceptLoss };
+  }
   if (acceptLoss) return undefined;
   const sentence =
     `Refused: only ${run}, and ${majority(copies.length)} are needed. Start another copy. ` +

@@ -304,7 +304,7 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
 /** Returns the worst standing in any node's placement map. A verdict needs a majority of the witnesses. */
 function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
   const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
-  const globals = topology.nodes.filter((node) => node.kind === 'global').length;
+  const globals = topology.nodes.filter((node) => node.kind === 'global' && !topology.lost?.includes(node.id)).length;
   // No witness watches a gateway without copies, so its own answer counts.
   const isUnwatched =
     hasPanels(topology) && topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));

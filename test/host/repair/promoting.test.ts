@@ -139,3 +139,11 @@ test('a refused promotion names a stopped node, an empty copy or a group without
   const groups = view.groups.map((group) => ({ ...group, leader: undefined }));
   assert.match((await promote({ ...view, groups }, TO_ASIA)).text, /because world has no leader/);
 });
+
+test('placement decides about an accepted loss if the silent copies still seem trusted', async () => {
+  const view = worldView({ asia: 450 });
+  const trusted = { ...view, nodes: view.nodes.map((node) => ({ ...node, standing: 'trusted' as const })) };
+  const accepted = { ...TO_ASIA, acceptLoss: true };
+  assert.ok((await promote(trusted, accepted)).done);
+  assert.match((await promote(trusted, accepted, 1)).text, /the global nodes still hear eu and na-east/);
+});
