@@ -117,7 +117,8 @@ test(
       await until(first, (view) => conditionOf(view, node) === 'away' && view.inHand === undefined);
       await order(first, { kind: 'replace', node, host: machines.hostOf(ELSEWHERE) });
     }
-    const home = furnish(machines, ELSEWHERE, 2);
+    await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
+    const home = furnish(machines, ELSEWHERE);
     const fourth = machines.start(ELSEWHERE, home, '--topology', file, '--only', 'global-2,east');
     const after = await until(fourth, isWhole);
     await traded();

@@ -32,7 +32,12 @@ function lose(machines: Machines, machine: number, world: Up): void {
 }
 
 test('the last of three machines goes on at a word, and gets new companions', { skip }, async (t) => {
-  const { machines, file, worlds: [first, second, third], asked } = await beginOnMachines(t);
+  const {
+    machines,
+    file,
+    worlds: [first, second, third],
+    asked,
+  } = await beginOnMachines(t);
   // Whoever leads has all that was answered, so that players must not notice any loss.
   for (const group of GROUPS) {
     await order(first, { kind: 'transfer', group, node: 'global-1' }, ({ groups }) => {
@@ -43,19 +48,26 @@ test('the last of three machines goes on at a word, and gets new companions', { 
   lose(machines, 2, second);
   lose(machines, 3, third);
   await until(first, ({ groups, nodes }) => {
-    return groups.every(({ leader }) => leader === undefined) && nodes.filter(({ condition }) => condition === 'away').length === 4;
+    return (
+      groups.every(({ leader }) => leader === undefined) &&
+      nodes.filter(({ condition }) => condition === 'away').length === 4
+    );
   });
 
   const reported = await asked('promote', 'economy', 'global-1');
   assert.equal(reported.code, 1);
-  for (const group of GROUPS) assert.match(reported.err, new RegExp(`^${group}: 1 of 3 members answers; global-1 has all up to`, 'm'));
+  for (const group of GROUPS)
+    assert.match(reported.err, new RegExp(`^${group}: 1 of 3 members answers; global-1 has all up to`, 'm'));
   assert.match(reported.err, /Nothing is changed\. Bring global-2 or global-3 back/);
   const beganMs = performance.now();
   const done = await asked('promote', 'economy', 'global-1', '--accept-loss');
   t.diagnostic(`groups answer ${Math.round(performance.now() - beganMs)} ms after the command was typed`);
   assert.equal(done.code, 0, done.err);
   for (const group of GROUPS) assert.match(done.out, new RegExp(`^global-1 leads ${group}`, 'm'));
-  assert.match((await asked('promote', 'economy', 'global-1', '--accept-loss')).err, /economy has a leader, global-1, so you don't need to lose anything/);
+  assert.match(
+    (await asked('promote', 'economy', 'global-1', '--accept-loss')).err,
+    /economy has a leader, global-1, so you don't need to lose anything/,
+  );
   for (const region of ['west', 'east']) {
     await order(first, { kind: 'promote', region, node: 'west', acceptLoss: true }, ({ regions }) => {
       return regions.some((each) => each.region === region && each.primary === 'west' && !each.isSought);
@@ -65,16 +77,19 @@ test('the last of three machines goes on at a word, and gets new companions', { 
   // One of the lost machines comes back, with all that it knew.
   machines.join(3);
   const back = machines.start(3, third.folder);
-  await until(back, ({ nodes }) => nodes.some(({ name, condition, cause = '' }) => {
-    return name === 'global-3' && condition === 'failed' && /goes on without global-3/.test(cause);
-  }));
+  await until(back, ({ nodes }) =>
+    nodes.some(({ name, condition, cause = '' }) => {
+      return name === 'global-3' && condition === 'failed' && /goes on without global-3/.test(cause);
+    }),
+  );
   await order(first, { kind: 'replace', node: 'global-3' });
   await until(first, ({ inHand }) => inHand === undefined);
   for (const node of ['global-2', 'east']) {
     await order(first, { kind: 'replace', node, host: machines.hostOf(ELSEWHERE) });
     await until(first, ({ inHand }) => inHand === undefined);
   }
-  const fourth = machines.start(ELSEWHERE, furnish(machines, ELSEWHERE, 2), '--topology', file, '--only', 'global-2,east');
+  await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', `${machines.folder}/keys`);
+  const fourth = machines.start(ELSEWHERE, furnish(machines, ELSEWHERE), '--topology', file, '--only', 'global-2,east');
   await until(fourth, isWhole);
   const { longestMs, done: answered } = await traded();
   t.diagnostic(`${answered} calls were answered; the longest took ${Math.round(longestMs)} ms`);
@@ -84,22 +99,26 @@ test('the last of three machines goes on at a word, and gets new companions', { 
   await waitUntil('players are answered', async () => (await asked('audit', 'player', '1')).out !== '');
 });
 
-test('whoever is killed once the loss is accepted, the survivor leads after the next start', { skip: untilNight }, async (t) => {
-  const { world } = await upSmall(t);
-  await until(world, allUp);
-  await order(world, { kind: 'kill', nodes: ['global-1', 'global-3'] });
-  await until(world, ({ groups }) => groups.every(({ leader }) => leader === undefined));
-  void ask(world, { kind: 'promote', region: 'economy', node: SURVIVOR, acceptLoss: true });
-  const topology = join(world.folder, 'topology.json');
-  await waitUntil('the loss is written down', () => 'lost' in JSON.parse(readFileSync(topology, 'utf8')));
-  world.process.kill('SIGKILL');
-  await once(world.process, 'exit');
-  const again = up(t, world.folder);
-  await until(again, ({ groups }) => groups.every(({ leader }) => leader === SURVIVOR));
-  for (const node of ['global-1', 'global-3']) {
-    await order(again, { kind: 'replace', node });
-    await until(again, ({ inHand }) => inHand === undefined);
-  }
-  await until(again, isWhole);
-  await end(again, 'SIGTERM');
-});
+test(
+  'whoever is killed once the loss is accepted, the survivor leads after the next start',
+  { skip: untilNight },
+  async (t) => {
+    const { world } = await upSmall(t);
+    await until(world, allUp);
+    await order(world, { kind: 'kill', nodes: ['global-1', 'global-3'] });
+    await until(world, ({ groups }) => groups.every(({ leader }) => leader === undefined));
+    void ask(world, { kind: 'promote', region: 'economy', node: SURVIVOR, acceptLoss: true });
+    const topology = join(world.folder, 'topology.json');
+    await waitUntil('the loss is written down', () => 'lost' in JSON.parse(readFileSync(topology, 'utf8')));
+    world.process.kill('SIGKILL');
+    await once(world.process, 'exit');
+    const again = up(t, world.folder);
+    await until(again, ({ groups }) => groups.every(({ leader }) => leader === SURVIVOR));
+    for (const node of ['global-1', 'global-3']) {
+      await order(again, { kind: 'replace', node });
+      await until(again, ({ inHand }) => inHand === undefined);
+    }
+    await until(again, isWhole);
+    await end(again, 'SIGTERM');
+  },
+);
