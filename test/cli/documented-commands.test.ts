@@ -15,7 +15,7 @@ const IN_SHELL =
   /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;
 const IN_TEXT = /\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]*)&?\\?`/g;
 /** A page may leave out the program's name. `node` is also the command of Node.js. */
-const BARE = /`((?!node (?:--|bin/))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
+const BARE = /`((?!node (?:--|bin))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
 const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;
 const COMMANDS = makeProgram('').commands.map((each) => each.name());
 
@@ -39,7 +39,9 @@ function namedIn(path: string, text: string): readonly Named[] {
     ),
   );
   const mentioned = [...text.replace(/^ *```[^]*?^ *```$/gm, '').matchAll(IN_TEXT)].map(([, words = '']) => words);
-  const bare = [...text.matchAll(BARE)].map(([, words = '']) => words).filter((words) => COMMANDS.includes(wordsOf(words)[0] ?? ''));
+  const bare = [...text.matchAll(BARE)]
+    .map(([, words = '']) => words)
+    .filter((words) => COMMANDS.includes(wordsOf(words)[0] ?? ''));
   const lone = [...text.matchAll(LONE_OPTION)].map(([, option, command]) => `${command} ${option}`);
   return [...typed, ...mentioned, ...bare, ...lone]
     .map(wordsOf)
@@ -58,7 +60,9 @@ function faultOf(program: Command, [name = '', ...words]: readonly string[], isM
   try {
     const { operands, unknown } = command.parseOptions([...words]);
     if (unknown.length > 0) return `${name} has no option ${unknown[0]}`;
-    const missing = command.options.find((each) => each.mandatory && command.getOptionValue(each.attributeName()) === undefined);
+    const missing = command.options.find(
+      (each) => each.mandatory && command.getOptionValue(each.attributeName()) === undefined,
+    );
     if (isMessage && operands.length > 0 && missing !== undefined) return `${name} needs ${missing.long}`;
     const most = command.registeredArguments.some(({ variadic }) => variadic)
       ? Infinity
@@ -76,7 +80,7 @@ test('each command of the manual and of messages is one that the program takes',
     if (MANUAL.test(path)) return namedIn(path, text);
     if (!/^src\/.*\.tsx?$/.test(path)) return [];
     return [...text.matchAll(IN_TEXT)].map(({ 1: words = '', index }) => ({
- isMessage: !/^\s*(?:\/\/|\/?\*)/.test(text.slice(text.lastIndexOf('\n', index) + 1, index)),
+      isMessage: !/^\s*(?:\/\/|\/?\*)/.test(text.slice(text.lastIndexOf('\n', index) + 1, index)),
       where: path,
       words: wordsOf(words.replace('${option}', '').replaceAll(/\$\{[^}]*\}/g, '1')),
     }));
