@@ -3,7 +3,7 @@
 // `logged-feature.ts` gives them to the feature. Each runs as one rule of an entry: `entry.ts`.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { type Decision, InvalidInputError } from '../base/errors.ts';
-import { withinBudget } from '../base/step-budget.ts';
+import { StepLimitError, withinBudget } from '../base/step-budget.ts';
 import {
   type Command,
   command,
@@ -41,6 +41,8 @@ import { outsideTest, withNotHere } from './visits.ts';
 const DUE_PER_ENTRY_MAX = 256;
 /** A row whose rule rejects or throws at its time rests for so long. */
 const AGAIN_MS = 60_000;
+/** A row that had a reduced budget rests this much longer, so that it doesn't follow the same endless rows again. */
+const APART_MS = 11_000;
 
 export interface Described {
   readonly name: string;
@@ -182,7 +184,7 @@ export function seeTo(
     if (guard?.wasAbsent() === true) return waitForRows();
     takeBack();
     within.failed(rule.options.at, cause);
-    work.postpone(due, againMs);
+    work.postpone(due, cause instanceof StepLimitError && cause.isReduced ? againMs + APART_MS : againMs);
   }
   return true;
 }

@@ -107,12 +107,16 @@ export function duringCall<Result>(name: string, player: number, run: () => Resu
   }
 }
 
+/** Thrown in place of a rule that an operator has skipped. */
+export class SkippedRuleError extends Error {}
+
 /** One rule of that call runs next. Throws if it's skipped. */
 export function enterRule(name: string): void {
   if (watcher !== undefined) marks[MARK.rule] = name === '' ? 0 : watcher.numberOf(name);
   const skipped = isEntry ? skippedInEntry : skippedInReads;
   if (skipped.size === 0) return;
-  if (skipped.has(skipKey(name))) throw new Error(`${name} hung, so an operator turned it off until the next publish`);
+  if (skipped.has(skipKey(name)))
+    throw new SkippedRuleError(`${name} hung, so an operator turned it off until the next publish`);
   if (skipped.has(skipKey(name, isEntry ? eventPlace : eventPlace || caller)))
-    throw new Error(`${name} hung, so an operator skipped it`);
+    throw new SkippedRuleError(`${name} hung, so an operator skipped it`);
 }

@@ -18,6 +18,13 @@ const UNLIMITED: number = 2 ** 30 - 1;
 /** Thrown inside a rule that has used up its steps. */
 export class StepLimitError extends Error {
   override readonly name = 'StepLimitError';
+  /** The rule had a reduced budget, so a full one might have been enough. */
+  readonly isReduced: boolean;
+
+  constructor(message: string, isReduced: boolean) {
+    super(message);
+    this.isReduced = isReduced;
+  }
 }
 
 /** Decides how many steps each rule gets. */
@@ -99,10 +106,10 @@ function runOut(): void {
     return;
   }
   if (overrun === undefined) {
-    const reduced = runningLimit < STEPS_MAX ? ', its limit after repeated overruns' : '';
     overrun = new StepLimitError(
-      `${runningRule} took more than ${runningLimit} steps${reduced}. ` +
-        'Look for an endless loop, or spread the work over several calls or timers',
+      `${runningRule} took more than ${runningLimit} steps. ` +
+        'Look for an endless loop, or spread the work over several calls or timers. Repeated overruns lower the limit',
+      runningLimit < STEPS_MAX,
     );
     stackFrom(overrun, countStep);
     limits.exceeded(runningRule);

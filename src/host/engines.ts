@@ -10,7 +10,6 @@ import type { Terminal } from '../adapters/node/terminal.ts';
 import { EXIT_NOT_DONE } from './ask.ts';
 import { Stops } from './stops.ts';
 import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
-import { makeFolder } from '../adapters/node/process-files.ts';
 
 const ENGINES: readonly Engine[] = [postgres, kafka, redis, etcd];
 
@@ -25,10 +24,6 @@ export async function runEngines({ names, folder, isJson }: EnginesWish, termina
   const wanted = ENGINES.filter(({ name }) => names.includes(name));
   const missing = wanted.find((engine) => engine.find() === undefined);
   if (missing !== undefined) throw new StartError(`${missing.name} is not installed: on Debian, ${missing.install}.`);
-  keepOutOfGit(
-    makeFolder(folder),
-    wanted.map(({ name }) => name),
-  );
   const stops = new Stops(terminal, systemClock);
   const started: { readonly engine: Engine; readonly address: string; stop(): Promise<void> }[] = [];
   let exitCode = 0;
@@ -38,6 +33,8 @@ export async function runEngines({ names, folder, isJson }: EnginesWish, termina
       terminal.note(`starting ${engine.name} in ${folder}/${engine.name}\n`);
       const { address, stop, onLost } = await engine.start(`${folder}/${engine.name}`);
       started.push({ engine, address, stop });
+      // The server makes the folder, so that its own user can enter it.
+      keepOutOfGit(folder, names);
       onLost(({ left, lastWords }) => {
         terminal.note(`${lossOf(engine, left)} Its last output: ${lastWords}\n`);
         if (left > 0) return;

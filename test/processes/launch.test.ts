@@ -278,7 +278,8 @@ writeFileSync('draft', JSON.stringify({ home, pid }));
 renameSync('draft', 'started');
 `,
   });
-  for (const name of ['test.ts', 'end-left.ts']) cpSync(join(root, 'tools', name), join(folder, 'tools', name));
+  for (const path of ['tools/test.ts', 'tools/end-left.ts', 'tools/commit-hash.ts', 'test/sets.ts'])
+    cpSync(join(root, path), join(folder, path));
   const launcher = spawn(process.execPath, [join(folder, 'tools/launch.cjs'), 'test', 'world'], {
     // Or the runner would take itself for a file of this one's.
     env: { ...environment(folder), NODE_TEST_CONTEXT: undefined },

@@ -114,6 +114,16 @@ test('hundreds of endless timers cost little, and the timers behind them fire', 
   assert.ok(seen.rounds < 3 * STEPS_MAX + 200 * REDUCED_STEPS_MAX);
 });
 
+test('a long timer behind endless ones gets its full budget later', async () => {
+  const { ann, group } = await loaded();
+  for (const ore of [3, 3, 400_000]) ann('smith.fire', { ore, count: 1 });
+  for (let entry = 0; entry < 150; entry++) {
+    group.timeMs += 1_000;
+    ann('smith.melt', { ore: 0 });
+  }
+  assert.deepEqual(ann('smith.stock'), { bars: 0, ovens: 2 });
+});
+
 test('entries before the revision replay without a budget, also behind a checkpoint', async () => {
   const { group } = await loaded();
   const open = () => unrevisedMachine(group.features);

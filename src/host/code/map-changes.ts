@@ -3,6 +3,7 @@
 // `publish` prints it among the changes, and in its JSON.
 import { type Atlas, blueprintFor } from '../../world/maps/atlas.ts';
 import type { Feature } from '../../world/feature.ts';
+import { losesTiles } from '../../world/maps/map-edits.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 
@@ -36,6 +37,15 @@ export function mapLines({ added, changed, renamed, removed }: MapChanges): read
     ...changed.map((name) => `the map "${name}" changes`),
     ...removed.map((name) => `the map "${name}" is removed`),
   ];
+}
+
+/** Returns a clause for each map that gains tiles. The previous file is refused while a row stands on one. */
+export function mapObstacles(before: readonly Feature[], after: readonly Feature[]): readonly string[] {
+  const next = atlasOf(after);
+  return [...(atlasOf(before)?.blueprints.values() ?? [])].flatMap((from) => {
+    const to = next && blueprintFor(next, from.name);
+    return to !== undefined && losesTiles(to, from) ? [`a row stands on a new tile of the map "${to.name}"`] : [];
+  });
 }
 
 function atlasOf(features: readonly Feature[]): Atlas | undefined {

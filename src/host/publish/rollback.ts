@@ -7,6 +7,7 @@ import { holdings } from '../../system/holdings.ts';
 import { catalogueObstacles } from '../code/catalogue-change.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from '../code/kept-code.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
+import { mapObstacles } from '../code/map-changes.ts';
 import { StockChange } from '../code/stock-change.ts';
 import type { WorldFile } from '../code/world-file.ts';
 import type { World } from '../world-folder.ts';
@@ -30,6 +31,7 @@ export function planRollback(world: World, next: WorldFile, topology: Topology):
   );
   const obstacles = [
     ...catalogueObstacles(previous.features, next.features),
+    ...mapObstacles(previous.features, next.features),
     ...holders.map(({ name }) => `"${name}" holds gold or items`),
   ];
   try {

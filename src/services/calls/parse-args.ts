@@ -2,7 +2,7 @@
 //
 // A schema from another library runs a studio's functions. A mistake in one must cost only that call.
 import { InvalidInputError } from '../../base/errors.ts';
-import { duringCall } from '../../base/running-rule.ts';
+import { duringCall, SkippedRuleError } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import type { Schema } from '../../wire/schema.ts';
 
@@ -12,6 +12,7 @@ export function parseArgs<Args>(schema: Schema<Args>, given: unknown, call: stri
     return duringCall(call, player, () => withinBudget('a schema', () => schema.parse(given, 'args')));
   } catch (cause) {
     if (cause instanceof InvalidInputError) throw cause;
+    if (cause instanceof SkippedRuleError) throw new InvalidInputError(cause.message);
     // Players read this sentence, and an error's message may have a studio's secrets.
     const name = cause instanceof Error ? cause.name : 'an error';
     throw new InvalidInputError(`args: the call's schema threw ${name}. Send other arguments, or correct the schema`);

@@ -62,10 +62,15 @@ function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
   );
 }
 
-function edgeFault(was: Blueprint, is: Blueprint, { register, maps }: Plots): string | undefined {
+/** Whether a version lacks tiles at an edge of the version before it. */
+export function losesTiles(was: Blueprint, is: Blueprint): boolean {
   const [left, top] = [is.shift.x - was.shift.x, is.shift.y - was.shift.y];
   const [right, bottom] = [is.grid.width - was.grid.width - left, is.grid.height - was.grid.height - top];
-  if (Math.min(left, top, right, bottom) >= 0) return undefined;
+  return Math.min(left, top, right, bottom) < 0;
+}
+
+function edgeFault(was: Blueprint, is: Blueprint, { register, maps }: Plots): string | undefined {
+  if (!losesTiles(was, is)) return undefined;
   for (const map of register.allOpen().filter(({ blueprint }) => blueprint === is)) {
     const former = tilesOn(map.plot, was, maps.atlas);
     const cut = register.placed.find(map, (place) => former.tileAt(place) >= 0 && map.tiles.tileAt(place) < 0);
