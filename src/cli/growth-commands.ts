@@ -156,10 +156,10 @@ ${WISH_HELP}`,
 
 export function membersCommand(program: Command): void {
   withWishOptions(program.command('members').option('--cancel', "undo the log's unfinished change instead", false))
-    .option('--spread', 'instead, move copies until the world survives the loss of any one machine', false)
+    .option('--spread', 'with all as the log: move copies until the world survives the loss of any one machine', false)
     .summary('choose the nodes of a group or a region')
     .description("Changes a group's members or a region's copies while players play.")
-    .argument('[log]', 'the group, region or zone')
+    .argument('<log>', 'the group, region or zone')
     .argument('[nodes]', "all its nodes from now on. A region's first node is its preferred primary", names)
     .addHelpText(
       'after',
@@ -168,19 +168,19 @@ Examples:
   bluemarble members auth global-1,global-2,global-3,global-4,global-5
   bluemarble members eu eu,asia,na-west
   bluemarble members eu --cancel
-  bluemarble members --spread
+  bluemarble members all --spread
 ${WISH_HELP}`,
     )
     .action(
       (
-        log: string | undefined,
+        log: string,
         nodes: readonly string[] | undefined,
         options: WishCommandOptions & { readonly cancel: boolean; readonly spread: boolean },
         command: Command,
       ) => {
-        if (options.spread && log === undefined && !options.cancel)
+        if (options.spread && log === 'all' && !options.cancel)
           return sendWish({ kind: 'spread-logs' }, options, 'All copies are spread over the machines.');
-        if (options.spread || log === undefined) command.error('error: either name a log, or give only --spread');
+        if (options.spread) command.error('error: --spread moves all logs: write `bluemarble members all --spread`');
         if (options.cancel === (nodes !== undefined)) command.error('error: either name the nodes, or give --cancel');
         const finished =
           nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;

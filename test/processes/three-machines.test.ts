@@ -47,7 +47,7 @@ test('three machines survive the loss of one, report their risks, and replace on
   await until(first.world, (view) => allUp(view) && view.troubles.length === 0);
 
   assert.match(await does('members auth global-1,global-2,global-4'), /Losing 127.0.0.1 would stop auth\./);
-  assert.doesNotMatch(await does('members --spread'), /Losing/);
+  assert.doesNotMatch(await does('members all --spread'), /Losing/);
 
   await does('kill eu');
   await does('status');

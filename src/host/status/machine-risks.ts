@@ -10,7 +10,7 @@ import type { MachineView, WorldView } from '../../wire/world-view.ts';
 
 /** With fewer machines, one of them has half of a log's nodes. */
 const MACHINES_MIN = 3;
-const SPREAD = 'run `bluemarble members --spread`';
+const SPREAD = 'run `bluemarble members all --spread`';
 
 /** Returns the risks of a running world. Nodes that are down add to them. */
 export function presentRisks({ machines = [], nodes }: Pick<WorldView, 'machines' | 'nodes'>): readonly string[] {

@@ -1,4 +1,4 @@
-// Moves copies until the world survives the loss of any one machine: `bluemarble members --spread`.
+// Moves copies until the world survives the loss of any one machine: `bluemarble members all --spread`.
 //
 // It only writes goals, as `members` does. Logs that are spread already stay as they are.
 import { object, oneOf } from '../../wire/schema.ts';
