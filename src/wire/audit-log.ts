@@ -64,8 +64,9 @@ export interface AuditLine extends MoveSource {
  */
 export const COVERED = '=';
 export const RESUMED = '>';
-/** As the `commandId` of a `RESUMED` mark, it says that all earlier lines were removed on purpose. */
+/** As the `commandId` of a `RESUMED` mark, these say why no earlier line exists. */
 export const TRIMMED = 'trimmed';
+export const UNRECORDED = 'unrecorded';
 
 /** What a member writes down when it has saved its state at a place, or was given one. */
 export function markOf(call: typeof COVERED | typeof RESUMED, order: number, atMs: number): AuditLine {

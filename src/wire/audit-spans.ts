@@ -1,7 +1,7 @@
 // Describes which positions of a log an audit log covers, and which it lacks.
 //
 // Nodes compare these spans to copy history. `audit` and `export` join them to find out whether a history is complete.
-import { type AuditLine, RESUMED, TRIMMED } from './audit-log.ts';
+import { type AuditLine, RESUMED, TRIMMED, UNRECORDED } from './audit-log.ts';
 import { boolean, integer, list, object, type Schema } from './schema.ts';
 
 /** The positions after `after`, up to and including `upTo`. */
@@ -47,8 +47,8 @@ export function offeredFor(gap: AuditGap, { end, gaps }: AuditExtent): readonly 
 
 export interface LogSpan extends Span {
   readonly log: string;
-  /** Whether all earlier lines were removed on purpose. */
-  readonly followsTrim?: boolean;
+  /** Says why the node has no earlier line, if that is no fault. */
+  readonly earlier?: typeof TRIMMED | typeof UNRECORDED | undefined;
 }
 
 /** Follows the lines of one node's audit log. An empty span shows only that the log has come so far. */
@@ -62,15 +62,20 @@ export class ReadSpans {
   }
 
   note(lines: readonly AuditLine[]): void {
-    for (const { order, call, commandId } of lines) {
+    for (const line of lines) {
+      const { order, call } = line;
       if (order <= this.#last.upTo) continue;
       if (call === RESUMED)
-        this.all.push(
-          (this.#last = { log: this.#last.log, after: order, upTo: order, followsTrim: commandId === TRIMMED }),
-        );
+        this.all.push((this.#last = { log: this.#last.log, after: order, upTo: order, earlier: earlierThan(line) }));
       else this.#last.upTo = order;
     }
   }
+}
+
+/** A mark carries a whole state only if the log is older than its audit log. */
+function earlierThan({ commandId, facts }: AuditLine): LogSpan['earlier'] {
+  if (commandId === TRIMMED) return TRIMMED;
+  return commandId === UNRECORDED || facts !== undefined ? UNRECORDED : undefined;
 }
 
 /** Returns what nobody has of each log. */

@@ -14,6 +14,7 @@ import {
   lineHeads,
   markOf,
   RESUMED,
+  UNRECORDED,
 } from '../../wire/audit-log.ts';
 import type { AuditExtent, Span } from '../../wire/audit-spans.ts';
 import {
@@ -146,7 +147,7 @@ function linesWithin(page: Uint8Array, { after, upTo }: Span): Uint8Array {
   if (first === undefined) return new Uint8Array(0);
   if (first.call === RESUMED) {
     if (first.end - first.start <= MARK_BYTES_MAX) return page.subarray(first.start, first.end);
-    return encodeLine(markOf(RESUMED, first.order, first.atMs));
+    return encodeLine({ ...markOf(RESUMED, first.order, first.atMs), commandId: UNRECORDED });
   }
   if (first.order > upTo) return encodeLine(markOf(COVERED, upTo, first.atMs));
   const lines = page.subarray(first.start, heads.find(({ order, call }) => order > upTo || call === RESUMED)?.start);

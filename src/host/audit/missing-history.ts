@@ -1,7 +1,7 @@
 // Says in sentences what a history lacks, so that no command shows a part as the whole.
 //
 // `audit`, `export` and the support console call it with what all machines and the archive have sent.
-import type { Topology } from '../../services/topology/topology.ts';
+import { TRIMMED, UNRECORDED } from '../../wire/audit-log.ts';
 import { type LogSpan, missingFrom, uncovered } from '../../wire/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';
 
@@ -21,6 +21,8 @@ export interface HistoryGaps {
   readonly missing: readonly string[];
   /** Has a sentence for lines that were trimmed or never recorded. No command fails for these. */
   readonly expected: readonly string[];
+  /** Whether the world is older than its audit logs. */
+  readonly beganLate?: boolean;
 }
 
 interface Reading {
@@ -28,29 +30,32 @@ interface Reading {
   readonly matters?: (log: string) => boolean;
   /** A silent archive may have the trimmed lines. */
   readonly isArchiveSilent?: boolean | undefined;
-  readonly topology?: Pick<Topology, 'groups'> | undefined;
+  /** Other logs have shown that the world is older than its audit logs. The marks of regions never do. */
+  readonly isOldWorld?: boolean;
 }
 
 /** `spans` were read here. Returns no sentences for a whole history. */
 export function missingHistory(
   spans: readonly LogSpan[],
   answers: readonly Answer[],
-  { matters = () => true, isArchiveSilent = false, topology }: Reading = {},
+  { matters = () => true, isArchiveSilent = false, isOldWorld = false }: Reading = {},
 ): HistoryGaps {
   const refusals = answers.flatMap((answer) =>
     answer.kind === 'refused' ? `This history is incomplete, because a machine refused: ${answer.sentence}` : [],
   );
   if (refusals.length > 0) return { missing: [...new Set(refusals)], expected: [] };
   const all = [...spans, ...answers.flatMap((answer) => answer.spans ?? [])];
-  const beganLate = topology !== undefined && isOlderThanAuditLogs(topology);
+  // One log's mark speaks for the world, because a log without rows has no state to put into its own.
+  const beganLate = isOldWorld || all.some(({ earlier }) => earlier === UNRECORDED);
   const gaps = missingFrom(all).filter(({ log }) => matters(log));
   const { trimmed, early, lost } = Object.groupBy(gaps, (gap) => {
-    if (all.some(({ log, after, followsTrim }) => followsTrim === true && log === gap.log && after >= gap.upTo))
+    if (all.some(({ log, after, earlier }) => earlier === TRIMMED && log === gap.log && after >= gap.upTo))
       return isArchiveSilent ? 'lost' : 'trimmed';
     return beganLate && gap.after === 0 ? 'early' : 'lost';
   });
   const isKnown = answers.every((answer) => answer.spans !== undefined);
   return {
+    beganLate,
     missing: sentenceOn(lost, (entries) =>
       isKnown
         ? `This history is incomplete: no audit log that was read has ${entries}. ${SEE_RUNBOOK}`
@@ -64,12 +69,6 @@ export function missingHistory(
       ),
     ],
   };
-}
-
-/** Release 8791e2f kept no audit log, and its worlds began with `accounts` and `names` alone in their logs. */
-function isOlderThanAuditLogs({ groups }: Pick<Topology, 'groups'>): boolean {
-  const foundings = groups.map(({ began = [] }) => began.map(({ name, version }) => `${name} ${version}`).join());
-  return foundings.includes('accounts 1') && foundings.includes('names 1');
 }
 
 function sentenceOn(gaps: readonly LogSpan[] | undefined, sentence: (entries: string) => string): readonly string[] {

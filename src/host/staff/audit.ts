@@ -118,7 +118,7 @@ export async function storyAbout(
   const unarchived = [here, ...elsewhere].flatMap((found) => found.lines).filter((line) => !isArchived(line));
   const story = withoutShardTransfers(storyOf(subject, [...lines, ...unarchived]));
   const matters = (log: string): boolean => mayBeIn(log, subject, topology);
-  const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent, topology });
+  const gaps = missingHistory([...spans, ...here.spans], reported, { matters, isArchiveSilent });
   const history = new StaffHistory();
   for (const { staff = [] } of [{ staff: archived }, here, ...elsewhere]) for (const call of staff) history.add(call);
   const isCut = [here, ...elsewhere].some((found) => found.isCut === true);

@@ -72,17 +72,20 @@ export async function exportPlayer(
     }
   };
   const own = world.own === undefined ? (await readDescription(world))?.own : Object.keys(world.own.versions);
-  const lacks: Lacks[] = [];
   for (const character of characters) {
     const hindrance = await printRows(world, { player: character, why, clock }, printer(character));
     if (hindrance !== undefined) {
       terminal.note(`\n${hindrance}\n`);
       return EXIT_NOT_DONE;
     }
-    const said = await printSaid(world, character, printer(character));
-    if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
   }
   const stories = await historyOf(characters, world, terminal);
+  const isOldWorld = stories.some(({ beganLate }) => beganLate);
+  const lacks: Lacks[] = [];
+  for (const character of characters) {
+    const said = await printSaid(world, { player: character, isOldWorld }, printer(character));
+    if (messages.size > 0 || mayHaveChat(world.topology, own)) lacks.push(said);
+  }
   const history = stories.flatMap(({ lines }) => lines);
   const { silent, missing, expected } = together([...lacks, ...stories]);
   const incomplete = [...expected, ...missing, ...silent.map((host) => `The data on ${host} is missing.`)];
@@ -188,7 +191,7 @@ function hindranceAt(log: string, outcome: StaffAnswer): string {
 /** Prints the player's older chat messages from the audit logs of all machines. */
 async function printSaid(
   world: World,
-  player: number,
+  { player, isOldWorld }: { readonly player: number; readonly isOldWorld: boolean },
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<Lacks> {
   const { folder } = world;
@@ -205,7 +208,7 @@ async function printSaid(
     ...missingHistory(
       near.flatMap(({ spans }) => spans),
       reported,
-      { topology: world.topology, isArchiveSilent: near[0]?.isArchiveSilent },
+      { isOldWorld, isArchiveSilent: near[0]?.isArchiveSilent },
     ),
   };
 }

@@ -11,7 +11,6 @@ import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/n
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
-import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/audit-spans.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
@@ -55,10 +54,10 @@ function bench(t: TestContext) {
         lines()
           .filter(({ call }) => call === 'who')
           .map(({ order }) => order),
-      missing(kind: 'missing' | 'expected' = 'missing', reading: Parameters<typeof missingHistory>[2] = {}): string {
+      missing(kind: 'missing' | 'expected' = 'missing', isArchiveSilent = false): string {
         const read = new ReadSpans(LOG, 0);
         read.note(lines());
-        return missingHistory(read.all, [], reading)[kind].join();
+        return missingHistory(read.all, [], { isArchiveSilent })[kind].join();
       },
       async copyFrom(...others: readonly { id: NodeId }[]): Promise<void> {
         const reports = await exchange.reports(
@@ -105,7 +104,7 @@ test('trimmed lines are a fault only while the archive is silent, and no node fe
   const [whole, trimmed] = [node([line(1), line(5)]), node([line(1)], [line(5)])];
   trimAuditLog(trimmed.folder, { mayGo: () => true });
   await trimmed.copyFrom(whole);
-  assert.match(trimmed.missing('missing', { isArchiveSilent: true }), /entries 1 to 4/);
+  assert.match(trimmed.missing('missing', true), /entries 1 to 4/);
   const fresh = node([gap(5)]);
   await fresh.copyFrom(trimmed);
   for (const each of [trimmed, fresh]) {
@@ -114,16 +113,14 @@ test('trimmed lines are a fault only while the archive is silent, and no node fe
   }
 });
 
-test('a late beginning is no fault in a world of the first release, but a later gap is one', (t) => {
-  const late = bench(t).node([gap(4), line(6), gap(9)]);
-  const { groups } = seedTopology({ world: 'seed' });
-  const foundedWith = (version: number) => {
-    const alone = (name = '') => [{ name, version, code: '', isAsleep: false }];
-    return { topology: { groups: groups.map((group) => ({ ...group, began: alone(group.features[0]) })) } };
-  };
-  assert.match(late.missing('expected', foundedWith(1)), /entries 1 to 4 .* begins later/);
-  assert.match(late.missing('missing', foundedWith(1)), /has entries 7 to 9/);
-  assert.match(late.missing('missing', foundedWith(2)), /has entries 1 to 4/);
+test('a history that began after its log is no fault, even after a move, but a later gap is one', async (t) => {
+  const { node } = bench(t);
+  for (const stateBytes of [10, 5_000_000]) {
+    const fresh = node([gap(6)], [gap(9)]);
+    await fresh.copyFrom(node([{ ...line(4, 'x'.repeat(stateBytes)), call: RESUMED }, line(6)]));
+    assert.match(fresh.missing('expected'), /entries 1 to 4 .* begins later/);
+    assert.match(fresh.missing(), /has entries 7 to 9 of economy\./);
+  }
 });
 
 test("an erasure also covers lines that arrive after it, from a node that hasn't erased them", async (t) => {
