@@ -268,6 +268,8 @@ console.log(process.ppid);
 
 test('tests that are stopped leave neither a world nor its folder', async (context) => {
   const folder = makeClone(context, {
+    // The runner loads this file first. The real one needs a package that this clone lacks.
+    'test/support/property-seed.ts': '',
     'test/world.test.ts': `import { spawn } from 'node:child_process';
 import { mkdtempSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
