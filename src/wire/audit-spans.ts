@@ -15,7 +15,7 @@ export interface AuditGap extends Span {
   readonly isTrimmed: boolean;
 }
 
-/** What one node has of a log's history: all up to `end`, except its gaps. */
+/** Describes one node's history of a log: all up to `end`, except its gaps. */
 export interface AuditExtent {
   readonly end: number;
   readonly gaps: readonly AuditGap[];

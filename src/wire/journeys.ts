@@ -21,7 +21,7 @@ import {
 export const SHARDS_MAX = 32;
 /** Of one command. */
 export const CARRIED_ITEMS_MAX = 16;
-/** Of its arguments, and of a reply that travels in one event. A letter of the longest has some 1,400. */
+/** Limits a command's arguments, and a reply in one event. The longest letter has about 1,400. */
 export const CARRIED_BYTES_MAX = 1_900;
 /** Beyond all entries that a log will ever have. */
 const ORDERS = 2 ** 40;

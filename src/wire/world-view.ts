@@ -154,7 +154,7 @@ export interface WorldView {
 export interface MachineView {
   readonly host: string;
   readonly nodes: readonly string[];
-  /** What works now, and would stop without this machine. `store` means the CRDT store's calls that need a quorum. */
+  /** Lists what would stop without this machine. `store` means the CRDT store's calls that need a quorum. */
   readonly lossStops: {
     readonly groups: readonly string[];
     readonly regions: readonly string[];

@@ -45,7 +45,7 @@ export function holderOf(altName: string | undefined): Pick<CertificatesOf, 'nam
   return name === undefined || world === undefined ? undefined : { name, world };
 }
 
-/** Who has shown a certificate. A certificate that follows a revoked one has a higher generation. */
+/** Names a certificate's holder. A certificate that follows a revoked one has a higher generation. */
 export interface CertificateHolder {
   readonly name: string;
   readonly generation: number;

@@ -37,7 +37,7 @@ export interface Parts {
   readonly isRunning: boolean;
   /** `undefined` for a world that does not run. */
   view(): Promise<WorldView | undefined>;
-  /** What each machine answers, or those named; `undefined` where nobody does. Machines of gateways aren't asked. */
+  /** Returns each asked machine's answer; `undefined` where nobody does. Machines of gateways aren't asked. */
   askAll(step: PartQuestion['step'], hosts?: readonly string[]): Promise<ReadonlyMap<string, PartAnswer | undefined>>;
   /** Reads the next piece of a file that was set apart. */
   read(file: FetchedFile, from: number): Promise<Uint8Array>;

@@ -36,7 +36,7 @@ const JOIN = { name: RULES_JOIN, shape: joinRules };
  */
 export type MapEdit = (now: Topology) => Topology | string;
 
-/** Who wants a change, and its kind, for the audit log. A step that the nodes take by themselves has no author. */
+/** Names a change's author and kind for the audit log. A step that the nodes take by themselves has no author. */
 export interface MapAuthor {
   readonly by: string;
   readonly change: string;

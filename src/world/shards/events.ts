@@ -69,7 +69,7 @@ const answer = {
   isUndone: boolean(),
   /** No goods return with it: the answer may be given before this log has taken it. */
   isAll: boolean(),
-  /** Of the command: lives where this comes from. */
+  /** The command's partner lives in the sending shard. */
   partner: id,
 };
 export type Answer = ObjectOf<typeof answer>;
