@@ -1,6 +1,6 @@
 // A world on several machines gets more shards only while no machine runs without them.
 import assert from 'node:assert/strict';
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemEntropy } from '../../src/adapters/node/secrets.ts';
@@ -71,9 +71,9 @@ test('a machine that added shards alone is told how the others get them', async 
 });
 
 test('a stored world whose rules lack `spends` gets shards only with consent, and then starts without it', async (t) => {
-  // Other tests in this process have imported the example, so a copy is loaded.
   const worldFile = join(studioFolder(t), 'bank.ts');
-  copyFileSync(join(import.meta.dirname, '../../examples/bank.ts'), worldFile);
+  const bank = readFileSync(join(import.meta.dirname, '../../examples/bank.ts'), 'utf8');
+  writeFileSync(worldFile, bank.replace(/\{ spends: .*/, ''));
   const wish = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
   const start = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<void> =>
     publishWorld(
