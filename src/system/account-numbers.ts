@@ -121,3 +121,8 @@ function everMade({ accounts, removed }: Numbering): number {
 export function latestJump({ jumps }: Pick<Numbering, 'jumps'>): typeof NO_JUMP {
   return jumps === undefined || jumps.count === 0 ? NO_JUMP : (jumps.get(jumps.count) ?? NO_JUMP);
 }
+
+/** Whether one of the ranges has this player's number. */
+export function isInRanges(player: number, ranges: readonly PlayerRange[]): boolean {
+  return ranges.some(({ first, count }) => player >= first && player < first + count);
+}

@@ -5,7 +5,7 @@
 import type { Clock } from '../../runtime/ports.ts';
 import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
 import type { FoundPlayer } from '../../wire/support-questions.ts';
-import type { PlayerRange } from '../../system/account-numbers.ts';
+import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
 import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { plainText } from '../lines.ts';
@@ -49,7 +49,7 @@ export async function findPlayers(
   const unknown = numbers.filter((each) => !byLogIn.some(({ player }) => player === each));
   const ranges = unknown.length === 0 ? [] : await ask<PlayerRange>('accounts.ranges', { from: 1 });
   if (ranges === undefined) return undefined;
-  const removed = unknown.filter((each) => ranges.some(({ first, count }) => each >= first && each < first + count));
+  const removed = unknown.filter((each) => isInRanges(each, ranges));
   const players = [...new Set([...[...byLogIn, ...byName].map(({ player }) => player), ...byService, ...removed])];
   if (players.length === 0) return [];
   const [logIns, names] = await Promise.all([

@@ -124,6 +124,15 @@ async function giveAndTake(world: StaffedWorld): Promise<void> {
   assert.equal(stacksOf(await heldBy(world, ben)), '10 flask', 'gems above the limit wait for a second person');
 }
 
+async function askAsPlayers(world: StaffedWorld): Promise<void> {
+  const asSupport = await hire(world, 'sam', 'support');
+  const asked = { call: 'undo.mine', args: undefined, id: undefined, region: undefined, why: 'ticket 14' };
+  assert.equal((await asSupport((...rest) => makeCall({ ...asked, as: 1 }, ...rest))).code, 0);
+  const { code, out, err } = await asSupport((...rest) => makeCall({ ...asked, as: 999 }, ...rest));
+  assert.equal(code, 2);
+  assert.match(out + err, /there is no player 999/);
+}
+
 test("without a catalogue, a studio's own argument `stacks` counts against no limit", async (t) => {
   const stacks = types.list(types.object({ kind: types.text(9), count: types.int }), 2);
   const piles = feature('linearizable', {}).commandsBy('operator', {
@@ -142,6 +151,7 @@ test('staff of a world with a catalogue', async (t) => {
   const world = await StaffedWorld.open(t, studio);
   await t.test('undo an exploit that made upgraded swords and gems, and can give them back', () => undoSwords(world));
   await t.test('give, see and take stacks, properties and equipped items', () => giveAndTake(world));
+  await t.test('ask as a player, but not as a number that nobody has', () => askAsPlayers(world));
 
   await t.test('keep a held player from spending or pledging gems, and can still take them', async () => {
     const cat = await world.enter();
