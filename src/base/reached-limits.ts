@@ -18,6 +18,18 @@ export type Limit =
   | 'name-lookups'
   | 'listed-holdings'
   | 'listed-rows'
+  | 'link-queue'
+  | 'relayed-pushes'
+  | 'edge-players'
+  | 'stored-reason'
+  | 'chat-history'
+  | 'ended-sagas'
+  | 'appointments'
+  | 'staff-calls'
+  | 'case-reports'
+  | 'undo-drafts'
+  | 'renewed-keys'
+  | 'earlier-names'
   | 'devices'
   | 'cases'
   | 'evidence'
@@ -44,6 +56,19 @@ export function firstWithin<Item>(items: readonly Item[], max: number, limit: Li
   if (items.length <= max) return items;
   noteLimit(limit, at);
   return items.slice(0, max);
+}
+
+/** Returns the last `max` items, and notes the limit if there are more. */
+export function lastWithin<Item>(items: readonly Item[], max: number, limit: Limit, at?: string): readonly Item[] {
+  if (items.length <= max) return items;
+  noteLimit(limit, at);
+  return items.slice(items.length - max);
+}
+
+/** Cuts a text that logs store, and notes the limit. It adds no dots, because old entries must replay alike. */
+export function textWithin(text: string, max: number, limit: Limit): string {
+  if (text.length > max) noteLimit(limit);
+  return text.slice(0, max);
 }
 
 /** Returns the limits that this process has reached since the last call. */

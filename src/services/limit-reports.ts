@@ -26,7 +26,22 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'name-lookups': 'A call asked for more than 20 names that were not cached, and got null for the rest. Ask again',
   'listed-holdings':
     'A player holds more than one answer can list. Nothing is lost, and the rest appears when they hold less',
-  'listed-rows': 'An answer listed only its first rows. The rest appears once those are decided or have ended',
+  'listed-rows': 'An answer left out some rows. They are still stored, and appear once the list is shorter',
+  'link-queue':
+    'The queue for another node was full, so a message was dropped. Logs repeat theirs, but players may miss pushes. Check that node and its network',
+  'relayed-pushes':
+    'A relay got over 4 MiB of pushes in a second, so players who have just connected may miss some. Send less',
+  'edge-players': 'Over 20,000 players stood just beyond the edges of a region or zone, so it shows no further ones',
+  'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
+  'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
+  'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
+  appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
+  'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
+  'case-reports': 'A case has 100 reports, so a further one was counted without its text. See `bluemarble reports`',
+  'undo-drafts':
+    'A new undo plan replaced the oldest plan that nobody had approved. Draft that one again if you need it',
+  'renewed-keys': 'A key was renewed over 8 times in a day, so the replaced key ended at once. Use the newest key',
+  'earlier-names': 'A ninth rename made the world forget the oldest name. To go back to that name, use .was',
   devices: "A player's 17th device replaced the least recently used one, which must log in again",
   cases:
     'The world has 100,000 cases, so a new report deleted the oldest. Look for false reports with `bluemarble reports`',
@@ -38,6 +53,9 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
 
 /** These cost stored records or safety. Ordinary play reaches the others, so they don't count against a world's health. */
 const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks']);
+
+/** These histories stay full in a healthy world, so a node logs each only once after its start. */
+const HISTORIES: ReadonlySet<Limit> = new Set(['chat-history', 'ended-sagas', 'appointments', 'staff-calls']);
 
 /** Says what was dropped or cut, and what helps. */
 export function describeLimit({ limit, at }: Pick<ReachedLimit, 'limit' | 'at'>): string {
@@ -54,6 +72,7 @@ export interface LimitReportsOptions {
 export class LimitReports {
   readonly #o: LimitReportsOptions;
   readonly #troubleEndsAtMs = new Map<string, number>();
+  readonly #loggedHistories = new Set<Limit>();
   #cancel: () => void;
 
   constructor(options: LimitReportsOptions) {
@@ -78,8 +97,11 @@ export class LimitReports {
     const { clock, logger, troubles } = this.#o;
     const nowMs = clock.monotonicMs();
     for (const reached of this.#o.take()) {
+      if (this.#loggedHistories.has(reached.limit)) continue;
+      const isHistory = HISTORIES.has(reached.limit);
+      if (isHistory) this.#loggedHistories.add(reached.limit);
       const [about, text] = [`limit ${reached.limit}`, describeLimit(reached)];
-      logger.log('warn', 'limit-reached', { ...reached, text });
+      logger.log(isHistory ? 'info' : 'warn', 'limit-reached', { ...reached, text });
       if (!TROUBLING.has(reached.limit)) continue;
       troubles.report(about, text);
       this.#troubleEndsAtMs.set(about, nowMs + TROUBLE_MS);

@@ -12,6 +12,7 @@
 import { type ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, type Decision, done, rejected } from '../base/errors.ts';
 import type { Pace } from '../base/pace.ts';
+import { lastWithin } from '../base/reached-limits.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import type { EventShape } from '../wire/events.ts';
 import type { PersonalRow, RowEdit } from '../wire/personal.ts';
@@ -180,7 +181,7 @@ function remember(world: Map<number, History>, origin: number, message: ChatMess
 }
 
 function lengthened(history: History, message: ChatMessage): History {
-  return [...history.slice(-(CHAT_HISTORY_MAX - 1)), message];
+  return lastWithin([...history, message], CHAT_HISTORY_MAX, 'chat-history', 'chat');
 }
 
 /** Returns the history that every region shows, whatever the order of arrival. */

@@ -10,7 +10,7 @@
 // member whom a late event left on the guild's page.
 // 1. No region shows a member or a rank that the log hasn't reported.
 // 2. The reader's clock decides who is online, so a lease that nobody renews expires by itself.
-import { firstWithin } from '../base/reached-limits.ts';
+import { firstWithin, lastWithin } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -187,7 +187,7 @@ const calls = book
     ),
     /** Lists the player's requests with their outcomes, oldest first. */
     wishes: call({ returns: t.list(t.object(ownWish), OWN_WISHES_MAX) }, ({ all, player, now }) =>
-      wishesOf(all, player, now).slice(-OWN_WISHES_MAX),
+      lastWithin(wishesOf(all, player, now), OWN_WISHES_MAX, 'listed-rows', 'roster'),
     ),
   })
   .onEvent(memberChanged, takeMembership)

@@ -3,6 +3,7 @@
 // `moderation.ts` includes these calls, so that an accepted appeal lifts the ban in the same entry.
 // 1. Each ban and each mute has at most one appeal. Only the account's own player can make it.
 // 2. Nobody decides an appeal against a ban or mute that they imposed.
+import { lastWithin } from '../base/reached-limits.ts';
 import { call, type ContextOf, feature, type ObjectOf, push, reject, t, table } from '../authoring/index.ts';
 import type { Rejection } from '../wire/offer.ts';
 import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../wire/sanction-calls.ts';
@@ -158,7 +159,7 @@ export const appealQueries = {
       appeals:
         player === null
           ? appeals.by('isOpen', true, { max: SHOWN_MAX })
-          : appeals.by('player', player).slice(-SHOWN_MAX).toReversed(),
+          : lastWithin(appeals.by('player', player), SHOWN_MAX, 'listed-rows', 'moderation').toReversed(),
     }),
   ),
 };
@@ -166,6 +167,6 @@ export const appealQueries = {
 export const ownAppeals = {
   /** Lists the player's appeals, newest first. */
   appealed: call({ returns: t.list(t.object(own), SHOWN_MAX), forBanned: true }, ({ appeals, player }: Read) =>
-    appeals.by('player', player).slice(-SHOWN_MAX).toReversed(),
+    lastWithin(appeals.by('player', player), SHOWN_MAX, 'listed-rows', 'moderation').toReversed(),
   ),
 };

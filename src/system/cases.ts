@@ -2,7 +2,7 @@
 //
 // `reports` sends them from the regions. All reports about one message, or about one player, form one case. When staff
 // close it, the reporters learn only that it was reviewed. Guarantee: linearizable, in the log of `accounts`.
-import { noteLimit } from '../base/reached-limits.ts';
+import { lastWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   eventTo,
@@ -175,9 +175,7 @@ const calls = feature('linearizable', {
     mine: call(
       { returns: t.list(t.object({ ...about, atMs: t.int, isLookedAt: t.flag }), SHOWN_MAX) },
       ({ cases, reports, player }) =>
-        reports
-          .by('by', player)
-          .slice(-SHOWN_MAX)
+        lastWithin(reports.by('by', player), SHOWN_MAX, 'listed-rows', 'cases')
           .toReversed()
           .flatMap(({ case: of, atMs }) => {
             const found = cases.get(of);
@@ -215,6 +213,7 @@ const calls = feature('linearizable', {
       const earlier = reports.by('case', found.case);
       if (earlier.some((each) => each.by === by)) return;
       if (earlier.length < REPORTS_OF_CASE_MAX) reports.insert({ case: found.case, by, why, text, atMs });
+      else noteLimit('case-reports');
       cases.update(found.case, { reports: found.reports + 1, urgency: found.urgency + weights[why] });
     },
   )
@@ -236,8 +235,6 @@ function forget({ cases: all, reports }: Forgetting, ended: number): void {
 }
 
 function othersAbout<Row extends { readonly case: number }>(found: readonly Row[], asked: number): readonly Row[] {
-  return found
-    .filter((each) => each.case !== asked)
-    .slice(-SHOWN_MAX)
-    .toReversed();
+  const others = found.filter((each) => each.case !== asked);
+  return lastWithin(others, SHOWN_MAX, 'listed-rows', 'cases').toReversed();
 }

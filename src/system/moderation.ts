@@ -340,7 +340,7 @@ const firstCalls = moderationDefinition
         if (player !== null) return firstWithin(list.by('player', player), LISTED_MAX, 'listed-rows', MODERATION);
         const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
         const newest = others.flat().sort((a, b) => b.change - a.change);
-        return [...(closed ?? []), ...newest].slice(0, LISTED_MAX);
+        return firstWithin([...(closed ?? []), ...newest], LISTED_MAX, 'listed-rows', MODERATION);
       },
     ),
   })
@@ -352,12 +352,10 @@ const firstCalls = moderationDefinition
   .queries({
     ...ownAppeals,
     /** Lists the sanctions in force against the caller. */
-    mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) =>
-      list
-        .by('player', player)
-        .filter((each) => isPushedToPlayer(each.kind) && isInForce(each, now))
-        .slice(0, LISTED_MAX),
-    ),
+    mine: call({ returns: t.list(t.object(shown), LISTED_MAX), forBanned: true }, ({ list, now, player }) => {
+      const inForce = list.by('player', player).filter((each) => isPushedToPlayer(each.kind) && isInForce(each, now));
+      return firstWithin(inForce, LISTED_MAX, 'listed-rows', MODERATION);
+    }),
   })
   .at('list.forgottenAtMs', ({ list }, { about }) => void list.delete(about))
   .at('list.guildKeptUntilMs', ({ list, now, send, here }, row) => {

@@ -5,6 +5,7 @@
 // 1. A player has one name, so there are no more names than players.
 // 2. No name is granted that looks like another player's (`names/name-forms`).
 // A new rule for valid names or lookalikes needs a new version, because logs replay with their own version.
+import { firstWithin } from '../base/reached-limits.ts';
 import {
   call,
   column,
@@ -92,7 +93,7 @@ const calls = namesDefinition
         returns: t.list(t.object({ ...player, name }), 2 * FOUND_MAX),
       },
       ({ claims }, { name, players }) => [
-        ...(name === null ? [] : namesAlike(claims, name).slice(0, FOUND_MAX)),
+        ...(name === null ? [] : firstWithin(namesAlike(claims, name), FOUND_MAX, 'listed-rows', 'names')),
         ...players.flatMap((each) => claims.get(each) ?? []),
       ],
     ),

@@ -8,6 +8,7 @@
 // 3. A restore or a loss pauses every key, because the log may have lost its revocation. `renewCaller` ends the pause.
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../authoring/index.ts';
 import { earlyMs, paidAfter } from '../base/pace.ts';
+import { firstWithin } from '../base/reached-limits.ts';
 import type { Rejection } from '../wire/offer.ts';
 import { text } from '../wire/schema.ts';
 import {
@@ -113,7 +114,8 @@ export const callerCommands = {
       if (isPaused(known, state)) return void callers.update(of, { ...renewed, former: [], addedAtMs: now });
       const last = { keyNumber: known.keyNumber, endsAtMs: Math.min(known.endsAtMs, now + RENEWING_MS) };
       // After many renewals in a day, keep the first keys. The program has one, and the others may be unused.
-      const former = [...known.former.filter((each) => each.endsAtMs > now), last].slice(0, FORMER_MAX);
+      const working = known.former.filter((each) => each.endsAtMs > now);
+      const former = firstWithin([...working, last], FORMER_MAX, 'renewed-keys');
       callers.update(of, { ...renewed, former });
     },
   ),

@@ -20,6 +20,7 @@ import {
   table,
 } from '../authoring/index.ts';
 import { crc32c } from '../base/crc32c.ts';
+import { noteLimit, textWithin } from '../base/reached-limits.ts';
 import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/command.ts';
 import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/saga-calls.ts';
 import {
@@ -229,7 +230,7 @@ const common = office
         all.update(asked.staffCall, {
           state: said === 'refused' ? 'refused' : 'done',
           value,
-          reason: reason.slice(0, REASON_MAX),
+          reason: textWithin(reason, REASON_MAX, 'stored-reason'),
         });
         if (said === 'refused') refundDailyLimit({ spent }, recorded);
       }
@@ -386,6 +387,7 @@ function forgetOldest(state: Office, keep: typeof keepReceipt): boolean {
       .slice(0, FORGET_TRIES_MAX)
       .find((row) => keep(state, row));
   const found = keepOneOf(1) ?? keepOneOf(SERVICE_OUTSTANDING_MAX);
+  if (found !== undefined) noteLimit('staff-calls');
   return found !== undefined && all.delete(found.staffCall);
 }
 

@@ -7,6 +7,7 @@
 //    taken.
 // 3. Taken goods can be given back once, as exactly the same gold and items.
 // Worlds with a catalogue run `item-undo.ts`, which shares these rules. Only its losses have stacks and properties.
+import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -124,8 +125,10 @@ const calls = desk
         const isFull = plans.count >= PLANS_MAX;
         if (isFull && draft === undefined) return reject('too-many-plans');
         // People try several causes before they find the right one: the oldest draft makes room.
-        if (draft !== undefined && (isFull || losses.count > LOSSES_MAX / 2))
+        if (draft !== undefined && (isFull || losses.count > LOSSES_MAX / 2)) {
+          noteLimit('undo-drafts');
           plans.update(draft.plan, { forgottenAtMs: now });
+        }
         const counts = { revision: 0, players: 0, left: 0, unjudged: 0 };
         return plans.insert({
           cause,
@@ -232,12 +235,10 @@ const calls = desk
       (desk, { plan, after }) => lossesOf(desk, plan, after),
     ),
     /** Lists approved plans with players who may still lose something. `status` shows them. */
-    unfinished: call({ returns: t.list(t.object({ plan: t.int, left: t.int }), UNFINISHED_MAX) }, ({ plans }) =>
-      plans
-        .all()
-        .filter(({ isApproved, left }) => isApproved && left > 0)
-        .slice(0, UNFINISHED_MAX),
-    ),
+    unfinished: call({ returns: t.list(t.object({ plan: t.int, left: t.int }), UNFINISHED_MAX) }, ({ plans }) => {
+      const unfinished = plans.all().filter(({ isApproved, left }) => isApproved && left > 0);
+      return firstWithin(unfinished, UNFINISHED_MAX, 'listed-rows', 'undo');
+    }),
   })
   .queries({
     /** Lists what was taken from the player, and why. */

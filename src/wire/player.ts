@@ -7,6 +7,7 @@
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import { stated } from '../base/json-text.ts';
 import type { PlaceAtOne } from '../base/acked-at-one.ts';
+import { shortened } from '../base/shortened.ts';
 import { type AckLevel, ackLevels, BOUND_MS_MAX } from './levels.ts';
 import { integer, object, type Schema, text } from './schema.ts';
 
@@ -310,7 +311,7 @@ export function formatPush(push: string, valueJson: string): string {
 
 /** The last frame before a link is closed as `malformed-frame`. */
 export function formatError(error: string): string {
-  return JSON.stringify({ error: error.slice(0, ERROR_TEXT_MAX) });
+  return JSON.stringify({ error: shortened(error, ERROR_TEXT_MAX) });
 }
 
 /** Throws `InvalidInputError` for what no gateway sends; values are taken as they are. */

@@ -1,6 +1,7 @@
 // Describes what a command would have done, for a preview.
 //
 // `entry-work.ts` runs the command, asks here, and takes all of it back.
+import { shortened } from '../base/shortened.ts';
 import type { Fact, Move } from '../wire/audit-log.ts';
 import type { Part } from './parts.ts';
 import { refusal } from './replies.ts';
@@ -43,5 +44,5 @@ export function triedOut({ parts }: RollbackScope, reply: Uint8Array): TriedOut 
 
 /** The command has thrown. */
 export function triedInVain({ index }: Step, cause: unknown): TriedOut {
-  return { reply: refusal('faulty-call', index, String(cause).slice(0, SHOWN_CAUSE_MAX)), rows: [], moves: [] };
+  return { reply: refusal('faulty-call', index, shortened(String(cause), SHOWN_CAUSE_MAX)), rows: [], moves: [] };
 }

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, flat, reject, t, table, tilemaps, world } from 'bluemarble';
+import { chat } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
-import { firstWithin, noteLimit, takeReachedLimits } from '../../src/base/reached-limits.ts';
+import { firstWithin, lastWithin, noteLimit, takeReachedLimits, textWithin } from '../../src/base/reached-limits.ts';
 import { shortened } from '../../src/base/shortened.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { LimitReports } from '../../src/services/limit-reports.ts';
@@ -107,3 +108,34 @@ test('a path search that gives up warns, and one that proves that there is no pa
     });
   }
 });
+
+test('a node logs a full history once, and a cut text each time', () => {
+  takeReachedLimits();
+  const clock = new VirtualClock();
+  const logged: string[] = [];
+  const reports = new LimitReports({
+    clock,
+    troubles: new Troubles(clock),
+    take: takeReachedLimits,
+    logger: { log: (level, _event, facts) => void logged.push(`${level} ${String(facts?.['limit'])}`) },
+  });
+  for (const max of [3, 2, 1]) {
+    assert.deepEqual(lastWithin([1, 2, 3], max, 'ended-sagas'), [1, 2, 3].slice(-max));
+    assert.equal(textWithin('abc', max, 'stored-reason').length, max);
+    clock.advance(30_000);
+  }
+  reports.stop();
+  assert.deepEqual(logged, ['info ended-sagas', 'warn stored-reason', 'warn stored-reason']);
+});
+
+test('a simulated game warns when a chat channel forgets its first message', (context) =>
+  simulate(world({}, { stock: [chat] }), {}, async (game) => {
+    context.mock.method(process, 'emitWarning', () => {});
+    const ann = await game.player('ann');
+    for (let count = 0; count <= 100; count++) {
+      assert.doesNotMatch(game.timeline, /chat-history/);
+      await ann.chat.say({ channel: 'region', text: `message ${count}` }).orThrow();
+      await game.pass('3 s');
+    }
+    assert.match(game.timeline, /chat reached the limit chat-history/);
+  }));

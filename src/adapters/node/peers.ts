@@ -9,6 +9,7 @@
 import { createServer, type Server, type Socket } from 'node:net';
 
 import type { NodeId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Dialler, Logger, PeerListener, Peers } from '../../runtime/ports.ts';
 import { encodeFrames, FrameWriter } from '../../wire/frame.ts';
@@ -209,8 +210,9 @@ class TcpPeers implements Peers {
   #send(to: NodeId, frame: Uint8Array): void {
     const link = this.#peers.get(to)?.link;
     if (link === undefined) return;
-    if (link.queue(frame)) this.#written.add(link);
-    else this.#rare.log('warn', 'peer-frame-dropped', { peer: to, cause: 'queue-full' });
+    if (link.queue(frame)) return void this.#written.add(link);
+    noteLimit('link-queue');
+    this.#rare.log('warn', 'peer-frame-dropped', { peer: to, cause: 'queue-full' });
   }
 
   flush(): void {

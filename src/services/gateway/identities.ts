@@ -5,6 +5,7 @@
 // tickets and a studio's keys are secrets.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import { withinBudget } from '../../base/step-budget.ts';
+import { shortened } from '../../base/shortened.ts';
 import type { Clock, Identity, Issuers, Logger, Secrets } from '../../runtime/ports.ts';
 import type { StoreLogIn } from '../../wire/log-ins.ts';
 import type { KnownLogIns } from '../topology/log-rules.ts';
@@ -119,7 +120,7 @@ export class Identities {
         return done({ issuer: service, subject: given });
       }
       if (typeof given === 'object' && given?.kind === 'unavailable')
-        return this.#storeFailed(service, String(given.detail).slice(0, DETAIL_MAX));
+        return this.#storeFailed(service, shortened(String(given.detail), DETAIL_MAX));
       if (typeof given !== 'object' || given?.kind !== 'rejected') {
         return this.#storeFailed(
           service,

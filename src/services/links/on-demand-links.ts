@@ -6,6 +6,7 @@
 // 2. Closing an unused link loses no frame, and neither end takes it for a failure.
 // 3. What a node sends from `up` arrives before the frames that waited for the link.
 import type { NodeId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock, Dialler, PeerListener, Peers } from '../../runtime/ports.ts';
 import { linkFrame } from '../../wire/peer.ts';
 import { Timers } from '../timers.ts';
@@ -67,7 +68,8 @@ export class OnDemandLinks implements Peers {
     const link = this.#links.get(to) ?? this.#dial(to, 'dialling');
     link.usedMs = this.#nowMs;
     if (link.state === 'open') return this.#o.peers.send(to, frame);
-    if (link.state === 'down' || link.waitingBytes + frame.length > WAITING_BYTES_MAX) return;
+    if (link.state === 'down') return;
+    if (link.waitingBytes + frame.length > WAITING_BYTES_MAX) return noteLimit('link-queue');
     link.waiting.push(frame);
     link.waitingBytes += frame.length;
   }

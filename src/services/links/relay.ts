@@ -6,6 +6,7 @@
 // 3. No gateway gets a push twice.
 // 4. A push for a gateway that this relay can't reach takes a detour over the next relay.
 import type { NodeId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NewsOf, Topics } from '../../wire/link-news.ts';
 import { linkFrame } from '../../wire/peer.ts';
@@ -189,7 +190,9 @@ export class Relay {
   #dropOld(): void {
     const nowMs = this.#o.clock.monotonicMs();
     for (const push of this.#kept) {
-      if (nowMs - push.atMs < KEPT_MS && this.#keptBytes <= KEPT_BYTES_MAX) return;
+      const isRecent = nowMs - push.atMs < KEPT_MS;
+      if (isRecent && this.#keptBytes <= KEPT_BYTES_MAX) return;
+      if (isRecent) noteLimit('relayed-pushes');
       this.#drop(push);
     }
   }

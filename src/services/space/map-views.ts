@@ -5,6 +5,7 @@
 import { toBase64Url } from '../../base/base64url.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls.ts';
 import { packTiles, PAGE_TILES } from '../../wire/map-calls.ts';
 import {
@@ -104,7 +105,10 @@ function sceneOf(map: OpenMap, players: readonly Standing[], wish: MapWish, watc
   return {
     ...{ id, name, isInstance, hash, width, height, metresPerTile },
     ...pageOf(map, wish.tilesFrom),
-    doors: [...map.doors].slice(0, SCENE_DOORS_MAX).map((tile) => [tile, map.closed.has(tile)]),
+    doors: firstWithin([...map.doors], SCENE_DOORS_MAX, 'listed-rows', 'the dashboard').map((tile) => [
+      tile,
+      map.closed.has(tile),
+    ]),
     players: shownPlayers.map(({ player, place }) => figureOf(player, place, map)),
     tables: tablesOf(shownThings, map, watched),
     omitted: players.length - shownPlayers.length + things.length - shownThings.length,

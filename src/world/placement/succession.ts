@@ -19,6 +19,7 @@
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
+import { lastWithin } from '../../base/reached-limits.ts';
 import {
   type Appointment,
   APPOINTMENTS_MAX,
@@ -90,7 +91,7 @@ export function succeeded(
     start,
     isBegun: region.isBegun || start.sequence > 0,
     search: null,
-    appointments: [...region.appointments, appointment].slice(-APPOINTMENTS_MAX),
+    appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),
   };
 }
 

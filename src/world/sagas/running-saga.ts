@@ -4,6 +4,7 @@
 // anything is asked, so that a saga whose code is gone can still be undone.
 import type { ByteReader } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { textWithin } from '../../base/reached-limits.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import {
   REASON_MAX,
@@ -88,7 +89,7 @@ export function begin(definition: Saga, saga: RunningSaga, step: Step): RunningS
     return stepOf(step, args, '');
   } catch (cause) {
     const reason = `faulty-step: ${cause instanceof Error ? cause.message : String(cause)}`;
-    return stepOf(step, NONE, reason.slice(0, REASON_MAX));
+    return stepOf(step, NONE, textWithin(reason, REASON_MAX, 'stored-reason'));
   }
 }
 
@@ -102,7 +103,7 @@ export function note(
   { place, what, reason = '' }: Pick<Happened, 'place' | 'what'> & { readonly reason?: string },
   nowMs: number,
 ): void {
-  const why = reason.length > REASON_MAX ? reason.slice(0, REASON_MAX) : reason;
+  const why = textWithin(reason, REASON_MAX, 'stored-reason');
   const last = history.findLastIndex((each) => each.place === place);
   const before = history[last];
   if (before?.what !== what) history.push({ place, what, atMs: nowMs, lastAtMs: nowMs, times: 1, reason: why });

@@ -7,6 +7,7 @@
 // 3. Whoever waits for a time waits in `timers`, and holds no number that others would have to wait for.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { ForeignDataError } from '../../base/errors.ts';
+import { noteLimit, textWithin } from '../../base/reached-limits.ts';
 import type { Loading } from '../../base/slices.ts';
 import { SERVICE_SESSIONS } from '../../wire/command.ts';
 import {
@@ -191,7 +192,7 @@ export class SagaStates {
     if (step === undefined) return;
     // An operator has seen to it meanwhile.
     if (isUndo && placeToUndo(saga) !== asked.step) return;
-    step.reason = outcome === 'done' ? '' : reason.slice(0, REASON_MAX);
+    step.reason = outcome === 'done' ? '' : textWithin(reason, REASON_MAX, 'stored-reason');
     if (isUndo) {
       // A log that can't tell its answer any more has done it: refusals it can tell.
       const isDone = outcome === 'done' || (outcome === 'failed' && home !== OUTSIDE);
@@ -228,7 +229,10 @@ export class SagaStates {
     const saga = place < 0 ? undefined : this.#toChange(number);
     if (saga === undefined) return false;
     this.timers.cancel(timerOf(number, place));
-    Object.assign(saga.steps[place] ?? {}, { state: 'undone', reason: `by an operator: ${why}`.slice(0, REASON_MAX) });
+    Object.assign(saga.steps[place] ?? {}, {
+      state: 'undone',
+      reason: textWithin(`by an operator: ${why}`, REASON_MAX, 'stored-reason'),
+    });
     note(saga, { place, what: 'skipped', reason: why }, context.nowMs);
     this.#undo(saga, context);
     return true;
@@ -390,6 +394,7 @@ export class SagaStates {
     this.#over.insert({ saga: saga.saga });
     const { oldest } = this.#over;
     if (this.#over.size > REMEMBERED_MAX && oldest !== undefined) {
+      noteLimit('ended-sagas');
       this.#over.delete(oldest.saga);
       this.#sagas.delete(oldest.saga);
     }

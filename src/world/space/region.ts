@@ -12,6 +12,7 @@ import { believed, RemoteClock, type Track } from '../../base/dead-reckoning.ts'
 import { distanceMm, normalPlace } from '../../base/earth.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls.ts';
 import type { Entered } from '../../wire/position-calls.ts';
 import {
@@ -319,7 +320,10 @@ export class Region {
     for (const { player: number, lat, lon, north, east } of motion.avatars) {
       const player = playerId(number);
       if (this.#movers.has(player)) continue;
-      if (!this.#ghosts.has(player) && this.#ghosts.size >= REGION_PLAYERS_MAX) continue;
+      if (!this.#ghosts.has(player) && this.#ghosts.size >= REGION_PLAYERS_MAX) {
+        noteLimit('edge-players');
+        continue;
+      }
       const track = { lat, lon, north, east, atMs };
       this.#showGhost(player, track, nowMs);
       this.#interest.place(player, track, nowMs, true);
@@ -346,7 +350,8 @@ export class Region {
     const known = this.#ghosts.get(player);
     const before = known?.sighted;
     if (before !== undefined && (epoch < before.epoch || (epoch === before.epoch && timeMs < before.timeMs))) return;
-    if (this.#movers.has(player) || (known === undefined && this.#ghosts.size >= REGION_PLAYERS_MAX)) return;
+    if (this.#movers.has(player)) return;
+    if (known === undefined && this.#ghosts.size >= REGION_PLAYERS_MAX) return noteLimit('edge-players');
     const track = { lat, lon, north, east, atMs: sentAtMs - ageMs };
     const follower = new Follower(track, sentAtMs, sentAtMs + unseenMs, followed);
     const footing = new Footing(track, track.atMs, allowedMm);

@@ -5,6 +5,7 @@
 // 1. No two names take the same values.
 // 2. A `.was` applies once. It may stay in the file for ever.
 // 3. If a file can mean two things, the match says so and guesses nothing.
+import { firstWithin } from '../../base/reached-limits.ts';
 
 /** Older names are forgotten. Going back over more renames than this needs a `.was`. */
 const EARLIER_NAMES_MAX = 8;
@@ -78,7 +79,7 @@ function earlierNames(name: string, source: string | undefined, former: FormerNa
   if (source === undefined) return [];
   const all = new Set([source, ...(former.get(source) ?? [])]);
   all.delete(name);
-  return [...all].slice(0, EARLIER_NAMES_MAX);
+  return firstWithin([...all], EARLIER_NAMES_MAX, 'earlier-names');
 }
 
 interface Match extends Pick<MatchedNames, 'sources'> {
