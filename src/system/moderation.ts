@@ -158,6 +158,13 @@ function signOutOthers(state: SigningOut, player: number, by: string): void {
   for (const other of otherCharacters(state, player)) signOutAlone(state, other, by);
 }
 
+/** If a player has too many rows for one answer, it leaves out ended sessions, and never a ban. */
+function listable<Row extends { readonly kind: SanctionKind }>(rows: readonly Row[]): readonly Row[] {
+  if (rows.length <= LISTED_MAX) return rows;
+  const endedLast = rows.toSorted((a, b) => Number(a.kind === 'ended') - Number(b.kind === 'ended'));
+  return firstWithin(endedLast, LISTED_MAX, 'listed-rows', MODERATION);
+}
+
 /** Ends the current sessions of one player. */
 export function signOutAlone(state: SigningOut, player: number, by: string): void {
   const session = state.accounts.sessionAt(state.order);
@@ -337,7 +344,7 @@ const firstCalls = moderationDefinition
     list: call(
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
-        if (player !== null) return firstWithin(list.by('player', player), LISTED_MAX, 'listed-rows', MODERATION);
+        if (player !== null) return listable(list.by('player', player));
         const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
         const newest = others.flat().sort((a, b) => b.change - a.change);
         return firstWithin([...(closed ?? []), ...newest], LISTED_MAX, 'listed-rows', MODERATION);

@@ -386,3 +386,17 @@ test('each refusal that is declared was answered above, and no other', () => {
     }
   }
 });
+
+test("staff see a player's ban, however many sessions the player has ended", () => {
+  const desk = new Desk();
+  const { player } = desk.session('identify', { ...steam, device: null });
+  for (let count = 0; count < 101; count++) {
+    const { session } = desk.session('open', { player, device: device(`phone ${count}`) });
+    const [phone] = desk.proofsOf(player).devices;
+    assert.equal(desk.reason('endDevice', { player, session, number: phone?.number }), 'done');
+  }
+  valueOf(desk.serve('moderation.ban', { player, forMs: 60_000, reason: 'spam', note: '', by: 'mara', report: null }));
+  const listed = valueOf(desk.query(0, 'moderation.list', { player })) as readonly { readonly kind: string }[];
+  assert.equal(listed.length, 100);
+  assert.ok(listed.some(({ kind }) => kind === 'ban'));
+});

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { DOWN_MS, OnDemandLinks, UNUSED_MS, WAITING_BYTES_MAX } from '../../../src/services/links/on-demand-links.ts';
 import { MemoryNetwork } from '../../support/memory-peers.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -76,9 +77,11 @@ test('a node counts as down once a dial has failed, and is linked as soon as it 
   assert.deepEqual([network.linksOf(ONE), one.links.connected(TWO)], [[], true], 'nobody dials it for ever');
 });
 
-test('frames beyond the limit of a link that is being dialled are dropped', () => {
+test('frames beyond the limit of a link that is being dialled are dropped and reported', () => {
+  takeReachedLimits();
   const { clock, one, two } = twoNodes();
   for (const byte of [1, 2, 3]) one.send(byte, WAITING_BYTES_MAX / 2);
   clock.advance(100);
   assert.deepEqual(two.got, [1, 2]);
+  assert.equal(takeReachedLimits()[0]?.limit, 'link-queue');
 });
