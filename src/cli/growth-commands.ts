@@ -35,14 +35,18 @@ export function withWishOptions(command: Command): Command {
 /** Sends the wish, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
 export async function sendWish(
   wish: MapWish,
-  options: WishCommandOptions,
+  options: WishCommandOptions & { readonly keepKeys?: boolean },
   finished: WishOptions['finished'],
 ): Promise<void> {
   const { runWish } = await import('../host/growth/wish-command.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  const { data: folder, json: isJson, wait, timeout = WAIT_MS } = options;
+  const { data: folder, json: isJson, wait, timeout = WAIT_MS, keepKeys: keepsKeys } = options;
   const waitMs = wait ? timeout : 0;
-  process.exitCode = await runWish(wish, { folder, isJson, waitMs, finished }, { terminal: openTerminal(), clock });
+  process.exitCode = await runWish(
+    wish,
+    { folder, isJson, waitMs, finished, keepsKeys },
+    { terminal: openTerminal(), clock },
+  );
 }
 
 interface GatewayOptions extends WishCommandOptions {
@@ -131,6 +135,7 @@ ${WISH_HELP}`,
 
 function drainCommand(node: Command): void {
   withWishOptions(node.command('drain').option('--cancel', 'keep the nodes. Logs that have moved stay moved', false))
+    .option('--keep-keys', 'end no tokens or keys. You must then wipe the drained folder')
     .summary('remove nodes while players play')
     .description('Moves the logs and players of nodes to other nodes, and then removes the nodes from the world.')
     .argument('<name...>', 'the nodes')
@@ -139,6 +144,9 @@ function drainCommand(node: Command): void {
       `
 Each log gets a free running node instead. If there is none, a log with more than three nodes shrinks.
 Otherwise the command refuses, and nothing changes. The node's folder is renamed, and never deleted.
+
+When a machine's last node leaves, the tokens and keys that its folder could forge end. Players stay connected.
+Service keys end if the machine stored data, or if world.key is from before 0.3.0.
 
 Examples:
   bluemarble node drain gate-3

@@ -429,8 +429,8 @@ async function changeMap(
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: WishMessage & { readonly number: number },
 ): Promise<void> {
-  const { wish, running, mayReturn, by = 'operator' } = asked;
-  const facts = { running, code, mayReturn, isRevised: node.status().isRevised };
+  const { wish, running, mayReturn, renewal, by = 'operator' } = asked;
+  const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
   const answer = await node.changeMap((now) => withWish(now, wish, facts), { by: String(by), change: wish.kind });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }

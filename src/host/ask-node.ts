@@ -70,7 +70,7 @@ function isDraining(node: WorldNode): boolean {
 }
 
 export function forSupervisors(
-  { share, maps, read }: Pick<WorldNode, 'share' | 'maps' | 'read'>,
+  { share, maps, read, topology }: Pick<WorldNode, 'share' | 'maps' | 'read' | 'topology'>,
   key: Uint8Array,
 ): ForSupervisors {
   const answers = new Map<string, ToldAnswer>();
@@ -83,7 +83,12 @@ export function forSupervisors(
     });
   }
   // Gateways check the word for players' places, so that word must not open the copies of logs.
-  return { word: supervisorWord(read === undefined ? sharedHalfOf(key) : key), answers };
+  return {
+    get word() {
+      return supervisorWord(read === undefined ? sharedHalfOf(key) : key, topology().salts?.tokens);
+    },
+    answers,
+  };
 }
 
 // What is in the logs of a running world: who is called how, whose land is where. Whichever member of the group answers is good
@@ -93,7 +98,7 @@ export interface CopyReaderOptions {
   /** As it is now. */
   topology(): Topology;
   /** What nodes know the supervisor by, as `Authorization`. */
-  readonly authorization: string;
+  authorization(): string;
 }
 
 export class CopyReader {
@@ -122,7 +127,7 @@ export class CopyReader {
     const last = this.#last.get(group.name);
     const members = nodes.filter(({ id }) => group.members.includes(id));
     for (const node of members.toSorted((a, b) => Number(b.name === last) - Number(a.name === last))) {
-      const bytes = await askNode(node, path, this.#options.authorization);
+      const bytes = await askNode(node, path, this.#options.authorization());
       // Another version of a node may write them otherwise.
       const values = bytes && readable(bytes, (readings) => valuesOf(readings, value));
       if (values === undefined || values.length < queries.length) continue;
@@ -154,7 +159,7 @@ export interface SharesOptions {
   /** As it is now. */
   topology(): Topology;
   /** What nodes know the supervisor by, as `Authorization`. */
-  readonly authorization: string;
+  authorization(): string;
   /** Whose surroundings the pages look at. */
   players(): readonly number[];
   /** `players`: those of the question, in the order of the answer's streets. */
@@ -204,7 +209,7 @@ export class Shares {
         wantsThings: true,
         players: asked,
       });
-      const bytes = plan && (await askNode(plan, `/v1/share?${query}`, authorization));
+      const bytes = plan && (await askNode(plan, `/v1/share?${query}`, authorization()));
       // Its regions are shown as they were where it does not answer, or is of another version.
       const share = bytes && readable(bytes, decodeShare);
       if (share === undefined) return;

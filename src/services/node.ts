@@ -175,6 +175,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
 function finishDrains(setting: NodeSetting, role: NodeRole, map: WorldMap): DrainFinisher {
   const drains = new DrainFinisher({
     self: setting.node,
+    entropy: setting.doors.entropy,
     clock: setting.doors.clock,
     map,
     topology: () => setting.topology,

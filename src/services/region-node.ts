@@ -52,6 +52,7 @@ import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
 import type { ZoneRouting } from './zones/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
+import { logInSecrets } from './topology/salts.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
@@ -348,7 +349,8 @@ function openAccounts(
   setting: NodeSetting,
   parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
 ): Accounts {
-  const { clock, secrets } = setting.doors;
+  const { clock } = setting.doors;
+  const secrets = logInSecrets(setting.doors.secrets, () => setting.topology.salts);
   return new Accounts({
     ...parts,
     clock,
@@ -367,7 +369,8 @@ function openIdentities(
   setting: NodeSetting,
   cache: Cache,
 ): { readonly identities: Identities; readonly browser: BrowserLogIns } {
-  const { clock, entropy, issuers, logger, secrets } = setting.doors;
+  const { clock, entropy, issuers, logger } = setting.doors;
+  const secrets = logInSecrets(setting.doors.secrets, () => setting.topology.salts);
   const logIns = openLogIns(setting);
   const browser = new BrowserLogIns({ clock, entropy, secrets, cache, logIns, issuers });
   return {

@@ -9,6 +9,8 @@ export const MAP = '$map';
 export const TOPOLOGY_CHANGES = 'topology.changes';
 /** A write names its author in a part with this key. Readers of the map ignore that part. */
 export const AUTHOR_PART = 'author';
+/** The part with the salts of signatures. The audit log shows that it changed, but not its values. */
+export const SALTS_PART = 'salts';
 export const NODES_MAX = 2_048;
 /** Released calls refuse higher numbers, and their old entries must replay alike. Number 1,001 is the store's. */
 export const LOG_NUMBER_MAX = 1_000;

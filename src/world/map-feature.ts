@@ -16,6 +16,7 @@ import {
   mapSince,
   type MapWrite,
   writeMap,
+  SALTS_PART,
 } from '../wire/world-map.ts';
 import { command, type Feature, query } from './feature.ts';
 import type { Fact } from '../wire/audit-log.ts';
@@ -82,7 +83,9 @@ function factOf(state: MapState, { to, isWhole, parts }: MapWrite, atMs: number)
   const author = parts.find(({ key }) => key === AUTHOR_PART)?.json ?? '';
   const changed = parts
     .filter(({ key }) => key !== AUTHOR_PART)
-    .map(({ key, json }) => [key, state.parts.get(key)?.json ?? null, json]);
+    .map(({ key, json }) =>
+      key === SALTS_PART ? [key, null, '{"isRenewed":true}'] : [key, state.parts.get(key)?.json ?? null, json],
+    );
   // A whole map may have several pages.
   const key = isWhole ? `${to} ${parts[0]?.key}` : String(to);
   return { of: TOPOLOGY_CHANGES, key, row: { atMs, author, parts: JSON.stringify(changed) } };

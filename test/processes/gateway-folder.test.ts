@@ -10,6 +10,8 @@ import { loadWorldKey } from '../../src/adapters/node/world-key.ts';
 import { connect } from '../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../src/host/machines/far-world.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
+import { issueToken } from '../../src/services/gateway/token.ts';
+import { logInSecrets } from '../../src/services/topology/salts.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { loopbackWorld, NODES, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
 import { valueOf } from '../support/players.ts';
@@ -26,6 +28,29 @@ async function give(node: string, key: string): Promise<unknown> {
   const answer = await fetch(`http://${node}/v1/call/holdings.give?why=test`, { method: 'POST', headers, body });
   const { kind, reason = kind } = (await answer.json()) as { kind: string; reason?: string };
   return reason;
+}
+
+async function resume(node: string, token: string): Promise<unknown> {
+  const socket = new WebSocket(`ws://${node}/v1/ws`);
+  await once(socket, 'open');
+  socket.send(JSON.stringify({ id: 1, call: 'account.resume', args: { token } }));
+  const [{ data }] = (await once(socket, 'message')) as [{ data: string }];
+  socket.close();
+  const { kind, reason = kind } = (JSON.parse(data) as { outcome: { kind: string; reason?: string } }).outcome;
+  return reason;
+}
+
+/** Signs with all that a folder has. */
+function signedIn(folder: string): { readonly token: string; readonly key: string } {
+  const secrets = openSecrets(loadWorldKey(join(folder, 'world.key')));
+  const salts = findWorld(folder)?.topology.salts;
+  return {
+    token: issueToken(
+      logInSecrets(secrets, () => salts),
+      { player: 1, session: 9_000, expiresAtMs: Date.now() + 3_600_000 },
+    ),
+    key: issueKey(secrets, { name: 'me', endsAtMs: 2 ** 50, calls: undefined }, salts),
+  };
 }
 
 test("a gateway's folder serves players, can't operate the world, and is revoked by a drain", { skip }, async (t) => {
@@ -56,9 +81,9 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   t.after(() => client.close());
   valueOf(await client.register({ name: 'ann', password: 'long enough' }));
   valueOf(await client.call('holdings.open', null));
-  assert.equal(await give(addressOf('gate'), await done('key shop --all')), 'done');
-  const secrets = openSecrets(loadWorldKey(join(gateway.data, 'world.key')));
-  const own = issueKey(secrets, { name: 'me', endsAtMs: 2 ** 50, calls: undefined });
+  const shop = await done('key shop --all');
+  assert.equal(await give(addressOf('gate'), shop), 'done');
+  const { key: own, token } = signedIn(gateway.data);
   for (const node of ['gate', 'west']) assert.equal(await give(addressOf(node), own), 'wrong-key');
   assert.match((await gateway.run('key', 'me', '--all')).err, /is a gateway's key/);
   assert.match((await gateway.run('node', 'set', 'west', '--url', 'ws://127.0.0.4')).err, /only lets a gateway/);
@@ -70,8 +95,12 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   await gateway.stop();
   assert.match(await gateway.world.out, /the gateway is drained/);
   await joined();
-  const [drained] = await Promise.all([done('node drain gate --json'), once(gateway.world.process, 'exit')]);
-  assert.match(drained, /"warnings":.*replace-key/s);
+  assert.equal(await resume(addressOf('west'), token), 'done');
+  const [drained] = await Promise.all([gateway.run('node', 'drain', 'gate'), once(gateway.world.process, 'exit')]);
+  assert.equal(drained.code, 0, drained.err);
+  for (const each of [token, signedIn(gateway.data).token])
+    assert.equal(await resume(addressOf('west'), each), 'token-invalid');
+  assert.equal(await give(addressOf('west'), shop), 'done');
   assert.match((await gateway.run('up', ...words())).err, /certificate of gate was revoked/);
 
   // A new certificate doesn't bring the old one back.
@@ -80,6 +109,27 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   await certify();
   await joined();
   assert.match(await askForKey(kept), /was revoked/);
+  assert.equal(await resume(addressOf('gate'), signedIn(first.data).token), 'done');
+  valueOf(await client.call('holdings.mine', null));
+
+  // A machine that stored data could make keys too. A program's own key outlasts its drain.
+  const program = await done('keys add store --may holdings.give --gold-a-day 100');
+  const spare = another();
+  await operator.run('certs', '--topology', 'my.json', '--add', 'spare@127.0.0.5');
+  cpSync(join(operator.project, 'keys/127.0.0.5'), spare.data, { recursive: true });
+  await done('node add spare --host 127.0.0.5 --kind global --no-wait');
+  await until(
+    spare.up('--join', `127.0.0.1:${planned()?.operatorPort}`),
+    (view) => isWhole(view) && view.nodes.length === 8,
+  );
+  const { key: before } = signedIn(spare.data);
+  assert.equal(await give(addressOf('west'), before), 'done');
+  const [left] = await Promise.all([done('node drain spare --json'), once(spare.world.process, 'exit')]);
+  assert.match(left, /All service keys end/);
+  for (const key of [before, signedIn(spare.data).key]) assert.equal(await give(addressOf('gate'), key), 'wrong-key');
+  for (const key of [program, await done('key shop --all')]) assert.equal(await give(addressOf('gate'), key), 'done');
+  await done('call accounts.count');
+  assert.ok(!(await done('audit topology')).includes(planned()?.salts?.tokens ?? ''));
   await waitUntil('the drain is in the audit log', async () => /"revoked gate"/.test(await done('audit topology')));
   assert.match(await done('audit staff'), /topology.add-nodes by gate: .*127.0.0.4/);
 

@@ -73,7 +73,7 @@ test("an operator's drain and a move to another machine revoke a certificate, bu
     for (const [wish, facts] of steps) {
       const next = withWish(now, wish, { running: [], isRevised: true, ...facts });
       assert.ok(typeof next !== 'string', String(next));
-      now = withoutDrained(next, [GATE]);
+      now = withoutDrained(next, [GATE], 'salt');
     }
     return isRevoked(now, { name: 'gate-10', generation: 0 });
   };
@@ -93,7 +93,7 @@ test('a drain says what it leaves to the operator, and keeps a running node with
     const next = withWish(apart, { kind: 'drain-nodes', nodes: [name] }, { running, isRevised });
     return typeof next === 'string' ? next : drainWarnings(next, [name], true).join(' ');
   };
-  assert.match(said('gate-10', true), /^The world.key of gate-10 .*replace-key/);
+  assert.match(said('gate-10', true), /ends no tokens or keys. The world.key of gate-10 .*replace-key/);
   assert.match(said('gate-10', false), /revokes no certificate.*node drain gate-10/);
   assert.match(said('global-2', false), /^Nothing was changed.*Finish the upgrade/);
   assert.match(said('global-2', false, 'global-2'), /history of global-2 isn't handed over/);

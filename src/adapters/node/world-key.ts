@@ -172,8 +172,8 @@ function createKey(file: string, whose: string): Uint8Array {
 // Words that are made of the keys, and travel as `Authorization: Bearer WORD`. They reveal nothing of the key.
 
 /** What a supervisor is known by to the nodes of its world: it opens what they show of their players. */
-export function supervisorWord(worldKey: Uint8Array): string {
-  return createHmac('sha256', worldKey).update(SUPERVISOR_DOMAIN).digest('base64url');
+export function supervisorWord(worldKey: Uint8Array, salt = ''): string {
+  return createHmac('sha256', worldKey).update(SUPERVISOR_DOMAIN).update(salt).digest('base64url');
 }
 
 /** What opens the drills of a page to who has the operator's key. */

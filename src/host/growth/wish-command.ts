@@ -22,6 +22,8 @@ const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows 
 export interface WishOptions extends AskOptions {
   /** How long to wait for the end of the change. 0 returns as soon as the map has the wish. */
   readonly waitMs: number;
+  /** Whether a drain leaves all tokens and keys valid. */
+  readonly keepsKeys?: boolean | undefined;
   /** The sentence for a finished change. */
   readonly finished: string | ((report: Pick<WishReport, 'isChanged' | 'zone'>) => string);
 }
@@ -54,7 +56,7 @@ export async function runWish(wish: MapWish, options: WishOptions, ports: Comman
     for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
     return code;
   };
-  const answer = await sendWish(wish, folder, ports);
+  const answer = await sendWish(wish, options, ports);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
   if (answer.kind === 'refused') {
@@ -88,11 +90,11 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
   return newest?.players === 0 ? newest.shard : `${hub?.shard ?? 'economy'}-${Math.max(1, shards.length) + 1}`;
 }
 
-async function sendWish(wish: MapWish, folder: string, { clock }: CommandPorts): Promise<Heard> {
+async function sendWish(wish: MapWish, { folder, keepsKeys }: WishOptions, { clock }: CommandPorts): Promise<Heard> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {
-    const answer = await askAnySupervisor(folder, { kind: 'wish', wish, by: userName() });
+    const answer = await askAnySupervisor(folder, { kind: 'wish', wish, by: userName(), keepsKeys });
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;

@@ -19,6 +19,12 @@ import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
+import { newSalt } from '../../services/topology/salts.ts';
+import { keyWarnings } from '../../services/map/ended-keys.ts';
+import { systemEntropy } from '../../adapters/node/secrets.ts';
+import { loadWorldKey, staffHalfOf } from '../../adapters/node/world-key.ts';
+import { KEY_FILE } from '../world-folder.ts';
+import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.ts';
 
 /** An operator's question times out after 15 s. */
 const NODE_MS_MAX = 8_000;
@@ -29,6 +35,8 @@ const CHOOSING: readonly MapWish['kind'][] = ['split-zone', 'drain-nodes', 'spre
 /** Says who wants a change, for the audit log. */
 interface Wisher extends Pick<WishFacts, 'mayReturn'> {
   readonly by?: string | undefined;
+  /** Whether a drain leaves all tokens and keys valid. */
+  readonly keepsKeys?: boolean | undefined;
 }
 
 export type WishQuestion =
@@ -40,7 +48,7 @@ export type WishQuestion =
 export type { WishAnswer };
 
 /** What a supervisor sends its node. The node answers with a `MapResult`. */
-export interface WishMessage extends Wisher, Pick<WishFacts, 'running'> {
+export interface WishMessage extends Wisher, Pick<WishFacts, 'running' | 'renewal'> {
   readonly kind: 'wish';
   readonly wish: MapWish;
 }
@@ -65,11 +73,12 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   }
   if (question.kind === 'wish-progress') {
     const now = await world.view();
-    return progressOf(world.topology(), { ...question, wish }, now);
+    return progressOf(world.topology(), { ...question, wish }, now, world.latest?.().statuses);
   }
   const { view } = await askUntilClear(world, (now) => startingNode(wish, now), START_MS_MAX);
   const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  const staffSalt = world.topology().salts?.staff ?? '';
   const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view, question);
   const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
   if (result === undefined) return forwarded(world, question);
@@ -78,7 +87,9 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   const { isChanged, topology } = result;
   const risks = plannedRisks(topology);
   const drained = wish.kind === 'drain-nodes' && question.mayReturn !== true ? wish.nodes : [];
-  const warnings = drainWarnings(topology, drained, world.machines !== undefined);
+  // Keys end at once if the node had left before.
+  const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings(['older-keys']) : [];
+  const warnings = [...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended])];
   const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
 }
@@ -88,7 +99,7 @@ export async function askOwnNode(
   world: WishedWorld,
   wish: MapWish,
   view: WorldView,
-  { by, mayReturn }: Wisher = {},
+  { by, mayReturn, keepsKeys }: Wisher = {},
 ): Promise<MapResult | undefined> {
   const facts = factsOf(view);
   const [node] = world
@@ -98,11 +109,21 @@ export async function askOwnNode(
     .flatMap(({ name }) => (facts.running.includes(name) ? (world.home?.nodeControl(name) ?? []) : []));
   if (node === undefined) return undefined;
   const limit = waitFor(world.clock, NODE_MS_MAX);
-  const message: WishMessage = { kind: 'wish', wish, by, mayReturn, ...facts };
+  const renewal = wish.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
+  const message: WishMessage = { kind: 'wish', wish, by, mayReturn, renewal, ...facts };
   const result = (await Promise.race([node.ask(message), limit.over])) as MapResult | undefined;
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
   return result ?? { kind: 'unavailable' };
+}
+
+/** A world on one machine has one folder, which no drain takes away. */
+function renewalIn({ machines, home }: WishedWorld): WishFacts['renewal'] {
+  if (machines === undefined || home === undefined) return undefined;
+  return {
+    salt: newSalt(systemEntropy),
+    isKeyShared: staffHalfOf(loadWorldKey(`${home.folder}/${KEY_FILE}`)) === undefined,
+  };
 }
 
 /** A publish checks its code against the zones in the map, so it must not begin while a split is being written. */
@@ -168,11 +189,16 @@ function progressOf(
   topology: Topology,
   { wish, revision }: Extract<WishQuestion, { kind: 'wish-progress' }>,
   view: WorldView,
+  statuses: Statuses = new Map(),
 ): WishAnswer {
   if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
   const awaited = awaitedBy(topology, wish, factsOf(view));
   if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };
   const zone = wish.kind === 'split-zone' ? zoneOfSplit(topology, wish) : undefined;
   const problems = problemsOf(view).map(({ text }) => text);
-  return { kind: 'wish-progress', awaited, problems, ...(zone && { zone: zone.name }) };
+  const isRenewed = wish.kind === 'drain-nodes' && awaited.length === 0 && topology.salts !== undefined;
+  const behind = (isRenewed ? nodesWithOldTopology(topology, statuses) : [])
+    .filter((name) => topology.nodes.some((node) => node.name === name))
+    .map((name) => `${name} lacks the latest map, and may still accept old tokens`);
+  return { kind: 'wish-progress', awaited: [...awaited, ...behind], problems, ...(zone && { zone: zone.name }) };
 }

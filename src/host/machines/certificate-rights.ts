@@ -7,6 +7,7 @@ import { hasMap } from '../../services/topology/growth.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineReport } from './machine-questions.ts';
+import { WITHHELD } from '../../services/topology/salts.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -30,14 +31,19 @@ export async function answerHolder(
   const isValid = name !== '' && !isRevoked(topology, holder);
   const storesData = isValid && topology.nodes.some((node) => node.name === name && node.isGateway !== true);
   if (storesData && kind === 'world-key') return { kind, key: here.worldKey() };
-  if (storesData || name === OPERATOR) return here.answer(question);
   // A machine that has left must still learn that its drain is over.
-  if (kind === 'machine') return limitedReport((await here.answer(question)) as MachineReport, isValid);
+  if (kind === 'machine' && name !== OPERATOR) {
+    const report = (await here.answer(question)) as MachineReport;
+    // The report may be newer than the check above, and then has the salts that lock this holder out.
+    const isStillValid = isValid && !isRevoked(report.topology, holder);
+    return storesData && isStillValid ? report : limitedReport(report, isStillValid);
+  }
+  if (storesData || name === OPERATOR) return here.answer(question);
   if (kind === 'wish-progress' && fieldsOf(asked['wish'])['kind'] === 'drain-nodes') return here.answer(question);
   if (!isValid) return { kind: 'refused', sentence: revokedSentence(name), isUsage: true };
   if (kind === 'code' || kind === 'status') return here.answer(question);
-  if (kind === 'wish' && isComingOrGoing(fieldsOf(asked['wish']), name))
-    return here.answer({ ...asked, by: name, mayReturn: true });
+  if (kind === 'wish' && asked['keepsKeys'] !== true && isComingOrGoing(fieldsOf(asked['wish']), name))
+    return here.answer({ ...asked, by: name });
   const sentence = `The certificate of ${name} only lets a gateway join and leave. Use the folder keys/operator, or a machine that stores data.`;
   return { kind: 'refused', sentence, isUsage: true };
 }
@@ -71,7 +77,8 @@ function isComingOrGoing({ kind, nodes, role, joins }: Fields, name: string): bo
 /** The addresses of external services may hold passwords, and a gateway needs no archive. */
 function limitedReport(report: MachineReport, isValid: boolean): MachineReport {
   const { engines, ...topology } = report.topology;
-  if (!isValid) return { ...report, topology, nodes: [], published: undefined, limit: 'revoked' };
+  const withheld = { ...topology, ...(topology.salts && { salts: WITHHELD }) };
+  if (!isValid) return { ...report, topology: withheld, nodes: [], published: undefined, limit: 'revoked' };
   if (engines === undefined || !hasMap(topology)) return { ...report, limit: 'gateway' };
   const { archive: _, ...needed } = engines;
   return { ...report, topology: { ...topology, engines: needed }, limit: 'gateway' };

@@ -24,6 +24,7 @@ import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
 import { KEY_FILE } from '../world-folder.ts';
 import { speakerOf } from './certificate-rights.ts';
+import { areWithheld } from '../../services/topology/salts.ts';
 
 /** A status poll waits just as long for a node. */
 const LOOK_MS_MAX = 400;
@@ -128,7 +129,7 @@ export class Machines {
         const { host } = machine;
         const answer = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : undefined;
         const last = (): MachineReport | undefined => (answerMs > LOOK_MS_MAX ? undefined : this.#lastOf(host, reply));
-        const report = answer?.kind === 'machine' ? this.#completed(answer) : last();
+        const report = answer?.kind === 'machine' ? this.#completed(this.#usable(answer)) : last();
         if (report !== undefined) reports.set(host, report);
         else silences.set(host, silenceOf(reply));
         if (answer?.kind === 'machine') this.#misses.delete(host);
@@ -144,7 +145,7 @@ export class Machines {
     const machine = others[turn % others.length];
     const answer =
       machine && ((await this.#ask(machine, { kind: 'machine' }, LOOK_MS_MAX)) as MachineReport | undefined);
-    return answer?.kind === 'machine' ? answer : undefined;
+    return answer?.kind === 'machine' ? this.#usable(answer) : undefined;
   }
 
   /** Returns `undefined` for a local or unknown node. */
@@ -191,6 +192,15 @@ export class Machines {
       return [machine.host, await this.#ask(machine, question, limitMs)] as const;
     });
     return new Map(await Promise.all(answers));
+  }
+
+  /** Only a machine that has left may adopt a topology without its salts. The others get the map from their nodes. */
+  #usable(report: MachineReport): MachineReport {
+    if (!areWithheld(report.topology.salts)) return report;
+    const here = this.#options.here();
+    const topology = this.#options.topology();
+    const own = topology.nodes.filter(({ name }) => here.includes(name)).map(({ id }) => id);
+    return report.topology.nodes.some(({ id }) => own.includes(id)) ? { ...report, topology } : report;
   }
 
   /** A limited report lacks external services, and this machine must not lose its own by adopting that topology. */

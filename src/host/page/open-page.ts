@@ -52,7 +52,7 @@ export function openBroadcaster(o: {
   readonly build: string;
   readonly isOneProcess?: boolean;
 }): PageBroadcaster {
-  const { folder } = o.world();
+  const key = sharedHalfOf(keyIn(o.world().folder));
   return new PageBroadcaster({
     clock: o.clock,
     topology: () => o.world().topology,
@@ -64,7 +64,7 @@ export function openBroadcaster(o: {
         ...(o.isOneProcess === true && { isOneProcess: true }),
       };
     },
-    authorization: bearer(supervisorWord(sharedHalfOf(keyIn(folder)))),
+    authorization: () => bearer(supervisorWord(key, o.world().topology.salts?.tokens)),
     copies: openCopies(o.world),
   });
 }
@@ -77,9 +77,10 @@ function featuresNow({ folder, file, own }: World): readonly Feature[] {
 
 /** What is in the copies of a running world, for its operator. Throws `StartError` where its key can't be read. */
 export function openCopies(world: () => World): CopyReader {
+  const key = keyIn(world().folder);
   return new CopyReader({
     topology: () => world().topology,
-    authorization: bearer(supervisorWord(keyIn(world().folder))),
+    authorization: () => bearer(supervisorWord(key, world().topology.salts?.tokens)),
   });
 }
 

@@ -48,7 +48,7 @@ export interface BroadcasterOptions {
   /** The nodes whose happenings come by `happened`; absent: all. */
   here?(): readonly string[] | undefined;
   /** What nodes know the supervisor by, as `Authorization`. */
-  readonly authorization: string;
+  authorization(): string;
   readonly copies: CopyReader;
 }
 
@@ -208,7 +208,7 @@ export class PageBroadcaster implements PlayerListener {
         const view = this.#latest?.watch.view.regions.find(({ region }) => region === plan.name);
         return view?.primary === undefined ? id === plan.copies[0] : name === view.primary;
       });
-    const asked = nodes.filter(isPrimary).map((node) => askNode(node, path, this.#options.authorization));
+    const asked = nodes.filter(isPrimary).map((node) => askNode(node, path, this.#options.authorization()));
     return joinedMapAnswers(await Promise.all(asked));
   }
 

@@ -6,7 +6,7 @@
 import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
 import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
-import { loadWholeKey, sharedHalfOf } from '../../adapters/node/world-key.ts';
+import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
 import { rejected } from '../../base/errors.ts';
@@ -25,6 +25,8 @@ import { isOperatorsFolder, operatedWorld, relay, relayedValue } from '../machin
 import type { RelayedCall } from '../machines/relayed-questions.ts';
 import { waitFor } from '../waits.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
+import type { Salts } from '../../services/topology/salts.ts';
+import { withKeptMaps } from '../mapped-world.ts';
 
 /** This is longer than an election, or the restart of a node. */
 const DECIDED_MS_MAX = 20_000;
@@ -239,7 +241,8 @@ export async function serviceKeyOf(
   { folder }: Pick<World, 'folder'>,
   key: Parameters<typeof issueKey>[1],
 ): Promise<string> {
-  if (!isOperatorsFolder(folder)) return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key);
+  if (!isOperatorsFolder(folder))
+    return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key, saltsIn(folder));
   const { name, endsAtMs, calls = null } = key;
   return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
 }
@@ -296,7 +299,7 @@ async function askNode(
 }
 
 /** Signs the call with this folder's `world.key`, and sends it. Returns `undefined` if the node wasn't reached. */
-export function postSigned(
+export async function postSigned(
   folder: string,
   { host, httpPort, isGateway }: NodePlan,
   { call, query, id, body, answerMs }: UnsignedCall,
@@ -304,9 +307,22 @@ export function postSigned(
 ): Promise<StaffAnswer | undefined> {
   const whole = loadWholeKey(`${folder}/${KEY_FILE}`);
   // A gateway could use an operator's key itself. It gets one that only shows where its players are.
-  const secrets = openSecrets(isGateway === true ? sharedHalfOf(whole) : whole);
-  const key = issueKey(secrets, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined });
-  return post(`http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`, { key, id, body }, answerMs);
+  const secrets = openSecrets(isGateway === true ? gatewayKeyOf(whole) : whole);
+  const salts = saltsIn(folder);
+  const key = issueKey(secrets, { name: 'operator', endsAtMs: clock.wallMs() + KEY_MS, calls: undefined }, salts);
+  const answer = await post(
+    `http://${atHost(host, httpPort)}${CALL_PATH}${encodeURI(call)}?${query}`,
+    { key, id, body },
+    answerMs,
+  );
+  // At the end of a drain, this machine and that node get the new salts at different moments.
+  const isWrongKey = answer?.kind === 'rejected' && answer.reason === 'wrong-key';
+  return isWrongKey && saltsIn(folder) !== undefined ? { kind: 'unavailable', retryAfterMs: AGAIN_MS } : answer;
+}
+
+function saltsIn(folder: string): Salts | undefined {
+  const world = operatedWorld(folder);
+  return world && withKeptMaps(world).topology.salts;
 }
 
 function requestOf({ call, args, id, ...said }: Sent, answerMs: number): UnsignedCall {

@@ -49,6 +49,7 @@ export function openOutsideCalls(
   return new OutsideCalls({
     ...options,
     secrets: isLimitedGateway(setting, setting.node) ? { ...secrets, staff: null } : secrets,
+    salts: () => setting.topology.salts,
     logger,
     rows,
     get regions() {

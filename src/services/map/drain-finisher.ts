@@ -4,12 +4,13 @@
 // It has a timer only while a node is draining.
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
-import type { Clock } from '../../runtime/ports.ts';
+import type { Clock, Entropy } from '../../runtime/ports.ts';
 import { mapGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
 import { withoutDrained } from './drained-nodes.ts';
 import { isDrained } from './unfinished-changes.ts';
 import type { WorldMap } from './world-map.ts';
+import { newSalt } from '../topology/salts.ts';
 
 const LOOK_MS = 500;
 /** The removal closes the node's links. Before that, its supervisor stops it, and it sends its players elsewhere. */
@@ -18,6 +19,7 @@ const LEAVE_MS = 3_000;
 export interface DrainFinisherOptions {
   readonly self: NodeId;
   readonly clock: Clock;
+  readonly entropy: Entropy;
   readonly map: Pick<WorldMap, 'change' | 'watch'>;
   topology(): Topology;
   leads(group: string): boolean;
@@ -66,6 +68,7 @@ export class DrainFinisher {
     const leaving = [...this.#drainedSinceMs].flatMap(([id, sinceMs]) => (nowMs - sinceMs >= LEAVE_MS ? [id] : []));
     if (this.#isChanging || leaving.length === 0) return;
     this.#isChanging = true;
-    void map.change((now) => withoutDrained(now, leaving)).finally(() => (this.#isChanging = false));
+    const salt = newSalt(this.#o.entropy);
+    void map.change((now) => withoutDrained(now, leaving, salt)).finally(() => (this.#isChanging = false));
   }
 }

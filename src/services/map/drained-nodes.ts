@@ -23,6 +23,7 @@ import {
 } from './unfinished-changes.ts';
 import type { WishFacts, WishKind } from './wish-kind.ts';
 import { withRevoked } from '../topology/revocations.ts';
+import { afterLateRevocation, afterRemoval, endedBy, keyWarnings, withEndedKeys } from './ended-keys.ts';
 
 export interface DrainNodes {
   readonly kind: 'drain-nodes';
@@ -46,11 +47,14 @@ export const drainNodes: WishKind<DrainNodes> = {
     const revokes = facts.isRevised === true && facts.mayReturn !== true;
     const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
     const marked = now.nodes.map((node) =>
-      nodes.includes(node.name) ? { ...withHandOver(now, node, facts), ...marks } : node,
+      nodes.includes(node.name)
+        ? { ...withHandOver(now, revokes ? withEndedKeys(node, facts) : node, facts), ...marks }
+        : node,
     );
     // A gateway that has drained itself still has its certificate.
     const gone = nodes.filter((name) => revokes && !isKnown(name));
-    const next = withoutDraining({ ...withRevoked(now, gone), nodes: marked }, facts);
+    const revoked = afterLateRevocation(now, withRevoked(now, gone), facts);
+    const next = withoutDraining({ ...revoked, nodes: marked }, facts);
     return typeof next === 'string' ? next : (majorityFault(now, next, facts) ?? next);
   },
   awaited(now, { nodes }) {
@@ -88,21 +92,23 @@ export const cancelDrain: WishKind<CancelDrain> = {
 };
 
 /** Removes those of these nodes that hold nothing any more. It remembers their names, so a repeated drain succeeds. */
-export function withoutDrained(now: Topology, ids: readonly NodeId[]): Topology {
+export function withoutDrained(now: Topology, ids: readonly NodeId[], salt: string): Topology {
   const gone = now.nodes.filter((node) => ids.includes(node.id) && isDrained(now, node));
   if (gone.length === 0) return now;
   const names = gone.map(({ name }) => name);
   const drained = [...(now.drained ?? []).filter((name) => !names.includes(name)), ...names].slice(-DRAINED_MAX);
   const revoked = gone.filter((node) => node.losesCertificate === true).map(({ name }) => name);
-  return { ...withRevoked(now, revoked), nodes: now.nodes.filter((node) => !gone.includes(node)), drained };
+  const nodes = now.nodes.filter((node) => !gone.includes(node));
+  return afterRemoval({ ...withRevoked(now, revoked), nodes, drained }, gone, salt);
 }
 
 /** Says what the drain of these nodes leaves to the operator. `now` has the wish. */
 export function drainWarnings(now: Topology, names: readonly string[], isApart: boolean): readonly string[] {
   const leaving = now.nodes.filter(({ name }) => names.includes(name));
   const early = leaving.filter(({ losesCertificate }) => losesCertificate !== true);
-  const hosts = new Set(now.nodes.filter(({ isDraining }) => isDraining !== true).map(({ host }) => host));
-  const keyed = isApart ? leaving.filter(({ host }) => !hosts.has(host)) : [];
+  const staying = now.nodes.filter(({ isDraining }) => isDraining !== true);
+  const hosts = new Set(staying.map(({ host }) => host));
+  const keyed = isApart ? leaving.filter(({ host, endsKeys }) => endsKeys === undefined && !hosts.has(host)) : [];
   const storing = early.filter(({ isGateway }) => isGateway !== true);
   const named = (nodes: readonly NodePlan[], between = ', '): string => nodes.map(({ name }) => name).join(between);
   return [
@@ -111,7 +117,8 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
     storing.length > 0 &&
       `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble audit player 1\` reports no gap.`,
     keyed.length > 0 &&
-      `The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble replace-key --certs keys\`.`,
+      `This drain ends no tokens or keys. The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble replace-key --certs keys\`.`,
+    ...keyWarnings(endedBy(leaving, staying)),
   ].filter((warning) => warning !== false);
 }
 
@@ -127,7 +134,13 @@ function withHandOver(now: Topology, node: NodePlan, { isRevised }: WishFacts): 
   return { ...node, handsOver: held.map(({ number }) => number) };
 }
 
-function unmarked({ isDraining: _, losesCertificate: _loses, handsOver: _logs, ...node }: NodePlan): NodePlan {
+function unmarked({
+  isDraining: _,
+  losesCertificate: _loses,
+  endsKeys: _ends,
+  handsOver: _logs,
+  ...node
+}: NodePlan): NodePlan {
   return node;
 }
 

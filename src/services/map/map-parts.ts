@@ -3,7 +3,7 @@
 // `world-map.ts` calls it. The map leaves out what differs between machines or must change without a majority: engines,
 // lost members and rewinds. A log's features count only for a log that the reader doesn't know yet.
 import { tileName } from '../../base/zone-tiles.ts';
-import type { MapPart } from '../../wire/world-map.ts';
+import { type MapPart, SALTS_PART } from '../../wire/world-map.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -45,14 +45,22 @@ export function withParts(now: Topology, changed: readonly MapPart[], revision: 
   const { storeWanted: _wanted, storeChange: _change, ...lasting } = now;
   // Releases before 0.3.0 can't read this list, even if it's empty.
   const revoked = itemsOf('revoked');
-  return parseTopology({ ...lasting, ...parts.get(WORLD), ...lists, ...(revoked.length > 0 && { revoked }), revision });
+  return parseTopology({
+    ...lasting,
+    ...parts.get(WORLD),
+    ...parts.get(SALTS_PART),
+    ...lists,
+    ...(revoked.length > 0 && { revoked }),
+    revision,
+  });
 }
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange, revoked = [] } = topology;
+  const { store, storeWanted, storeChange, revoked = [], salts } = topology;
   return new Map<string, Fields>([
     [WORLD, { retired, highest, drained, store, storeWanted, storeChange }],
+    ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),

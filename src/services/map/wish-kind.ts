@@ -15,6 +15,8 @@ export interface WishFacts {
   readonly isRevised?: boolean | undefined;
   /** Whether a gateway drains itself. It keeps its certificate for its next start. */
   readonly mayReturn?: boolean | undefined;
+  /** Lets a drain end tokens and keys. `isKeyShared` means that gateways have the whole `world.key`. */
+  readonly renewal?: { readonly salt: string; readonly isKeyShared: boolean } | undefined;
 }
 
 export interface WishKind<Wish> {

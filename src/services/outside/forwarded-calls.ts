@@ -33,9 +33,11 @@ export function withForwardedCalls(setting: NodeSetting, askHere: Ask): Ask {
 }
 
 /** `who` asks each gateway with a key from the shared half. That key opens nothing else. */
-function isAboutOwnPlayers({ doors }: NodeSetting, { call, confirms, key }: OutsideCall): boolean {
+function isAboutOwnPlayers({ doors, topology }: NodeSetting, { call, confirms, key }: OutsideCall): boolean {
   return (
-    call === WHEREABOUTS && confirms === undefined && readKey({ ...doors.secrets, staff: null }, key) !== undefined
+    call === WHEREABOUTS &&
+    confirms === undefined &&
+    readKey({ ...doors.secrets, staff: null }, key, topology.salts) !== undefined
   );
 }
 

@@ -27,7 +27,7 @@ import { listed } from '../map/unfinished-changes.ts';
 import { isZone, namedRegions } from '../topology/growth.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
-import { type CallerKey, readCallerKey } from './caller-key.ts';
+import { type CallerKey, ProvenKeys, readCallerKey } from './caller-key.ts';
 import { Looks } from './looks.ts';
 import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
 import type { RowCalls } from './row-calls.ts';
@@ -36,6 +36,7 @@ import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
 import { followRow, type Hop, withZoneNamed } from './zone-hops.ts';
+import type { Salts } from '../topology/salts.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -62,6 +63,7 @@ export interface OutsideCallsOptions {
   readonly regions: readonly RegionPlan[];
   readonly zones?: Gathering | undefined;
   readonly secrets: Secrets;
+  readonly salts?: () => Salts | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly survey: GatewayParts['survey'];
@@ -97,6 +99,7 @@ export class OutsideCalls {
   readonly #looks: Looks;
   readonly #waiting: WaitingGuard;
   readonly #paces = new CallPaces();
+  readonly #proven = new ProvenKeys();
 
   constructor(options: OutsideCallsOptions) {
     this.#o = options;
@@ -113,9 +116,13 @@ export class OutsideCalls {
     const { clock, secrets } = this.#o;
     if (isTooDeep(asked.args)) return refused('bad-arguments', `args must have at most ${JSON_DEPTH_MAX} levels`);
     const own = readCallerKey(secrets, asked.key);
+    const salts = this.#o.salts?.();
+    if (own !== undefined && salts?.areNumbersKnown === true && !this.#proven.has(secrets, own))
+      return refused('wrong-key', 'a drain has ended this key: make another with `bluemarble keys renew`');
     if (own !== undefined) return this.#askedByOwnKey(own, asked);
-    const key = readKey(secrets, asked.key);
-    if (key === undefined) return refused('wrong-key', 'this world did not make this key');
+    const key = readKey(secrets, asked.key, salts);
+    const orEnded = salts?.staff ? ', or a drain has ended it' : '';
+    if (key === undefined) return refused('wrong-key', `this world did not make this key${orEnded}`);
     if (key.endsAtMs <= clock.wallMs())
       return refused('wrong-key', `the key of ${key.name} has ended: make another with \`bluemarble key\``);
     if (key.calls !== undefined) return this.#askedByService(key, asked);

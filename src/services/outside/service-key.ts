@@ -6,6 +6,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
 import { seal, unseal } from '../gateway/token.ts';
+import { keySigner, type Salts } from '../topology/salts.ts';
 
 /** Beside the first bytes of tokens and slips, which are signed with the same key. */
 const KEY_VERSION = 5;
@@ -23,19 +24,19 @@ export interface ServiceKey {
   readonly calls: readonly string[] | undefined;
 }
 
-export function issueKey(secrets: Secrets, { name, endsAtMs, calls }: ServiceKey): string {
+export function issueKey(secrets: Secrets, { name, endsAtMs, calls }: ServiceKey, salts?: Salts): string {
   const writer = new ByteWriter()
     .u8(KEY_VERSION)
     .text(name)
     .varint(endsAtMs)
     .u8(calls === undefined ? 1 : 0);
   for (const call of calls ?? []) writer.text(call);
-  return seal(secrets.staff ?? secrets, writer.finish());
+  return seal(keySigner(secrets, salts), writer.finish());
 }
 
-/** `undefined` for any text that `issueKey` did not make with this world's key. */
-export function readKey(secrets: Secrets, text: string): ServiceKey | undefined {
-  const facts = unseal(secrets.staff ?? secrets, text, KEY_BYTES_MAX);
+/** `undefined` for any text that `issueKey` did not make with this world's key and salts. */
+export function readKey(secrets: Secrets, text: string, salts?: Salts): ServiceKey | undefined {
+  const facts = unseal(keySigner(secrets, salts), text, KEY_BYTES_MAX);
   if (facts === undefined) return undefined;
   try {
     const reader = new ByteReader(facts);

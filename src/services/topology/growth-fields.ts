@@ -8,7 +8,8 @@ import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/gateway-list.ts';
 import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
-import { boolean, integer, list, nullable, object, type Schema, text } from '../../wire/schema.ts';
+import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { FORGEABLE } from './salts.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
 export const TILES_MAX = 100_000;
@@ -43,6 +44,7 @@ const OF_WORLD: Schemas = {
   drained: list(text(1, 32), DRAINED_MAX),
   // Each name has had a node ID of its own.
   revoked: list(object({ name: text(1, 32), below: count }), 65_535),
+  salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),
@@ -58,6 +60,8 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     isDraining: boolean(),
     isGivenUp: boolean(),
     losesCertificate: boolean(),
+    endsKeys: oneOf(FORGEABLE),
+    isBesideData: boolean(),
     handsOver: list(log, LOG_NUMBER_MAX),
     replaces: list(node, REPLACED_IDS_MAX),
   },

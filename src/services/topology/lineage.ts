@@ -19,6 +19,7 @@ import {
   withLogFeatures,
 } from './topology.ts';
 import { withZoneFeatures } from './zone-features.ts';
+import { areWithheld } from './salts.ts';
 
 export type Lineage =
   | { readonly kind: 'same' | 'earlier' | 'later' }
@@ -189,7 +190,7 @@ export class KnownTopology {
   learn(reported: unknown): readonly NodeId[] | undefined {
     const given = parsed(reported);
     if (given === undefined || lineageOf(this.#now, given).kind !== 'earlier') return undefined;
-    if (isAcrossRestore(this.#now, given)) return undefined;
+    if (isAcrossRestore(this.#now, given) || areWithheld(given.salts)) return undefined;
     const later = withHistory(given, this.#now);
     if (!later.nodes.some(({ id }) => id === this.#self)) return undefined;
     const gone = goneSince(this.#now, later).map(({ id }) => id);

@@ -17,6 +17,7 @@ import type { MappedTile, TakenArea, WantedMove } from './tile-plans.ts';
 import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
+import type { Forgeable, Salts } from './salts.ts';
 
 const DEGREE = 10_000_000;
 const HALF_GLOBE: number = 180 * DEGREE;
@@ -76,6 +77,10 @@ export interface NodePlan {
   readonly isGivenUp?: boolean;
   /** Whether the end of the drain revokes the node's certificate. */
   readonly losesCertificate?: boolean;
+  /** What ends if this draining node is the last to leave its machine. */
+  readonly endsKeys?: Forgeable;
+  /** Whether this gateway's folder also has the data and the key of a drained node. */
+  readonly isBesideData?: boolean;
   /** The logs whose audit history this draining node has yet to hand over. */
   readonly handsOver?: readonly number[];
   /** The last IDs that this node had before `replace`, once the world has a map. */
@@ -211,6 +216,8 @@ export interface Topology {
   readonly drained?: readonly string[];
   /** The revoked certificates: those of each name whose generation is lower than `below`. */
   readonly revoked?: readonly { readonly name: string; readonly below: number }[];
+  /** Part of every signature, once a drain has removed a machine. */
+  readonly salts?: Salts;
   /** The nodes with a copy of the CRDT store. The default is all nodes with a copy of a region. */
   readonly store?: readonly NodeId[];
   /** The nodes that the CRDT store is changing to. Only commands write it. */

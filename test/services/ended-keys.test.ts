@@ -1,0 +1,94 @@
+// Which tokens and keys a drain ends, and which outlast it.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { openSecrets, systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { ByteWriter } from '../../src/base/bytes.ts';
+import { nodeId } from '../../src/base/id.ts';
+import { seal } from '../../src/services/gateway/token.ts';
+import { withoutDrained } from '../../src/services/map/drained-nodes.ts';
+import type { WishFacts } from '../../src/services/map/wish-kind.ts';
+import { withWish } from '../../src/services/map/wishes.ts';
+import { makeCallerKey, ProvenKeys, readCallerKey } from '../../src/services/outside/caller-key.ts';
+import { issueKey, readKey } from '../../src/services/outside/service-key.ts';
+import { KnownTopology } from '../../src/services/topology/lineage.ts';
+import { WITHHELD } from '../../src/services/topology/salts.ts';
+import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
+import { gatewayPlans } from '../support/growing-world.ts';
+
+const seed = seedTopology({ world: 'seed' });
+const added = gatewayPlans(nodeId(10), 3).map((plan, at) => ({
+  ...plan,
+  ...[
+    { name: 'alone', host: 'one', isGateway: true },
+    { name: 'beside', host: 'two', isGateway: true },
+    { name: 'data', host: 'two' },
+  ][at],
+}));
+const world: Topology = { ...seed, nodes: [...seed.nodes, ...added], highest: { node: 12, log: 104 } };
+/** A key from before 0.3.0. */
+const secrets = openSecrets(new Uint8Array(32).fill(1));
+
+function drained(now: Topology, name: string, facts: Partial<WishFacts> = {}): Topology {
+  const all = { running: [], isRevised: true, renewal: { salt: 'late', isKeyShared: false }, ...facts };
+  const next = withWish(now, { kind: 'drain-nodes', nodes: [name] }, all);
+  assert.ok(typeof next !== 'string', String(next));
+  const nodes = next.nodes.map(({ handsOver: _, ...node }) => node);
+  return withoutDrained(
+    { ...next, nodes },
+    added.map(({ id }) => id),
+    name,
+  );
+}
+
+test("a gateway's drain ends only tokens, and a repeat ends nothing", () => {
+  const after = drained(world, 'alone');
+  assert.deepEqual(after.salts, { tokens: 'alone', staff: '', areNumbersKnown: false });
+  assert.deepEqual(drained(after, 'alone').salts, after.salts);
+});
+
+test("with a key from before 0.3.0, a gateway's drain ends service keys too", () => {
+  const { salts } = drained(world, 'alone', { renewal: { salt: 'late', isKeyShared: true } });
+  const key = { name: 'shop', endsAtMs: 1, calls: undefined };
+  assert.equal(readKey(secrets, issueKey(secrets, key), salts), undefined);
+  assert.deepEqual(readKey(secrets, issueKey(secrets, key, salts), salts), key);
+  assert.equal(salts?.areNumbersKnown, false);
+});
+
+test('keys end when the last node leaves a machine that stored data', () => {
+  const half = drained(world, 'data');
+  assert.equal(half.salts, undefined);
+  assert.deepEqual(drained(half, 'beside').salts, { tokens: 'beside', staff: 'beside', areNumbersKnown: true });
+});
+
+test('nothing ends during an upgrade or when a gateway stops, until an operator drains it again', () => {
+  for (const facts of [{ isRevised: false }, { mayReturn: true }]) {
+    const left = drained(world, 'alone', facts);
+    assert.deepEqual([left.salts, drained(left, 'alone').salts?.tokens], [undefined, 'late']);
+  }
+  assert.equal(drained(world, 'alone', { renewal: undefined }).salts, undefined);
+});
+
+test('a node refuses a topology whose salts are withheld', () => {
+  const known = new KnownTopology({ ...world, revision: 1 }, nodeId(1));
+  const later = { ...drained(world, 'alone'), revision: 2 };
+  assert.equal(known.learn({ ...later, salts: WITHHELD }), undefined);
+  assert.deepEqual(known.learn(later), [10]);
+});
+
+test("the world's key and the log's number don't make a caller's key again", () => {
+  const proven = new ProvenKeys();
+  const passes = (text: string): boolean | undefined => {
+    const key = readCallerKey(secrets, text);
+    return key && proven.has(secrets, key);
+  };
+  const remade = (number: number, secretBytes: number): string =>
+    `bm_${seal(secrets, new ByteWriter().u8(16).text('mara').varint(number).raw(new Uint8Array(secretBytes)).finish())}`;
+  const { text, number } = makeCallerKey(secrets, systemEntropy, 'mara');
+  assert.deepEqual([text, remade(number, 0), remade(number, 16), remade(0, 0)].map(passes), [
+    true,
+    false,
+    false,
+    undefined,
+  ]);
+});
