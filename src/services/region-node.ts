@@ -53,6 +53,7 @@ import type { ZoneRouting } from './zones/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { logInSecrets } from './topology/salts.ts';
+import { IssuedKeys } from './outside/issued-keys.ts';
 
 type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 
@@ -295,7 +296,8 @@ function openGateway(
   const visits = new Visits({ clock, node: self, calls, mayRest: () => isSparse(setting.topology) });
   const live = openLiveQueries(setting, { calls, regional, presences, survey }, zones);
   const sanctions = openSanctions(setting, { clock, calls });
-  const outside = openOutsideCalls(setting, { calls, guard: accounts.guard, clock, survey, shards, profiles, zones });
+  const keys = { guard: accounts.guard, issued: new IssuedKeys(setting, asked) };
+  const outside = openOutsideCalls(setting, { calls, ...keys, clock, survey, shards, profiles, zones });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
     isDraining: () => setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),

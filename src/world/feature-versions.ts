@@ -13,6 +13,7 @@ import { ZONES } from '../wire/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
 import type { Skip } from '../wire/hangs.ts';
+import { ISSUED_KEYS } from '../wire/issued-keys.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -52,7 +53,7 @@ export const LOG_RULES: readonly string[] = [
 ];
 
 /** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
-const JOINED_NAMES: readonly string[] = [MAP, ZONES, HUB_MARK];
+const JOINED_NAMES: readonly string[] = [MAP, ZONES, HUB_MARK, ISSUED_KEYS];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {

@@ -12,6 +12,7 @@ import { mapFeature } from './map-feature.ts';
 import { argsOf } from './replies.ts';
 import { hubMark } from './shards/hub-mark.ts';
 import { zonesFeature } from './zones/zones-feature.ts';
+import { issuedKeysFeature } from './issued-keys-feature.ts';
 
 export const RULES_JOIN = 'rules.join';
 
@@ -23,7 +24,12 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
 );
 
 /** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
-export const joinedFeatures: readonly Feature[] = [hubMark, mapFeature as Feature, zonesFeature as Feature];
+export const joinedFeatures: readonly Feature[] = [
+  hubMark,
+  mapFeature as Feature,
+  zonesFeature as Feature,
+  issuedKeysFeature as Feature,
+];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */
 export function rulesAskedBy(command: CommandEnvelope, inForce: FeatureVersions): FeatureVersions | InvalidInputError {

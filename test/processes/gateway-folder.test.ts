@@ -5,7 +5,7 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { openSecrets } from '../../src/adapters/node/secrets.ts';
+import { openSecrets, systemEntropy } from '../../src/adapters/node/secrets.ts';
 import { loadWorldKey } from '../../src/adapters/node/world-key.ts';
 import { connect } from '../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../src/host/machines/far-world.ts';
@@ -24,8 +24,11 @@ const GATE = 'gate@127.0.0.4';
 
 async function give(node: string, key: string): Promise<unknown> {
   const headers = { authorization: `Bearer ${key}`, 'idempotency-key': 'first' };
-  const body = JSON.stringify({ player: 1, gold: 5, items: [] });
-  const answer = await fetch(`http://${node}/v1/call/holdings.give?why=test`, { method: 'POST', headers, body });
+  const args = { player: 1, gold: 5, items: [] };
+  const isOfProgram = key.startsWith('bm_');
+  const path = isOfProgram ? 'calls/holdings.give' : 'call/holdings.give?why=test';
+  const body = JSON.stringify(isOfProgram ? { args, why: 'test' } : args);
+  const answer = await fetch(`http://${node}/v1/${path}`, { method: 'POST', headers, body });
   const { kind, reason = kind } = (await answer.json()) as { kind: string; reason?: string };
   return reason;
 }
@@ -49,7 +52,7 @@ function signedIn(folder: string): { readonly token: string; readonly key: strin
       logInSecrets(secrets, () => salts),
       { player: 1, session: 9_000, expiresAtMs: Date.now() + 3_600_000 },
     ),
-    key: issueKey(secrets, { name: 'me', endsAtMs: 2 ** 50, calls: undefined }, salts),
+    key: issueKey(secrets, { name: 'me', endsAtMs: 2 ** 50, calls: undefined }, salts, systemEntropy),
   };
 }
 
@@ -112,36 +115,40 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   assert.equal(await resume(addressOf('gate'), signedIn(first.data).token), 'done');
   valueOf(await client.call('holdings.mine', null));
 
-  // A machine that stored data could make keys too. A program's own key outlasts its drain.
+  // A machine that stored data could make keys too. Issued keys outlast its drain.
   const program = await done('keys add store --may holdings.give --gold-a-day 100');
-  const spare = another();
-  await operator.run('certs', '--topology', 'my.json', '--add', 'spare@127.0.0.5');
-  cpSync(join(operator.project, 'keys/127.0.0.5'), spare.data, { recursive: true });
-  await done('node add spare --host 127.0.0.5 --kind global --no-wait');
+  const extra = another();
+  const made = await operator.run('certs', '--topology', 'my.json', '--add', 'extra@127.0.0.5');
+  assert.equal(made.code, 0, made.err);
+  cpSync(join(operator.project, 'keys/127.0.0.5'), extra.data, { recursive: true });
+  await done('node add extra --host 127.0.0.5 --kind global --no-wait');
   await until(
-    spare.up('--join', `127.0.0.1:${planned()?.operatorPort}`),
+    extra.up('--join', `127.0.0.1:${planned()?.operatorPort}`),
     (view) => isWhole(view) && view.nodes.length === 8,
   );
-  const { key: before } = signedIn(spare.data);
+  const { key: before } = signedIn(extra.data);
   assert.equal(await give(addressOf('west'), before), 'done');
-  const [left] = await Promise.all([done('node drain spare --json'), once(spare.world.process, 'exit')]);
-  assert.match(left, /All service keys end/);
-  for (const key of [before, signedIn(spare.data).key]) assert.equal(await give(addressOf('gate'), key), 'wrong-key');
-  for (const key of [program, await done('key shop --all')]) assert.equal(await give(addressOf('gate'), key), 'done');
+  const [left] = await Promise.all([done('node drain extra --json'), once(extra.world.process, 'exit')]);
+  assert.match(left, /from before 0.3.0/);
+  for (const key of [before, signedIn(extra.data).key]) assert.equal(await give(addressOf('gate'), key), 'wrong-key');
+  for (const key of [program, shop, await done('key shop --all')])
+    assert.equal(await give(addressOf('gate'), key), 'done');
   await done('call accounts.count');
   assert.ok(!(await done('audit topology')).includes(planned()?.salts?.tokens ?? ''));
   await waitUntil('the drain is in the audit log', async () => /"revoked gate"/.test(await done('audit topology')));
   assert.match(await done('audit staff'), /topology.add-nodes by gate: .*127.0.0.4/);
 
   // The gateway joins a restored world from a new folder.
+  await done('backup later');
   await gateway.stop();
   await Promise.all(machines.map((machine) => machine.stop()));
   for (const [at, { data }] of [...machines, gateway].entries()) {
     rmSync(data, { recursive: true });
     cpSync(join(operator.project, `keys/127.0.0.${at + 1}`), data, { recursive: true });
   }
-  const restored = ['--world', 'world.ts', '--topology', 'my.json', '--backup', join(operator.project, 'saved')];
+  const restored = ['--world', 'world.ts', '--topology', 'my.json', '--backup', join(operator.project, 'later')];
   for (const [at, machine] of machines.entries()) machine.up(...restored, '--only', NODES[at] ?? '');
   await until(first.world, ({ nodes }) => nodes.filter(({ condition }) => condition === 'up').length === 6);
   await joined();
+  assert.deepEqual([await give(addressOf('west'), before), await give(addressOf('west'), shop)], ['wrong-key', 'done']);
 });

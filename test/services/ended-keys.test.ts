@@ -10,7 +10,7 @@ import { withoutDrained } from '../../src/services/map/drained-nodes.ts';
 import type { WishFacts } from '../../src/services/map/wish-kind.ts';
 import { withWish } from '../../src/services/map/wishes.ts';
 import { makeCallerKey, ProvenKeys, readCallerKey } from '../../src/services/outside/caller-key.ts';
-import { issueKey, readKey } from '../../src/services/outside/service-key.ts';
+import { claimOfKey, issueKey, readKey } from '../../src/services/outside/service-key.ts';
 import { KnownTopology } from '../../src/services/topology/lineage.ts';
 import { WITHHELD } from '../../src/services/topology/salts.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -53,6 +53,14 @@ test("with a key from before 0.3.0, a gateway's drain ends service keys too", ()
   assert.equal(readKey(secrets, issueKey(secrets, key), salts), undefined);
   assert.deepEqual(readKey(secrets, issueKey(secrets, key, salts), salts), key);
   assert.equal(salts?.areNumbersKnown, false);
+});
+
+test("a service key's secret adds no call, and `replace-key` ends even a recorded key", () => {
+  const key = { name: 'shop', endsAtMs: 1, calls: ['shop.grant'] };
+  const text = issueKey(secrets, key, undefined, systemEntropy);
+  assert.deepEqual([readKey(secrets, text), claimOfKey(secrets, text)], [key, key]);
+  assert.equal(claimOfKey(openSecrets(new Uint8Array(32).fill(2)), text), undefined);
+  for (const other of ['', '?', issueKey(secrets, key)]) assert.equal(claimOfKey(secrets, other), undefined);
 });
 
 test('keys end when the last node leaves a machine that stored data', () => {

@@ -3,7 +3,7 @@
 // The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
 // an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same
 // ID, on another node if there is one.
-import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
+import { digest, openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
 import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/world-key.ts';
@@ -27,6 +27,7 @@ import { waitFor } from '../waits.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
 import { withKeptMaps } from '../mapped-world.ts';
+import { type IssuedKey, NOTE_KEY } from '../../wire/issued-keys.ts';
 
 /** This is longer than an election, or the restart of a node. */
 const DECIDED_MS_MAX = 20_000;
@@ -212,8 +213,24 @@ export async function makeKey(
   if (world === undefined) return EXIT_NOT_DONE;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const key = await serviceKeyOf(world, { name, endsAtMs, calls: isOperator ? undefined : calls });
+  if (world.here !== undefined && !(await isRecorded(world, { digest: digest(key), endsAtMs }, clock)))
+    terminal.note(NOT_RECORDED);
   printResult(terminal, isJson, { name, calls: isOperator ? 'all' : calls, endsAtMs, key }, [key]);
   return 0;
+}
+
+const NOT_RECORDED =
+  "The key works, but the world couldn't record it, so a drain may end it. For a lasting key, run this again when `bluemarble status` shows no problem.\n";
+
+/** Tries each node only once, because a stopped world must get its keys too. */
+async function isRecorded({ folder, topology }: World, key: IssuedKey, clock: Clock): Promise<boolean> {
+  const call = requestOf({ call: NOTE_KEY, args: JSON.stringify(key), region: undefined, id: newId() }, ANSWER_MS_MAX);
+  const untilMs = clock.monotonicMs() + DECIDED_MS_MAX;
+  for (const node of topology.nodes.filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true)) {
+    if ((await askNode(folder, node, call, clock))?.kind === 'done') return true;
+    if (clock.monotonicMs() >= untilMs) break;
+  }
+  return false;
 }
 
 function faultOf({ name, calls, isOperator }: Omit<KeyWish, 'days'>): string | undefined {
@@ -242,7 +259,7 @@ export async function serviceKeyOf(
   key: Parameters<typeof issueKey>[1],
 ): Promise<string> {
   if (!isOperatorsFolder(folder))
-    return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key, saltsIn(folder));
+    return issueKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), key, saltsIn(folder), systemEntropy);
   const { name, endsAtMs, calls = null } = key;
   return String(await relayedValue(folder, { kind: 'relay-service-key', name, endsAtMs, calls }, NEAR_MS_MAX));
 }

@@ -8,7 +8,7 @@ import type { WishFacts } from './wish-kind.ts';
 
 const WARNINGS = {
   'service-keys':
-    'All service keys end, because a drained machine could forge them. Make new ones with `bluemarble key`.',
+    'Service keys that the world has not recorded end, such as those from before 0.3.0. Make new ones with `bluemarble key`.',
   'older-keys':
     'Keys of people and programs from before 0.3.0 end too. Make new ones with `bluemarble keys renew NAME`. Newer keys keep working.',
 } as const;

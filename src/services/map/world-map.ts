@@ -246,18 +246,7 @@ export class WorldMap {
   }
 
   #ask<Args, Value>(mode: 'command' | 'query', call: ServiceCall<Args, Value>, args: Args): Promise<Outcome<Value>> {
-    const group = mapGroupOf(this.#o.topology())?.number;
-    if (group === undefined || this.#isStopped) return Promise.resolve({ kind: 'uncertain' });
-    const body = serviceRequest(mode, call, args);
-    return new Promise((resolve) => {
-      this.#o.route().ask({
-        group,
-        mode,
-        body,
-        deadlineMs: ASK_DEADLINE_MS,
-        answer: (answer) => resolve(outcomeOf(answer, call.shape.value)),
-      });
-    });
+    return this.#isStopped ? Promise.resolve({ kind: 'uncertain' }) : askMapGroup(this.#o, mode, call, args);
   }
 
   #hintAll(): void {
@@ -288,6 +277,27 @@ export class WorldMap {
       this.#pollLater();
     });
   }
+}
+
+/** Makes a service's call in the log that keeps the map. */
+export function askMapGroup<Args, Value>(
+  way: Pick<WorldMapOptions, 'topology' | 'route'>,
+  mode: 'command' | 'query',
+  call: ServiceCall<Args, Value>,
+  args: Args,
+): Promise<Outcome<Value>> {
+  const group = mapGroupOf(way.topology())?.number;
+  if (group === undefined) return Promise.resolve({ kind: 'uncertain' });
+  const body = serviceRequest(mode, call, args);
+  return new Promise((resolve) => {
+    way.route().ask({
+      group,
+      mode,
+      body,
+      deadlineMs: ASK_DEADLINE_MS,
+      answer: (answer) => resolve(outcomeOf(answer, call.shape.value)),
+    });
+  });
 }
 
 /** Adds what a world records when it gets its map. */

@@ -37,6 +37,8 @@ import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
 import { APPROVE, WaitingGuard } from './waiting-guard.ts';
 import { followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
+import { NOTE_KEY } from '../../wire/issued-keys.ts';
+import type { IssuedKeys } from './issued-keys.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -63,6 +65,7 @@ export interface OutsideCallsOptions {
   readonly regions: readonly RegionPlan[];
   readonly zones?: Gathering | undefined;
   readonly secrets: Secrets;
+  readonly issued?: IssuedKeys;
   readonly salts?: () => Salts | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -113,19 +116,23 @@ export class OutsideCalls {
   }
 
   async #answer(asked: OutsideCall): Promise<StaffAnswer> {
-    const { clock, secrets } = this.#o;
+    const { clock, secrets, issued } = this.#o;
     if (isTooDeep(asked.args)) return refused('bad-arguments', `args must have at most ${JSON_DEPTH_MAX} levels`);
     const own = readCallerKey(secrets, asked.key);
     const salts = this.#o.salts?.();
     if (own !== undefined && salts?.areNumbersKnown === true && !this.#proven.has(secrets, own))
       return refused('wrong-key', 'a drain has ended this key: make another with `bluemarble keys renew`');
     if (own !== undefined) return this.#askedByOwnKey(own, asked);
-    const key = readKey(secrets, asked.key, salts);
+    const current = readKey(secrets, asked.key, salts);
+    const found = current === undefined && salts?.staff && issued ? await issued.find(asked.key) : done(current);
+    if (found.kind !== 'done') return found;
+    const key = found.value;
     const orEnded = salts?.staff ? ', or a drain has ended it' : '';
     if (key === undefined) return refused('wrong-key', `this world did not make this key${orEnded}`);
     if (key.endsAtMs <= clock.wallMs())
       return refused('wrong-key', `the key of ${key.name} has ended: make another with \`bluemarble key\``);
     if (key.calls !== undefined) return this.#askedByService(key, asked);
+    if (asked.call === NOTE_KEY && issued !== undefined) return issued.note(asked.args);
     return this.#askedByStaff(asked, { by: asked.by || key.name, scope: key.name, keyNumber: 0 });
   }
 
