@@ -100,6 +100,11 @@ export function withinBudget<Result, Given = undefined>(
   }
 }
 
+/** Whether `withinBudget` is running a rule. */
+export function isWithinBudget(): boolean {
+  return runningRule !== '';
+}
+
 function runOut(): void {
   if (runningLimit === undefined) {
     stepsLeft = UNLIMITED;

@@ -4,7 +4,6 @@
 import { relative } from 'node:path';
 import type { Command } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { announceHangs } from '../adapters/node/watchdog.ts';
 import type { News } from '../dev/development.ts';
 import { EXIT_HELP, folder, PORT, wholeNumber } from './options.ts';
 import { DEV_FOLDER } from './running-dev.ts';
@@ -55,11 +54,10 @@ ${EXIT_HELP}`,
 
 async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {
   const { Development } = await import('../dev/development.ts');
+  const { watchDevHangs } = await import('../dev/dev-hangs.ts');
+  const { catchStrayFaults } = await import('../adapters/node/stray-faults.ts');
   const terminal = openTerminal();
-  announceHangs(
-    `Look for a slow regular expression. End this process with \`kill -9 ${process.pid}\`, and correct the rule. ` +
-      'If the next start hangs too, add --reset.',
-  );
+  watchDevHangs(data, process.pid);
   const ended = Promise.withResolvers<number>();
   let address = '';
   const development = new Development({
@@ -77,8 +75,10 @@ async function run(file: string, { port, page, data, reset: isAnew, json: isJson
       process.exit(EXIT_FAULT);
     },
   });
-  for (const event of ['uncaughtException', 'unhandledRejection'])
-    process.on(event, (cause: unknown) => development.strayed(cause));
+  catchStrayFaults({
+    ofStudio: (cause) => development.showStray(cause),
+    ofEngine: (cause) => development.strayed(cause),
+  });
   const undo = terminal.onStop(() => ended.resolve(0));
   let closePage: (() => Promise<void>) | undefined;
   try {

@@ -4,6 +4,9 @@ import { systemClock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { type AskOptions, EXIT_HELP, withData, withJson } from './options.ts';
 
+/** Shells report this code after Ctrl-C. */
+const EXIT_INTERRUPTED = 130;
+
 interface SkipOptions extends AskOptions {
   readonly untilPublish: boolean;
   readonly acceptLoss: boolean;
@@ -29,6 +32,16 @@ ${EXIT_HELP}`,
     .action(async (rule: string, { data: folder, json: isJson, untilPublish, acceptLoss }: SkipOptions) => {
       const { runSkip } = await import('../host/hangs/skip-command.ts');
       const ports = { clock: systemClock, terminal: openTerminal() };
-      process.exitCode = await runSkip({ kind: 'skip', rule, untilPublish, acceptLoss }, { folder, isJson }, ports);
+      const undo = ports.terminal.onStop(() => {
+        ports.terminal.note(
+          'Interrupted. The skip may be unfinished, and nodes may be down. Run the same command again.\n',
+        );
+        process.exit(EXIT_INTERRUPTED);
+      });
+      process.exitCode = await runSkip(
+        { kind: 'skip', rule, untilPublish, acceptLoss },
+        { folder, isJson },
+        ports,
+      ).finally(undo);
     });
 }

@@ -21,7 +21,7 @@ import {
 import { movedBy } from '../host/topology-file.ts';
 import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
-import { findWorld, KEY_FILE, publishWorld, type World } from '../host/world-folder.ts';
+import { DEV_WORLD, findWorld, KEY_FILE, publishWorld, type World } from '../host/world-folder.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
@@ -33,9 +33,10 @@ import type { LogIns } from '../wire/log-ins.ts';
 import type { Feature } from '../world/feature.ts';
 
 import { type NodeId, nodeId } from '../base/id.ts';
+import { trackedLogIns } from '../adapters/node/stray-faults.ts';
+import { keptSkips } from '../host/code/kept-skips.ts';
+import type { Skip } from '../wire/hangs.ts';
 
-/** The name of all of them. */
-const DEV_WORLD = 'dev';
 const SEGMENT_BYTES = 256 * 1_024;
 const CHECKPOINTS_KEPT = 2;
 /** Of a digest: enough to tell saved files apart. */
@@ -137,7 +138,12 @@ export class DevFolder {
 
   /** By which other services players log in, by the code of then. */
   logInsOf(digest: string): LogIns {
-    return isCodeKept(this.path, digest) ? keptLogIns(this.path, digest) : {};
+    return isCodeKept(this.path, digest) ? trackedLogIns(keptLogIns(this.path, digest)) : {};
+  }
+
+  /** Returns the skips that `bluemarble skip` has stored here. */
+  skips(): readonly Skip[] {
+    return keptSkips(codeFolder(this.path));
   }
 
   /** The next run goes on with this save. */

@@ -155,7 +155,11 @@ export class DevWorld {
   }
 
   #start({ topology, file }: Save): void {
-    const studio = { ...this.#code.begin(), logIns: (digest: string) => this.#o.folder.logInsOf(digest) };
+    const studio = {
+      ...this.#code.begin(),
+      logIns: (digest: string) => this.#o.folder.logInsOf(digest),
+      skips: () => this.#o.folder.skips(),
+    };
     const features = this.#code.featuresOf(file.digest);
     for (const plan of topology.nodes) {
       const given = { topology, features, studio, node: plan.id, doors: this.#doorsOf(plan, topology) };

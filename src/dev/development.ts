@@ -135,8 +135,13 @@ export class Development {
   /** What nobody caught: of the author's, it's shown, and the world goes on. */
   strayed(cause: unknown): void {
     const isTheirs = cause instanceof Error && authorsPlace(cause.stack ?? '') !== undefined;
-    if (isTheirs) this.#threw('code outside of rules', cause);
+    if (isTheirs) this.showStray(cause);
     else this.#o.fail(cause);
+  }
+
+  /** Shows an error of work that the author's code left running. */
+  showStray(cause: unknown): void {
+    this.#threw('code outside of rules', cause);
   }
 
   #worldIn(folder: DevFolder): DevWorld {

@@ -57,6 +57,8 @@ import { SkipDesk } from './hangs/skip-desk.ts';
 import { hangText } from './status/hanging-rules.ts';
 
 const LOOK_EVERY_MS = 1_000;
+/** A start that nobody watches fails once an entry has hung for so long. */
+const UNWATCHED_HANG_MS_MAX = 10_000;
 const STALE_MS = 5_000;
 /** Followers learn of the last commit with the next heartbeat. */
 const LEVEL_MS_MAX = 5_000;
@@ -147,7 +149,13 @@ export class Run {
       ...(here === undefined ? { giveUp: (names) => this.#giveUp(names) } : {}),
     });
     const facts = (): readonly NodeFacts[] => this.#supervisor.facts;
-    this.#hangs = new HangWatch({ folder, clock: doors.clock, facts, found: (node, hang) => this.#hung(node, hang) });
+    this.#hangs = new HangWatch({
+      folder,
+      clock: doors.clock,
+      facts,
+      found: (node, hang) => this.#hung(node, hang),
+      lasts: (node, hang) => this.#stillHangs(node, hang, options.forMs !== undefined),
+    });
     this.#skips = new MachineSkips({
       folder,
       topology: now,
@@ -319,7 +327,7 @@ export class Run {
 
   /** Of all nodes, in the order of the topology. */
   #facts(): readonly NodeFacts[] {
-    const { facts } = this.#hangs;
+    const facts = this.#skips.withUnfinished(this.#hangs.facts);
     if (this.#apart === undefined) return facts;
     // The place of a node that ran here may be on another machine by now.
     const all = [...facts.filter(({ name }) => isHere(this.#world, name)), ...this.#apart.machines.facts];
@@ -333,7 +341,7 @@ export class Run {
       folder: this.#world.folder,
       report: () => {
         const { topology, own, stock, published } = this.#world;
-        const { facts: nodes } = this.#hangs;
+        const nodes = this.#skips.withUnfinished(this.#hangs.facts);
         const inHand = this.#inHand.work;
         return {
           kind: 'machine',
@@ -497,6 +505,12 @@ export class Run {
     this.#hasHung = true;
     this.#happened('broken', `${node}: ${hangText(this.#world.topology, hang)}`);
     if (this.#watch === undefined) this.#openEyes();
+  }
+
+  #stillHangs(node: string, hang: Hang, isUnwatched: boolean): void {
+    this.#skipDesk?.skipIfQuery(hang).catch((cause: unknown) => this.#failed(cause));
+    if (isUnwatched && hang.forMs >= UNWATCHED_HANG_MS_MAX)
+      this.#supervisor.failStart(`${node} can't start: ${hangText(this.#world.topology, hang)}.`);
   }
 
   #notify({ node, kind, words }: ProcessEvent): void {

@@ -37,7 +37,7 @@ export class Supervisor {
   /** The node that each process runs. A successor has the same name and another ID. */
   readonly #plans = new Map<string, NodePlan>();
   #isStopped = false;
-  #checkStart: () => void = () => {};
+  #checkStart: (fault?: string) => void = () => {};
   #cancelStart: () => void = () => {};
 
   constructor(options: SupervisorOptions) {
@@ -75,13 +75,17 @@ export class Supervisor {
           if (this.#options.awaitsOperator?.() !== true) settle(this.#lateness());
         });
       }
-      this.#checkStart = () => {
-        const fault = this.#startFault();
+      this.#checkStart = (fault = this.#startFault()) => {
         if (fault !== undefined) settle(fault);
         else if (this.#areOthersUp()) settle(undefined);
       };
       for (const nodeControl of this.#nodeControls.values()) nodeControl.start();
     });
+  }
+
+  /** Makes `start` reject with this sentence, unless it has ended. */
+  failStart(sentence: string): void {
+    this.#checkStart(sentence);
   }
 
   /** Stops and forgets every node that isn't among these. Resolves when they are gone. */

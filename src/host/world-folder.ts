@@ -486,3 +486,6 @@ function ownOf(value: unknown): OwnFeatures | undefined {
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
+
+/** The name of every world that `bluemarble dev` runs. */
+export const DEV_WORLD = 'dev';

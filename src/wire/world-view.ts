@@ -29,6 +29,8 @@ export interface NodeFacts {
   readonly isSlow?: boolean | undefined;
   /** The rule that it hangs in, or has ended in. */
   readonly hang?: Hang | undefined;
+  /** The rule whose skip has begun, and hasn't ended for this node. */
+  readonly unfinishedSkip?: string | undefined;
 }
 
 export interface NodeView extends NodeFacts {

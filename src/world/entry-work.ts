@@ -525,7 +525,7 @@ export class EntryWork {
 }
 
 /** Features with tables give each rule its budget themselves. A studio's other features get one here. */
-function needsBudget(feature: Feature): boolean {
+export function needsBudget(feature: Feature): boolean {
   return feature.tables === undefined && isOwnFeature(feature);
 }
 

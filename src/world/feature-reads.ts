@@ -4,7 +4,7 @@
 // An exception in a read costs that read, whoever wrote the feature.
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import { useStepLimits, withinBudget } from '../base/step-budget.ts';
+import { type StepLimits, useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/command.ts';
 import { HELD_GOODS, heldGoods } from '../wire/held-goods.ts';
 import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
@@ -13,7 +13,7 @@ import { FIND_PLAYED } from '../wire/played.ts';
 import { PREVIEW } from '../wire/preview.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
-import type { EntryWork, Fault } from './entry-work.ts';
+import { type EntryWork, type Fault, needsBudget } from './entry-work.ts';
 import { Faults } from './faults.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
@@ -28,7 +28,7 @@ import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replie
 import { homeElsewhere, type Shards } from './shards/state.ts';
 import { ReducingLimits } from './step-limits.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
-import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
+import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -68,10 +68,15 @@ export class FeatureReads {
     return zones.read(query, () => this.#readOrRefuse(query, index, timeMs), index);
   }
 
-  #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
+  /** Returns the previous limits. */
+  #useLimits(timeMs: number): StepLimits {
     this.#overruns.expire(timeMs);
     this.#limits.begin(this.#overruns.reducedRules(timeMs), () => this.#overruns, timeMs);
-    const outerLimits = useStepLimits(this.#limits);
+    return useStepLimits(this.#limits);
+  }
+
+  #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
+    const outerLimits = this.#useLimits(timeMs);
     beginRun(this.#o.here.number, 0, 0, 0);
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
@@ -146,10 +151,20 @@ export class FeatureReads {
     const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;
     if (feature.due === undefined) return unsaidMs;
     try {
-      return feature.due(state);
+      return needsBudget(feature) ? this.#countedDue(part, lastMs) : feature.due(state);
     } catch (cause) {
       this.#report(`${feature.name}.due`, cause, part);
       return unsaidMs;
+    }
+  }
+
+  #countedDue({ feature, state }: Part, lastMs: number): number | undefined {
+    const rule = `${feature.name}.due`;
+    const outerLimits = this.#useLimits(lastMs);
+    try {
+      return duringCall(rule, 0, () => withinBudget(rule, () => feature.due?.(state)));
+    } finally {
+      useStepLimits(outerLimits);
     }
   }
 

@@ -9,12 +9,15 @@ import { troublesOf } from '../../src/wire/troubles.ts';
 import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
 import { loopbackWorld, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
-import { runCommand } from '../support/program.ts';
+import { PROGRAM, runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, promote, until, up, type Up, upSmall } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 import { isWhole } from '../support/world-on-machines.ts';
 import { holderOf } from '../../src/adapters/node/data-folder.ts';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { freeBasePort } from '../support/free-base-port.ts';
 
 async function begin(t: TestContext, source: string): Promise<{ world: Up; file: string; ann: Speaker }> {
   const file = join(studioFolder(t), 'world.ts');
@@ -87,10 +90,7 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
   await bob('local.shout');
   await waitUntil('the next event is handled', async () => (await bob('shared.count')) === 10);
 
-  const counted = ann('shared.count', POISON);
-  await named(world, /shared\.count \(a query of \w+, player/);
-  await run(world, ['skip', 'shared.count']);
-  assert.equal(await counted, 'faulty-call');
+  assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await bob('shared.count'), 10);
 
   writeFileSync(file, hangingWorld(CORRECTED));
@@ -167,6 +167,45 @@ test(
     await end(world, 'SIGTERM');
   },
 );
+
+test('a stray rejection and a hanging query need no operator, and a timed start names a hung entry', async (t) => {
+  const { world, ann } = await begin(t, hangingWorld(`word === 'stray' ? void Promise.reject(word) : ${FAULTY}`));
+  assert.equal(await ann('shared.say', 'stray'), 1);
+  const log = join(world.folder, 'global-1', 'log.jsonl');
+  await waitUntil('the node reports it', () => readFileSync(log, 'utf8').includes('async-code-threw'));
+  assert.equal(await ann('shared.count', POISON), 'faulty-call');
+  assert.equal(await ann('shared.say'), 2);
+  assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
+
+  ann('shared.say', POISON).catch(() => undefined);
+  await named(world, /shared\.say \(entry/);
+  await end(world, 'SIGTERM');
+  assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble skip shared\.say`/);
+});
+
+test('dev keeps its data after a hung entry is skipped', async (t) => {
+  const [file, folder, port] = [join(studioFolder(t), 'world.ts'), folderOf(t), await freeBasePort()];
+  let text = '';
+  const start = (check: string) => {
+    writeFileSync(file, hangingWorld(check));
+    const child = spawn(process.execPath, [...PROGRAM, 'dev', file, '--data', folder, '--port', String(port)]);
+    t.after(() => child.kill('SIGKILL'));
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (part) => (text += String(part)));
+    return () => child.kill('SIGKILL') && once(child, 'exit');
+  };
+  const kill = start(FAULTY);
+  const ann = await speaker(t, await waitUntil('dev runs', () => /ws:\S+\d/.exec(text)?.[0]));
+  assert.equal(await ann('shared.say'), 1);
+  const poisoned = ann('shared.say', POISON);
+  await waitUntil('dev names the command', () => text.includes("bluemarble skip 'shared.say' --data"));
+  await kill();
+  const { out, err } = await runCommand(['skip', 'shared.say', '--data', folder]);
+  assert.match(out + err, /Skipped shared\.say.*`bluemarble dev /s);
+  const killAgain = start(CORRECTED);
+  assert.equal(await poisoned, 'faulty-call');
+  assert.equal(await ann('shared.say'), 2);
+  await killAgain();
+});
 
 const onMachines = { skip: whyNoLoopbackMachines || untilNight };
 

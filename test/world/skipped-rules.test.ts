@@ -9,6 +9,7 @@ import { onlyThese } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedCopies } from '../support/asked-copies.ts';
 import { AskedGroup, START_MS } from '../support/asked-group.ts';
+import { countStep, REDUCED_STEPS_MAX } from '../../src/base/step-budget.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
 const RUN = { log: 2, index: 2, term: 1, timeMs: START_MS, rule: 'smith.melt', player: 7, event: 0 };
@@ -95,4 +96,27 @@ test("a skip in a convergent feature costs one player's calls, or one event", (c
   }
   assert.throws(() => copies.ask(1, 7, 'notes.note'), /skipped it/);
   assert.throws(() => copies.emit(1, rang, null, 7), /skipped it/);
+});
+
+test('a skipped query is a faulty call for its player, and works for others', async (context) => {
+  context.after(() => skipInReads(new Set()));
+  await simulate(world({ smith: smith.queries({ price: () => 3 }) }, { stock: [] }), async (game) => {
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    skipInReads(new Set([skipKey('smith.price', ann.player)]));
+    await assert.rejects(ann.smith.price().orThrow(), { reason: 'faulty-call' });
+    assert.equal(await bob.smith.price().orThrow(), 3);
+  });
+});
+
+test('a hand-written due has a name for the watchdog, and a budget that shrinks after overruns', () => {
+  const look = watchdog();
+  let [rule, steps] = ['', 0];
+  const due = (): never => {
+    ({ rule } = look());
+    for (steps = 0; ; steps++) countStep();
+  };
+  const { tables: _, ...plain } = world({ smith }).find(({ name }) => name === 'smith') ?? assert.fail();
+  const { machine } = createVersionedMachine({ ...onlyThese([{ ...plain, due }]), failed() {} }, HERE);
+  for (let round = 0; round < 8; round++) machine.dueMs?.(START_MS);
+  assert.deepEqual([rule, steps], ['smith.due', REDUCED_STEPS_MAX]);
 });

@@ -77,6 +77,15 @@ export function isFromAsyncCode(cause: unknown): cause is Error {
     );
 }
 
+/** Whether an error came out of a studio's function that Node.js itself called, such as a timer's. */
+export function isFromCallback(cause: unknown): boolean {
+  const stack = cause instanceof Error ? String(cause.stack) : '';
+  // A stack that was cut may hide our own code.
+  if (stack.split(/^ +at /m).length > Error.stackTraceLimit) return false;
+  const files = [...stack.matchAll(STACK_FRAME)].map(([, , name = '']) => name);
+  return inserted.has(files.findLast((name) => !name.startsWith('node:')) ?? '');
+}
+
 /** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
 function treeOf(text: string, isTyped: boolean, parse: typeof Parser.parse): object | undefined {
   try {

@@ -22,6 +22,7 @@ import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from './publish.ts';
 import { StartError } from './start-error.ts';
 import { CONTENTS, type Contents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
+import { asStudioWork } from './stray-faults.ts';
 
 /** Absent if the code read no file, or if an earlier release kept it. */
 const READS = 'reads.json';
@@ -217,7 +218,9 @@ function loadFrom(home: string): Exports {
   const hooks = registerHooks(hooksFor(home, files));
   guardRules();
   try {
-    return atApiLevel(apiLevel, () => withReader(reader, () => load(pathOf(home, first)))) as Exports;
+    return atApiLevel(apiLevel, () =>
+      withReader(reader, () => asStudioWork(() => load(pathOf(home, first)))),
+    ) as Exports;
   } finally {
     hooks.deregister();
   }

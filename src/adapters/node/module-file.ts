@@ -13,6 +13,7 @@ import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
 import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutSave } from './import-trace.ts';
 import { withReader } from './routed-reads.ts';
 import { StartError } from './start-error.ts';
+import { asStudioWork } from './stray-faults.ts';
 
 const loadAtOnce: (path: string) => unknown = createRequire(import.meta.url);
 
@@ -77,7 +78,8 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const endWatch = trace.watchRequires();
   guardRules();
   try {
-    const exports = (await withReader(recorder, () => import(trace.entry))) as Readonly<Record<string, unknown>>;
+    const loading = withReader(recorder, () => asStudioWork(() => import(trace.entry)));
+    const exports = (await loading) as Readonly<Record<string, unknown>>;
     // An asynchronous read may lead to further reads.
     await nextTurn();
     const [sources, reads] = [trace.sources(), recorder.finish()];

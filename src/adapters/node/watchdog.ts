@@ -10,6 +10,8 @@ import { hasFile, readJson, removeFile } from './process-files.ts';
 
 /** Backups leave out files with this ending. */
 const NOTE = 'running-rule.tmp';
+/** Stands for the rule's name in the advice of `announceHangs`. */
+export const HANGING_RULE = '{rule}';
 const LOOK_EVERY_MS = 100;
 const SLOW_MS = 1_000;
 const ANNOUNCE_MS = 3_000;
@@ -29,10 +31,8 @@ function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
   const { log, index, term, timeMs, player, event } = now;
   const rule = Buffer.from(names.slice(now.rule, names.indexOf(0, now.rule))).toString();
-  if (file === undefined) {
-    if (forMs === ${ANNOUNCE_MS} && rule !== '') writeSync(2, rule + " doesn't return. " + advice + '\\n');
-    return;
-  }
+  if (advice !== undefined && forMs === ${ANNOUNCE_MS} && rule !== '')
+    writeSync(2, rule + " doesn't return. " + advice.replace('${HANGING_RULE}', () => rule) + '\\n');
   const isRecurring = index > 0 && event === 0 && (player === ${NO_CALLER} || now.call !== now.rule);
   const run = { log, index, term, timeMs, rule, player: Math.max(0, player), event };
   writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
@@ -41,7 +41,7 @@ function write(forMs) {
 for (let last = 0, forMs = 0; ; ) {
   Atomics.wait(never, 0, 0, ${LOOK_EVERY_MS});
   const run = marks[MARK.run];
-  const wasNoted = forMs > 0 && file !== undefined;
+  const wasNoted = forMs > 0;
   forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
   last = run;
   if (forMs >= ${SLOW_MS}) marks[MARK.slowRun] = run;
@@ -65,13 +65,14 @@ export function startWatchdog(folder: string, finished: (entry: EntryName) => vo
   startWatching({ file: `${folder}/${NOTE}`, supervisor }, finished);
 }
 
-/** Prints the name of a hanging rule, and then `advice`. A process without a supervisor calls this instead. */
-export function announceHangs(advice: string): void {
-  startWatching({ advice }, () => {});
+/** Like `startWatchdog`, for a process without a supervisor. It also prints a hanging rule's name, and then `advice`. */
+export function announceHangs(folder: string, advice: string, finished: (entry: EntryName) => void): void {
+  removeHang(folder);
+  startWatching({ file: `${folder}/${NOTE}`, advice }, finished);
 }
 
 function startWatching(
-  task: { readonly file: string; readonly supervisor: number | undefined } | { readonly advice: string },
+  task: { readonly file: string; readonly supervisor?: number | undefined; readonly advice?: string },
   finished: (entry: EntryName) => void,
 ): void {
   const marks = new Float64Array(new SharedArrayBuffer(MARK_COUNT * Float64Array.BYTES_PER_ELEMENT));

@@ -15,6 +15,7 @@ import { logsOf } from '../../services/map/unfinished-changes.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { OutcomeRun } from '../../wire/outcomes.ts';
+import { majority } from '../../base/quorum.ts';
 
 const SLOW_ENTRIES = 'slow-entries.json';
 /** Older ones have their recorded outcomes by now. */
@@ -30,6 +31,15 @@ export function holderNames(topology: Topology, { log, index }: EntryName): read
   const plan = index === 0 ? undefined : logsOf(topology).find(({ number }) => number === log);
   const holders = plan === undefined ? [] : holdersOf(plan).filter((id) => topology.lost?.includes(id) !== true);
   return holders.map((id) => nodeName(topology, id));
+}
+
+/** While a log changes its members, the former and the next ones could each go on alone. So both need a majority. */
+export function areMostCopies(topology: Topology, { log }: EntryName, nodes: readonly string[]): boolean {
+  return logsOf(topology)
+    .filter(({ number }) => number === log)
+    .flatMap((plan) => ['copies' in plan ? plan.copies : plan.members, ...(plan.wanted ? [plan.wanted] : [])])
+    .map((ids) => ids.filter((id) => topology.lost?.includes(id) !== true).map((id) => nodeName(topology, id)))
+    .every((voters) => voters.filter((name) => nodes.includes(name)).length >= majority(voters.length));
 }
 
 export function hasFinished(nodeFolder: string, { groups, regions, world }: Topology, entry: EntryName): boolean {

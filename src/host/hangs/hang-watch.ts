@@ -20,6 +20,8 @@ export interface HangWatchOptions {
   facts(): readonly NodeFacts[];
   /** It's called once for each new hang of a node. */
   found(node: string, hang: Hang): void;
+  /** It's called at each look while the hang lasts. */
+  lasts?(node: string, hang: Hang): void;
 }
 
 export class HangWatch {
@@ -84,6 +86,7 @@ export class HangWatch {
     const before = this.#hangs.get(name)?.hang;
     this.#hangs.set(name, { hang, troubledAtMs: this.#o.clock.monotonicMs() });
     if (before === undefined || !isSameRun(before, hang)) this.#o.found(name, hang);
+    this.#o.lasts?.(name, hang);
   }
 }
 

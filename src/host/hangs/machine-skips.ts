@@ -1,6 +1,6 @@
 // Performs the steps of a skip on one machine: it checks the copies, stops their nodes, stores the skip and starts them.
 //
-// `skipping.ts` sends each step to all machines. A machine that missed a skip takes it from the others' reports.
+// `skipping.ts` sends each step to all machines. A machine that missed a skip takes it once most copies have it.
 // Invariant: a node that was stopped for a skip stays down until the skip is stored or given up.
 import { isAcrossRestore } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -15,6 +15,7 @@ import type { MachineReport } from '../machines/machine-questions.ts';
 import type { NodeProcess } from '../node-process.ts';
 import { hasFinished, holderNames } from './finished-entries.ts';
 import { acceptAhead } from './node-skips.ts';
+import { storedSkips } from './stored-skips.ts';
 
 const STEPS = ['check', 'stop', 'store', 'give-up'] as const;
 
@@ -49,7 +50,9 @@ export interface MachineSkipsOptions {
 
 export class MachineSkips {
   readonly #o: MachineSkipsOptions;
-  readonly #stopped = new Set<string>();
+  /** The rule for which each node was stopped. */
+  readonly #stopped = new Map<string, string>();
+  #unfinished: readonly Skip[] = [];
   #all: readonly Skip[];
   #last: Promise<unknown> = Promise.resolve();
 
@@ -70,18 +73,27 @@ export class MachineSkips {
     return performed;
   }
 
-  /** Returns the skips that other machines have, and this one lacks. */
-  #missingFrom(reports: ReadonlyMap<string, MachineReport> | undefined): readonly Skip[] {
-    const mine = this.#o.topology();
-    const ours = [...trustedReports(mine, reports).values()].filter(({ topology }) => !isAcrossRestore(mine, topology));
-    return missingSkips(
-      this.#all,
-      ours.flatMap(({ skips = [] }) => skips),
-    );
+  /** The skips that too few copies had at the latest `catchUp`, and that a reachable copy lacked. */
+  get unfinished(): readonly Skip[] {
+    return this.#unfinished;
   }
 
+  /** Adds to each node's facts the skip that it waits for. */
+  withUnfinished<Facts extends Pick<NodeFacts, 'name' | 'unfinishedSkip'>>(nodes: readonly Facts[]): readonly Facts[] {
+    return nodes.map((facts) => {
+      const isHeld = (skip: Skip): boolean => holderNames(this.#o.topology(), skip).includes(facts.name);
+      const unfinishedSkip = this.#stopped.get(facts.name) ?? this.#unfinished.find(isHeld)?.rule;
+      return unfinishedSkip === undefined ? facts : { ...facts, unfinishedSkip };
+    });
+  }
+
+  /** Takes the skips that most copies have. If fewer have one, the others may have finished its entry since. */
   async catchUp(reports: ReadonlyMap<string, MachineReport> | undefined): Promise<void> {
-    const skips = this.#missingFrom(reports);
+    const mine = this.#o.topology();
+    const ours = [...trustedReports(mine, reports).values()].filter(({ topology }) => !isAcrossRestore(mine, topology));
+    const { decided, unfinished } = storedSkips(mine, [{ nodes: this.#o.hangs.facts, skips: this.#all }, ...ours]);
+    this.#unfinished = unfinished;
+    const skips = missingSkips(this.#all, decided);
     if (skips.length > 0) await this.perform({ kind: 'skip-step', step: 'store', skips });
   }
 
@@ -95,8 +107,12 @@ export class MachineSkips {
       return { kind: 'skip-step', nodes, finished };
     }
     if (step === 'store') this.#store(nodes, added);
-    if (this.#o.isEnding?.() !== true) for (const name of this.#stopped) this.#o.nodeControl(name)?.start();
-    this.#stopped.clear();
+    for (const [name, rule] of this.#stopped) {
+      // The node may wait for the skip of another rule.
+      if (step === 'store' && !skips.some((skip) => skip.rule === rule)) continue;
+      if (this.#o.isEnding?.() !== true) this.#o.nodeControl(name)?.start();
+      this.#stopped.delete(name);
+    }
     return { kind: 'skip-step', nodes, finished: [] };
   }
 
@@ -107,7 +123,7 @@ export class MachineSkips {
       const isHanging = skips.some(({ rule }) => rule === hang?.rule);
       if (control === undefined || (!isHanging && !holders.includes(name))) return;
       // An operator may have stopped the node for another reason.
-      if (isHanging || control.facts.condition !== 'down') this.#stopped.add(name);
+      if (isHanging || control.facts.condition !== 'down') this.#stopped.set(name, skips[0]?.rule ?? '');
       await (hang === undefined ? control.stop() : control.kill());
     });
     await Promise.all(stopping);
@@ -129,6 +145,7 @@ export class MachineSkips {
         if (nodes.includes(name) && !finished.includes(name)) acceptAhead(`${folder}/${name}`, skip);
     }
     this.#all = keptSkips(codeFolder(folder));
+    this.#unfinished = missingSkips(skips, this.#unfinished);
     for (const { name, hang } of hangs.facts) {
       if (this.#stopped.has(name) || skips.some(({ rule }) => rule === hang?.rule)) hangs.forget(name);
       this.#o.nodeControl(name)?.notify({ kind: 'skips' });

@@ -11,7 +11,7 @@ import { printResult } from '../lines.ts';
 import { withKeptMaps } from '../mapped-world.ts';
 import { toType } from '../refusals.ts';
 import { waitFor } from '../waits.ts';
-import { findWorld, livingNodes, type World } from '../world-folder.ts';
+import { DEV_WORLD, findWorld, livingNodes, type World } from '../world-folder.ts';
 import { HANG_MS } from './hang-watch.ts';
 import { MachineSkips } from './machine-skips.ts';
 import { type SkipAnswer, type SkipQuestion, skipRule } from './skipping.ts';
@@ -32,7 +32,10 @@ export async function runSkip(question: SkipQuestion, options: AskOptions, ports
   if (stopped === undefined || stopped.here !== undefined) return skipInRunning(question, options, ports);
   const answer = await skipInStopped(question, withKeptMaps(stopped));
   if (answer.kind === 'refused') return refuse(answer, terminal);
-  const lines = [...answer.lines, `Start the world with ${toType('up', folder)}.`];
+  const lines = [
+    ...answer.lines,
+    `Start the world with ${toType(stopped.topology.world === DEV_WORLD ? 'dev' : 'up', folder)}.`,
+  ];
   printResult(terminal, isJson, { skips: answer.skips, isServing: false }, lines);
   return 0;
 }

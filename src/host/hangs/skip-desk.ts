@@ -7,7 +7,16 @@ import type { WorldView } from '../../wire/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
 import { isHere, type World } from '../world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
-import { type HangingWorld, type SkipAnswer, skipQuestion, skipRule } from './skipping.ts';
+import { type HangingWorld, type SkipAnswer, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
+import type { Hang } from '../../wire/hangs.ts';
+import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
+
+/** The gateway has given up on the query by then. */
+const QUERY_MS_MAX = 5_000;
+/** Each hang stops nodes. After so many players, the next hang turns the query off. */
+const HUNG_PLAYERS_MAX = 3;
+/** The rest is left for operators. Beyond it, a hanging query waits for `bluemarble skip`. */
+const AUTOMATIC_SKIPS_MAX: number = SKIPS_MAX / 2;
 
 export interface SkipDeskOptions extends Pick<HangingWorld, 'machines'> {
   readonly here: MachineSkips;
@@ -39,6 +48,22 @@ export class SkipDesk {
     }
   }
 
+  /** Skips a player's hanging query without an operator, and ignores other hangs. A query changes no copy. */
+  async skipIfQuery(hang: Hang): Promise<void> {
+    const { here, world, event } = this.#o;
+    const isQuery = hang.log > 0 && hang.index === 0 && hang.event === 0 && hang.player > 0;
+    if (!isQuery || hang.forMs < QUERY_MS_MAX || here.all.length >= AUTOMATIC_SKIPS_MAX) return;
+    await this.#lock.during('a skip', async () => {
+      const code = world().own?.digest ?? '';
+      const earlier = here.all.filter((skip) => skip.rule === hang.rule && skip.code === code);
+      const skips = missingSkips(here.all, [skipOf(hang, earlier.length >= HUNG_PLAYERS_MAX, code)]);
+      for (const skip of skips) {
+        const answer = await this.answer({ kind: 'skip-step', step: 'store', skips: [skip] });
+        event(answer?.kind === 'refused' ? answer.sentence : skippedText(world().topology, skip));
+      }
+    });
+  }
+
   async #skip(asked: object): Promise<SkipAnswer> {
     const { here, machines, world, view, event } = this.#o;
     const question = skipQuestion.parse(asked, 'skip');
@@ -50,7 +75,10 @@ export class SkipDesk {
     const hangs = (await view()).nodes.flatMap(({ hang }) => hang ?? []);
     await here.catchUp(machines?.reports);
     const { topology, own } = world();
-    const answer = await skipRule({ topology, code: own?.digest ?? '', hangs, here, machines }, question);
+    const answer = await skipRule(
+      { topology, code: own?.digest ?? '', hangs, unfinished: here.unfinished, here, machines },
+      question,
+    );
     if (answer.kind === 'skipped' && answer.skips.length > 0) for (const line of answer.lines) event(line);
     return answer;
   }

@@ -2,22 +2,22 @@
 //
 // A supervisor calls it for `bluemarble skip`. If no world runs, the command calls it by itself.
 // Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
-import { majority } from '../../base/quorum.ts';
-import { logsOf } from '../../services/map/unfinished-changes.ts';
-import { nodeName, type Topology } from '../../services/topology/topology.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
 import { storingHosts } from '../machines/certificate-rights.ts';
 import type { Machines } from '../machines/machines.ts';
 import { describeRun } from '../status/hanging-rules.ts';
-import { holderNames } from './finished-entries.ts';
+import { areMostCopies, holderNames } from './finished-entries.ts';
 import type { MachineSkips, SkipStep, SkipStepAnswer } from './machine-skips.ts';
 
 /** A step stops nodes and reads their checkpoints. */
 const STEP_MS_MAX = 60_000;
 /** The timeout for a machine that has missed the latest poll too. */
 const GONE_MS_MAX = 1_000;
+const STORED_BY_FEW =
+  'A machine that has stored this skip stays cut off from the others. See "A rule hangs" in docs/operate/runbook.md.';
 
 export interface SkipQuestion {
   readonly kind: 'skip';
@@ -42,16 +42,21 @@ export interface HangingWorld {
   /** The digest of the studio's code. */
   readonly code: string;
   readonly hangs: readonly Hang[];
+  /** Skips that an interrupted command stored with too few copies. */
+  readonly unfinished?: readonly Skip[];
   readonly here: Pick<MachineSkips, 'all' | 'perform'>;
   readonly machines?: Pick<Machines, 'askAll' | 'reports'> | undefined;
 }
 
 export async function skipRule(world: HangingWorld, question: SkipQuestion): Promise<SkipAnswer> {
   const { topology, hangs, here, machines } = world;
-  const wanted = hangs.filter(({ rule }) => rule === question.rule).map((hang) => skipOf(hang, question, world));
-  const skips = missingSkips(here.all, wanted);
+  const wanted = hangs
+    .filter(({ rule }) => rule === question.rule)
+    .map((hang) => skipOf(hang, question.untilPublish, world.code));
+  const unfinished = world.unfinished?.filter(({ rule }) => rule === question.rule) ?? [];
+  const skips = unfinished.length > 0 ? unfinished : missingSkips(here.all, wanted);
   // An interrupted skip may have stopped nodes. Without them, the others never get to the entry.
-  if (hangs.length === 0) await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
+  if (hangs.length + skips.length === 0) await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
   if (skips.length === 0) return withoutNewSkip(world, question.rule);
   if (here.all.length + skips.length > SKIPS_MAX) return refused(`A world keeps at most ${SKIPS_MAX} skips.`);
   const older = [...(machines?.reports ?? [])].find(([, report]) => report.skips === undefined);
@@ -65,14 +70,16 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
       return obstacleTo(skip, { topology, reached, finished, acceptLoss: question.acceptLoss }) ?? [];
     });
     if (obstacle === undefined) continue;
-    if (step === 'stop') await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
-    return refused(obstacle);
+    if (step === 'stop' || unfinished.length > 0)
+      await askMachines(world, { kind: 'skip-step', step: 'give-up', skips });
+    return refused(unfinished.length === 0 ? obstacle : `${obstacle} ${STORED_BY_FEW}`);
   }
   await askMachines(world, { kind: 'skip-step', step: 'store', skips });
   return { kind: 'skipped', skips, lines: skips.map((skip) => skippedText(topology, skip)) };
 }
 
-function skipOf(hang: Hang, { untilPublish }: SkipQuestion, { code }: HangingWorld): Skip {
+/** `code` is the digest of the studio's code. */
+export function skipOf(hang: Hang, untilPublish: boolean, code: string): Skip {
   const { log, index, term, timeMs, rule, player, event, isRecurring } = hang;
   const isOff = untilPublish || isRecurring || (index === 0 && player === 0 && event === 0);
   return { log, index, term, timeMs, rule, player, event, isOff, code: index === 0 ? code : '' };
@@ -121,26 +128,17 @@ function obstacleTo(skip: Skip, { topology, reached, finished, acceptLoss }: Cop
   const away = holderNames(topology, skip).filter((name) => !reached.includes(name));
   if (away.length === 0) return undefined;
   const unknown = `${away.join(', ')} can't be reached, and may have finished ${run}.`;
-  const isMost = (voters: readonly string[]): boolean =>
-    voters.filter((name) => reached.includes(name)).length >= majority(voters.length);
-  if (!votersOf(topology, skip).every(isMost))
+  if (!areMostCopies(topology, skip, reached))
     return `${unknown} A skip needs most copies, so start their machines with \`bluemarble up\` first.`;
-  if (acceptLoss) return undefined;
   // Etcd knows nothing of skips, so it would let such a member lead.
-  const isInEtcd = topology.groups.some(({ number, log }) => number === skip.log && log === 'etcd');
-  const otherwise = isInEtcd ? 'make sure that it has stopped and add' : 'add';
-  return `${unknown} A skip would then undo what players were told. Bring it back first, or ${otherwise} --accept-loss.`;
+  if (topology.groups.some(({ number, log }) => number === skip.log && log === 'etcd'))
+    return `${unknown} The log is in etcd, where that copy could still lead. Start its machine with \`bluemarble up\` first.`;
+  if (acceptLoss) return undefined;
+  return `${unknown} A skip would then undo what players were told. Bring it back first, or add --accept-loss.`;
 }
 
-/** While a log changes its members, the former and the next ones could each go on alone. */
-function votersOf(topology: Topology, { log }: Skip): readonly (readonly string[])[] {
-  return logsOf(topology)
-    .filter(({ number }) => number === log)
-    .flatMap((plan) => ['copies' in plan ? plan.copies : plan.members, ...(plan.wanted ? [plan.wanted] : [])])
-    .map((ids) => ids.filter((id) => topology.lost?.includes(id) !== true).map((id) => nodeName(topology, id)));
-}
-
-function skippedText(topology: Topology, skip: Skip): string {
+/** Says what the skip means for players. */
+export function skippedText(topology: Topology, skip: Skip): string {
   const skipped = `Skipped ${describeRun(topology, skip)}.`;
   if (skip.isOff) return `${skipped} The rule fails every time, until you publish the corrected file.`;
   if (skip.index === 0 && skip.event > 0) return `${skipped} The handler misses this one event for good.`;

@@ -18,6 +18,7 @@ import type { World } from '../world-folder.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
 import { completeWorldKey } from './whole-key.ts';
 import { keepSkips } from '../code/kept-skips.ts';
+import { storedSkips } from '../hangs/stored-skips.ts';
 
 /** The start ignores a machine that takes longer to answer. */
 const JOIN_MS_MAX = 2_000;
@@ -183,7 +184,7 @@ export function askOthers(folder: string): AskOthers {
       // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);
       for (const host of isNews ? heard.keys() : []) await fetchCode(folder, machines, host);
-      for (const { skips = [] } of heard.values()) keepSkips(codeFolder(folder), skips);
+      keepSkips(codeFolder(folder), storedSkips(known?.topology ?? topology, [...heard.values()]).decided);
       const digest = known?.published?.own.digest;
       if (digest === undefined || isCodeKept(folder, digest)) return known;
       throw new StartError(

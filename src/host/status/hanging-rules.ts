@@ -8,11 +8,14 @@ import type { Hang, RuleRun } from '../../wire/hangs.ts';
 import type { NodeFacts, TroubleView } from '../../wire/world-view.ts';
 
 export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): readonly TroubleView[] {
-  return nodes.flatMap(({ name, hang }) =>
-    hang === undefined
-      ? []
-      : { node: name, about: 'hang', text: hangText(topology, hang), times: 1, lastsMs: hang.forMs },
-  );
+  return nodes.flatMap(({ name, hang, unfinishedSkip }) => {
+    const text = unfinishedSkip === undefined ? hang && hangText(topology, hang) : unfinishedText(unfinishedSkip);
+    return text === undefined ? [] : { node: name, about: 'hang', text, times: 1, lastsMs: hang?.forMs ?? 0 };
+  });
+}
+
+function unfinishedText(rule: string): string {
+  return `The skip of ${rule} isn't finished. If its command has ended, run \`bluemarble skip ${shellWord(rule)}\` again`;
 }
 
 export function hangText(topology: Topology, hang: Hang): string {

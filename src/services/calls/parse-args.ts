@@ -6,13 +6,20 @@ import { duringCall, SkippedRuleError } from '../../base/running-rule.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import type { Schema } from '../../wire/schema.ts';
 
+class SkippedCallError extends InvalidInputError {}
+
+/** Returns the reason that a caller gets for an error of `parseArgs`. */
+export function argsRefusal(cause: InvalidInputError): 'bad-arguments' | 'faulty-call' {
+  return cause instanceof SkippedCallError ? 'faulty-call' : 'bad-arguments';
+}
+
 /** Throws only `InvalidInputError`. The watchdog names `call` and `player` if the schema hangs. */
 export function parseArgs<Args>(schema: Schema<Args>, given: unknown, call: string, player: number): Args {
   try {
     return duringCall(call, player, () => withinBudget('a schema', () => schema.parse(given, 'args')));
   } catch (cause) {
     if (cause instanceof InvalidInputError) throw cause;
-    if (cause instanceof SkippedRuleError) throw new InvalidInputError(cause.message);
+    if (cause instanceof SkippedRuleError) throw new SkippedCallError(cause.message);
     // Players read this sentence, and an error's message may have a studio's secrets.
     const name = cause instanceof Error ? cause.name : 'an error';
     throw new InvalidInputError(`args: the call's schema threw ${name}. Send other arguments, or correct the schema`);

@@ -150,7 +150,7 @@ export class Identities {
  * The kind of error, and where it was thrown. Its message stays out: an error of a request often has the address in it, and that
  * the studio's key.
  */
-function whereOf(cause: unknown): string {
+export function whereOf(cause: unknown): string {
   if (!(cause instanceof Error)) return 'something that is no error';
   const frames = (cause.stack ?? '')
     .replaceAll(cause.message, '')

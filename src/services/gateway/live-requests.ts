@@ -9,7 +9,7 @@ import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/live-queri
 import type { CommonRefusal } from '../../wire/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
-import { parseArgs } from '../calls/parse-args.ts';
+import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import { LiveSource } from './live-source.ts';
 import type { Survey } from './survey.ts';
 import { TouchedSource } from './touched-source.ts';
@@ -100,7 +100,7 @@ export class LiveRequests {
       args = encodeWith(call.args, parseArgs(call.args, given, call.name, player));
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      return refused('bad-arguments', cause.message);
+      return refusedRequest(argsRefusal(cause), cause.message);
     }
     const find = (query: string): GroupCall | undefined => calls.find(`${call.feature.name}.${query}`);
     const [look, changes] = [find(LOOK), find(CHANGES) ?? find(TOUCHED)];

@@ -32,7 +32,7 @@ import {
 } from '../../wire/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { UNWATCH, WATCH } from '../../wire/live-queries.ts';
-import { parseArgs } from '../calls/parse-args.ts';
+import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
@@ -463,7 +463,7 @@ export class PlayerSession implements Viewer {
       return { value: parseArgs(schema, survey === undefined ? args : survey(args, schema), call, this.player) };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      this.#refuse(id, 'bad-arguments', cause.message);
+      this.#answer(id, rejected(argsRefusal(cause), cause.message));
       return undefined;
     }
   }

@@ -5,12 +5,13 @@ import { openFolder } from '../../../src/adapters/node/disk.ts';
 import { holderNames } from '../../../src/host/hangs/finished-entries.ts';
 import { MachineSkips, type SkipStep, type SkipStepAnswer } from '../../../src/host/hangs/machine-skips.ts';
 import { NodeSkips } from '../../../src/host/hangs/node-skips.ts';
-import { skipRule } from '../../../src/host/hangs/skipping.ts';
+import { type HangingWorld, skipRule } from '../../../src/host/hangs/skipping.ts';
 import { COPIES_FOLDER } from '../../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
 import type { Hang } from '../../../src/wire/hangs.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
+import { storedSkips } from '../../../src/host/hangs/stored-skips.ts';
 
 const topology = smallTopology({ basePort: 7_400, gateways: 0 });
 const MEMBERS = ['global-1', 'global-2', 'global-3'];
@@ -18,14 +19,22 @@ const RUN = { log: 2, index: 9, term: 1, timeMs: 5, rule: 'smith.melt', player: 
 const HANG: Hang = { ...RUN, isRecurring: false, forMs: 2_000, hasEnded: false };
 
 /** Returns the steps, and then the answer. `global-3` has finished the entry by the step `finishedAt`. */
-async function skipWith(nodes: readonly string[], acceptLoss: boolean, finishedAt?: string): Promise<string> {
+async function skipWith(
+  nodes: readonly string[],
+  acceptLoss: boolean,
+  finishedAt?: string,
+  more: Partial<HangingWorld> = {},
+): Promise<string> {
   const steps: string[] = [];
   const perform = async ({ step }: SkipStep): Promise<SkipStepAnswer> => {
     steps.push(step);
     return { kind: 'skip-step', nodes, finished: [step === finishedAt ? ['global-3'] : []] };
   };
   const world = { topology, code: 'abc', hangs: [HANG, { ...HANG, forMs: 3_000 }], here: { all: [], perform } };
-  const answer = await skipRule(world, { kind: 'skip', rule: HANG.rule, untilPublish: false, acceptLoss });
+  const answer = await skipRule(
+    { ...world, ...more },
+    { kind: 'skip', rule: HANG.rule, untilPublish: false, acceptLoss },
+  );
   return `${steps.join()}: ${answer.kind === 'refused' ? answer.sentence : `${answer.skips.length} skipped`}`;
 }
 
@@ -50,9 +59,11 @@ test('a repeated command starts the nodes that an interrupted one stopped, even 
   const nodeControl = (name: string): never => ({ facts: {}, stop() {}, start: () => started.push(name) }) as never;
   const here = new MachineSkips({ folder: studioFolder(t), topology: () => topology, hangs, nodeControl });
   await here.perform({ kind: 'skip-step', step: 'stop', skips: [{ ...RUN, isOff: false, code: '' }] });
+  assert.deepEqual(here.withUnfinished(hangs.facts), [{ name: 'global-2', unfinishedSkip: RUN.rule }]);
   const question = { kind: 'skip', rule: RUN.rule, untilPublish: false, acceptLoss: false } as const;
   await skipRule({ topology, code: 'abc', hangs: [], here }, question);
   assert.deepEqual(started, ['global-2']);
+  assert.deepEqual(here.withUnfinished(hangs.facts), hangs.facts);
 });
 
 test('a region that is restored between a skip and the next start keeps its restored copy', async (t) => {
@@ -71,4 +82,26 @@ test('a region that is restored between a skip and the next start keeps its rest
   const node = new NodeSkips({ name, worldFolder: folder, data: `${folder}/${name}`, live, logger }, topology);
   assert.notEqual(node.mark, '');
   assert.ok(existsSync(copy));
+});
+
+test('a skip in a log in etcd needs every copy, even with consent', async () => {
+  const more = {
+    topology: { ...topology, groups: topology.groups.map((group) => ({ ...group, log: 'etcd' as const })) },
+  };
+  assert.match(await skipWith(MEMBERS.slice(1), true, undefined, more), /^check: .*could still lead/);
+  assert.match(await skipWith(MEMBERS, false, undefined, more), /1 skipped/);
+});
+
+test('a skip that one machine alone has stored spreads only after a new check of the copies', async () => {
+  const skips = [{ ...RUN, isOff: false, code: '' }];
+  const storedBy = (count: number): unknown =>
+    storedSkips(
+      topology,
+      MEMBERS.map((name, at) => ({ nodes: [{ name }], skips: at < count ? skips : [] })),
+    );
+  assert.deepEqual(storedBy(1), { decided: [], unfinished: skips });
+  assert.deepEqual(storedBy(2), { decided: skips, unfinished: [] });
+  const more = { hangs: [], unfinished: skips };
+  assert.equal(await skipWith(MEMBERS, false, undefined, more), 'check,stop,store: 1 skipped');
+  assert.match(await skipWith(MEMBERS, false, 'check', more), /^check,give-up: .*stays cut off/);
 });
