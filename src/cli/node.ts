@@ -10,7 +10,7 @@ import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { AuditHistoryFiles } from '../adapters/node/audit-history.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
-import { isFromAsyncCode } from '../adapters/node/counted-source.ts';
+import { catchStrayFaults, trackedLogIns } from '../adapters/node/stray-faults.ts';
 import { claimDataFolder, incarnationFile, keepMap } from '../adapters/node/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/secrets.ts';
@@ -78,6 +78,7 @@ import { sharedHalfOf } from '../adapters/node/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
 import { NodeSkips } from '../host/hangs/node-skips.ts';
 import { CodeLoader, type LoadOrder, type NodePorts } from '../host/publish/code-loader.ts';
+import { whereOf } from '../services/gateway/identities.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -340,18 +341,16 @@ function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<Nod
   };
 }
 
-/** Whatever fails, here or unseen, ends the process. A studio's async function is the exception. */
+/** Whatever fails, here or unseen, ends the process. Work that a studio's code left running is the exception. */
 function endOnFaults(logger: OwnedLogger, parent: ParentLink | undefined): (cause: unknown) => void {
   const fail = (cause: unknown): void => {
     if (cause instanceof CorruptionError || cause instanceof ForeignDataError) endForGood(logger, parent, cause);
     else endBroken(logger, cause);
   };
-  process.on('uncaughtException', fail);
   const rarely = rareLogger(logger);
-  process.on('unhandledRejection', (cause) => {
-    // A rule that calls an async function does so on every copy, and again at each restart.
-    if (isFromAsyncCode(cause)) rarely.log('error', 'async-code-threw', { stack: cause.stack });
-    else fail(cause);
+  catchStrayFaults({
+    ofStudio: (cause) => rarely.log('error', 'async-code-threw', { stack: whereOf(cause) }),
+    ofEngine: fail,
   });
   return fail;
 }
@@ -375,7 +374,7 @@ async function readWorld({
     const studio = studioCode(folder, digest);
     // Of a file that is not kept.
     const logInsBy = (code: string): LogIns =>
-      code === digest && logIns !== undefined ? logIns : (studio.logIns?.(code) ?? {});
+      trackedLogIns(code === digest && logIns !== undefined ? logIns : (studio.logIns?.(code) ?? {}));
     return { features, studio: { ...studio, logIns: logInsBy, live }, live };
   };
   if (worldFile === undefined) return { topology: readTopology(topologyFile, undefined), ...known(stockFeatures, '') };

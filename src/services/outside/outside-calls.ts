@@ -4,7 +4,7 @@
 // programs do whose keys can be revoked. With an older key, a command is a session of its own, named after its id: a log applies it
 // once however often it comes and at whichever node, and keeps the first answer for a day at least.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
+import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock, Logger, Secrets } from '../../runtime/ports.ts';
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../wire/command.ts';
 import { isTooDeep, JSON_DEPTH_MAX } from '../../wire/json-checks.ts';
@@ -12,7 +12,7 @@ import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outsid
 import { encodeWith, formOf } from '../../wire/schema.ts';
 import { whereabouts } from '../../wire/position-calls.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
-import { parseArgs } from '../calls/parse-args.ts';
+import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';
 import type { Pace } from '../../base/pace.ts';
 import { CallPaces } from '../gateway/token-bucket.ts';
@@ -303,7 +303,7 @@ export class OutsideCalls {
     return new Promise((settle) => shards.ask({ call, body, shard: 0, settle }));
   }
 
-  #prepared(call: GroupCall, asked: OutsideCall, by: string): Prepared | Outcome<never, OutsideRefusal> {
+  #prepared(call: GroupCall, asked: OutsideCall, by: string): Prepared | Outcome<never> {
     const log = call.group ?? this.#o.regions.find(({ name }) => name === asked.region)?.number;
     if (log === undefined) return refused('bad-arguments', this.#regionsOf(asked));
     try {
@@ -320,7 +320,7 @@ export class OutsideCalls {
       };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
-      return refused('bad-arguments', cause.message);
+      return rejected(argsRefusal(cause), cause.message);
     }
   }
 
