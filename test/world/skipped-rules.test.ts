@@ -100,7 +100,7 @@ test("a skip in a convergent feature costs one player's calls, or one event", (c
 
 test('a skipped query is a faulty call for its player, and works for others', async (context) => {
   context.after(() => skipInReads(new Set()));
-  await simulate(world({ smith: smith.queries({ price: () => 3 }) }, { stock: [] }), async (game) => {
+  await simulate(world({ smith: smith.queries({ price: () => 3 }) }, { stock: [] }), {}, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     skipInReads(new Set([skipKey('smith.price', ann.player)]));
     await assert.rejects(ann.smith.price().orThrow(), { reason: 'faulty-call' });
@@ -116,7 +116,7 @@ test('a hand-written due has a name for the watchdog, and a budget that shrinks 
     for (steps = 0; ; steps++) countStep();
   };
   const { tables: _, ...plain } = world({ smith }).find(({ name }) => name === 'smith') ?? assert.fail();
-  const { machine } = createVersionedMachine({ ...onlyThese([{ ...plain, due }]), failed() {} }, HERE);
+  const { machine } = createVersionedMachine(onlyThese([{ ...plain, due }]), HERE);
   for (let round = 0; round < 8; round++) machine.dueMs?.(START_MS);
   assert.deepEqual([rule, steps], ['smith.due', REDUCED_STEPS_MAX]);
 });
