@@ -4,6 +4,7 @@
 import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
+import { RETURN_MS_MAX } from '../zones/returning-players.ts';
 import { type SplitWish, withZoneMerged, withZoneSplit, zoneOfSplit } from '../zones/zone-edits.ts';
 import { plainName } from './log-members.ts';
 import { tileClauses } from './unfinished-changes.ts';
@@ -56,6 +57,7 @@ function staysSpare({ name }: RegionPlan): string {
 function noTiles({ from, around, map = null }: SplitWish): string {
   if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
   return around === null
-    ? `No tile has moved, because ${from} has no players outside one smallest tile or map. To move it whole, name it with --at or --map.`
+    ? `No tile has moved, because ${from} found no players outside one smallest tile or map within ${RETURN_MS_MAX / 1_000} s. ` +
+        'If players are still reconnecting, repeat the command. To move one place whole, name it with --at or --map.'
     : `No tile has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
 }

@@ -19,7 +19,8 @@ export interface SplitLook {
   readonly zone: number;
   /** Tells this split from an earlier one into the same zone. */
   readonly nonce: number | undefined;
-  readonly players: number;
+  /** It's `undefined` while a new primary can't count its players yet. The wait then begins again. */
+  readonly players: number | undefined;
   readonly hasTiles: boolean;
 }
 
@@ -29,8 +30,8 @@ export class ReturningPlayers {
   /** Whether the choice of this look is final. A split that finds tiles at its first look doesn't wait. */
   areBack({ zone, nonce, players, hasTiles }: SplitLook, nowMs: number): boolean {
     const wait = this.#waits.get(zone);
-    if (wait === undefined || wait.nonce !== nonce) {
-      if (!hasTiles) this.#waits.set(zone, { nonce, sinceMs: nowMs, mostPlayers: players, grewAtMs: nowMs });
+    if (wait === undefined || wait.nonce !== nonce || players === undefined) {
+      if (!hasTiles) this.#waits.set(zone, { nonce, sinceMs: nowMs, mostPlayers: players ?? 0, grewAtMs: nowMs });
       return hasTiles;
     }
     if (players > wait.mostPlayers) [wait.mostPlayers, wait.grewAtMs] = [players, nowMs];

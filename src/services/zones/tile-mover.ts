@@ -191,7 +191,7 @@ export class TileMover {
     const ground = this.#groundOf(turn);
     const tiles = ground && this.#tilesFor(ground, takes);
     const isNamed = (takes?.around ?? takes?.map ?? null) !== null;
-    const look = { zone: number, nonce, players: ground?.places.length ?? 0, hasTiles: (tiles?.length ?? 0) > 0 };
+    const look = { zone: number, nonce, players: ground?.places.length, hasTiles: (tiles?.length ?? 0) > 0 };
     const isFinal = isNamed || this.#returning.areBack(look, this.#setting.doors.clock.monotonicMs());
     if (tiles === undefined || !isFinal) return undefined;
     return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
