@@ -77,9 +77,10 @@ export function onPeerRecord(s: RaftState, from: NodeId, message: Of<'recalled'>
   const { toldTerm, index, isVoter } = message;
   const last = s.log.lastIndex;
   if (toldTerm > s.term || (toldTerm === s.term && index > last)) {
+    const isExpected = toldTerm === s.term && index <= s.peerRecords.knownGapEnd;
     if (toldTerm > s.term) s.becomeFollower(toldTerm, undefined);
     const { from: reached = 0, to = last } = s.peerRecords.wentBack ?? {};
-    s.peerRecords.wentBack = { from: Math.max(reached, index, last), to };
+    if (!isExpected) s.peerRecords.wentBack = { from: Math.max(reached, index, last), to };
     s.heal(HEAL_UNTIL_TOLD);
     // Whom it voted for in that term it may not know: it votes for nobody else.
     spendVote(s, isVoter ? from : s.self);

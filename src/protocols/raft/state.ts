@@ -13,7 +13,7 @@ import { Durability } from '../../base/durability.ts';
 import { LogTime } from '../../base/log-time.ts';
 import { decodeMembership } from './entry-codec.ts';
 import { RaftLog } from './log.ts';
-import { PeerRecords } from './peer-records.ts';
+import { HEAL_UNTIL_TOLD, PeerRecords } from './peer-records.ts';
 import {
   APPEND_ENTRIES_MAX,
   type Entry,
@@ -206,6 +206,7 @@ export class RaftState {
     this.durability = new Durability(this.log.lastIndex);
     this.followerReads = new ReadQuestions(options.random);
     this.healUntil = recovered.healUntil ?? 0;
+    if (this.healUntil !== HEAL_UNTIL_TOLD) this.peerRecords.knownGapEnd = this.healUntil;
     this.healTerm = this.term;
     // A lease that we have promised before a restart must have ended before we vote again.
     if (options.leaseDriftPerMille !== undefined) this.leaderHeardMs = nowMs;

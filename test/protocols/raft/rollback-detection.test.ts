@@ -48,6 +48,17 @@ test('a member whose folder went back is brought level by the same leader, and t
   cluster.until(() => cluster.leader === one, 3_000, 'it leads, and who missed the last entry does not');
 });
 
+test('a member that emptied its own log reports a rollback only if others remember a longer one', () => {
+  for (const unknown of [0, 1]) {
+    const { cluster, leader, one } = aged(1);
+    const { last } = leader.node.status;
+    putBack(cluster, one, { ...structuredClone(one.stored), entries: [], healUntil: last - unknown });
+    cluster.restart(one);
+    cluster.until(() => holdsAll(one, last) && one.stored.healUntil === 0, 1_000, 'it is level');
+    assert.deepEqual(one.node.wentBack, unknown === 0 ? undefined : { from: last, to: 0 });
+  }
+});
+
 test('until it is level it elects nobody: the other one may never have had what it forgot', () => {
   const { cluster, leader, one, two, older } = aged(2);
   cluster.cut = (from, to) => from === two.id || to === two.id;
