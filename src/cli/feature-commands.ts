@@ -80,11 +80,13 @@ Example:
 
 Exit codes: 0 or what the program ends with; 2 there is no such file.`,
     )
-    .action(async (file: string, _words: readonly string[], { data, endWithParent }: RunOptions) => {
+    .action(async (file: string, _words: readonly string[], { data, endWithParent }: RunOptions, command: Command) => {
       if (endWithParent === true) endOnDisconnect();
       const path = resolve(file);
       if (!existsSync(path)) throw new StartError(`There is no file ${path}.`);
       process.env[VARIABLE] ??= gatewaysOf(data);
+      if (process.env[VARIABLE] === '' && command.getOptionValueSource('data') === 'cli')
+        openTerminal().note(`${data} holds no world, so connect() tries the default ports. Check --data.\n`);
       process.argv.splice(1, process.argv.indexOf(file, 2), path);
       const { registerDataImports } = await import('../adapters/node/data-imports.ts');
       registerDataImports();

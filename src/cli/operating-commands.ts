@@ -20,6 +20,9 @@ import { BASE_PORT_MAX, withLinkOptions } from './world-commands.ts';
 /** Browsers and operating systems distrust longer ones; ours are renewed by a command. */
 const CERTIFICATE_DAYS_MAX = 3_650;
 
+/** No node takes this one of a world's 100 ports. */
+const OPERATOR_ABOVE_WORLD = 50;
+
 interface TopologyOptions {
   readonly check?: string;
   readonly hosts?: readonly string[];
@@ -60,7 +63,8 @@ ${EXIT_HELP}`,
       const own = file === undefined ? [] : (await readWorldFile(file)).features;
       if (check === undefined) {
         const ports = port === undefined ? {} : { basePort: port };
-        const topology = foundedOn(seedTopology({ world: 'my-world', ...ports }), hosts ?? []);
+        const operator = port === undefined || hosts === undefined ? {} : { operatorPort: port + OPERATOR_ABOVE_WORLD };
+        const topology = { ...foundedOn(seedTopology({ world: 'my-world', ...ports }), hosts ?? []), ...operator };
         for (const at of hosts ?? []) {
           const here = topology.nodes.filter((node) => node.host === at).map(({ name }) => name);
           note(here.length === 0 ? `${at} gets no node.\n` : `Start ${at} with --only ${here.join()}\n`);

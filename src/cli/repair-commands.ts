@@ -2,7 +2,7 @@
 //
 // A supervisor of the world does nearly all of it. Checkpoints are listed and restored in the world's folder.
 import { type Command, InvalidArgumentError } from 'commander';
-import { openTerminal } from '../adapters/node/terminal.ts';
+import { openTerminal, userName } from '../adapters/node/terminal.ts';
 import type { RestoreTarget } from '../runtime/copy-restore.ts';
 import { type AskOptions, askWorld, EXIT_HELP, host, withData, withJson } from './options.ts';
 
@@ -92,7 +92,10 @@ ${EXIT_HELP}`,
     )
     .action((node: string, options: AskOptions & { readonly host?: string }) => {
       const { host: address } = options;
-      return askWorld({ kind: 'replace', node, ...(address === undefined ? {} : { host: address }) }, options);
+      return askWorld(
+        { kind: 'replace', node, by: userName(), ...(address === undefined ? {} : { host: address }) },
+        options,
+      );
     });
 }
 

@@ -51,7 +51,7 @@ export type Question =
   /** `region`: or a group, which needs no node. */
   | ({ readonly kind: 'promote'; readonly node?: string } & Omit<Promotion, 'node'>)
   /** `host`: where the new one runs, if not where the old one did. */
-  | { readonly kind: 'replace'; readonly node: string; readonly host?: string }
+  | { readonly kind: 'replace'; readonly node: string; readonly host?: string; readonly by?: string }
   /** `digest`: of the code of that file, which lies in the world's folder. `over`: of the code on which it was tried, empty for none. */
   | { readonly kind: 'publish'; readonly file: string; readonly digest: string; readonly over?: string }
   /** Makes the supervisor load slow code before its publish. */
@@ -345,13 +345,16 @@ async function promote(world: ChangeableWorld, { region, node, acceptLoss = fals
 }
 
 /** Answers once it has begun: its progress is shown where the world runs, and by its status. */
-async function replace(world: ChangeableWorld, { node, host }: Asked): Promise<Answer> {
+async function replace(world: ChangeableWorld, { node, host, by }: Asked): Promise<Answer> {
   if (typeof node !== 'string') return refused('Name the node to replace.');
   if (host !== undefined && !isHost(host)) return misused(`A node can't have the host ${JSON.stringify(host)}.`);
   const misnamed = misnamedIn(world, { node });
   if (misnamed !== undefined) return misnamed;
-  const sentence = await beginReplacement(world, node, host);
-  const next = host === undefined ? '' : `. Start it on ${host} with \`bluemarble up --only ${node}\``;
+  const sentence = await beginReplacement(world, node, host, typeof by === 'string' ? by : undefined);
+  const next =
+    host === undefined
+      ? '. `bluemarble status` shows when it has its data'
+      : `. Start it on ${host} with \`bluemarble up --only ${node}\``;
   return acted(node, {
     done: sentence === undefined,
     text: sentence ?? `${node} gets a new identity, and no other node restarts${next}`,

@@ -463,7 +463,7 @@ export class StoreCopy implements Group {
 
   #reportBlank(): void {
     if (this.#nowMs - this.#startedMs < COMPANY_MS_MAX) return;
-    const text = 'this copy has lost what it held, and answers nobody before enough of the others have filled it';
+    const text = 'this copy of the CRDT store is new or has lost its data. It answers once enough other copies run';
     this.#o.troubles?.report(this.name, text);
   }
 

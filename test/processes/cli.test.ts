@@ -110,7 +110,8 @@ test('a program finds the world of the folder that it is run for', (t) => {
   const urls = [8406, 8407, 8408, 8409].map((port) => `ws://127.0.0.1:${port}/v1/ws`);
   assert.deepEqual(run('run', '--data', folder, file), { code: 0, out: `${urls.join()}\n`, err: '' });
   writeFileSync(join(folder, 'topology.json'), '{}');
-  assert.deepEqual(run('run', '--data', folder, file), { code: 0, out: '\n', err: '' });
+  const err = `${folder} holds no world, so connect() tries the default ports. Check --data.\n`;
+  assert.deepEqual(run('run', '--data', folder, file), { code: 0, out: '\n', err });
 });
 
 test('the overview has one line for each command, all in one style', () => {

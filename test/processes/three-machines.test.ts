@@ -17,7 +17,8 @@ test('three machines survive the loss of one, report their risks, and replace on
   const operator = new Computer(t, {});
   const printed = await operator.run('topology', '--hosts', HOSTS.join(), '--port', String(port));
   const file = join(operator.project, 'my.json');
-  writeFileSync(file, JSON.stringify({ ...JSON.parse(printed.out), operatorPort: port + 49 }));
+  assert.equal(JSON.parse(printed.out).operatorPort, port + 50);
+  writeFileSync(file, printed.out);
   await operator.run('certs', '--topology', file);
   const [first, second, third] = [...printed.err.matchAll(/Start (\S+) with --only (\S+)/g)].map(
     ([, host = '', only = '']) => {

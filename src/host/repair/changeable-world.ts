@@ -48,7 +48,7 @@ export interface ChangeableWorld {
    */
   adopt(topology: Topology, retired: NodePlan): void | Promise<void>;
   /** Changes the world's map through a local node. Returns `undefined` if none runs. It's absent in a fault test. */
-  wish?(wish: MapWish): Promise<MapResult | undefined>;
+  wish?(wish: MapWish, by?: string): Promise<MapResult | undefined>;
   /** The other machines. It's absent in a world on one machine, and in a fault test. */
   readonly machines?: Pick<Machines, 'askOne' | 'lacking' | 'reports' | 'notifyAll'> | undefined;
   /** Names the operation in progress on another machine, according to the latest view. */

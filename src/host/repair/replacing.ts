@@ -37,6 +37,7 @@ export async function beginReplacement(
   world: ChangeableWorld,
   name: string,
   host?: string,
+  by?: string,
 ): Promise<string | undefined> {
   const { clock, inHand } = world;
   const [work, untilMs] = [`${name} is being replaced`, clock.monotonicMs() + SOON_MS];
@@ -51,7 +52,7 @@ export async function beginReplacement(
   try {
     begun =
       (await replacementHindrance(world, name, untilMs - clock.monotonicMs())) ??
-      (await (hasMap(world.topology()) ? wishSuccessor : adoptSuccessor)(world, name, host));
+      (await (hasMap(world.topology()) ? wishSuccessor : adoptSuccessor)(world, name, host, by));
   } catch (cause) {
     inHand.release();
     throw cause;
@@ -96,10 +97,11 @@ async function wishSuccessor(
   world: ChangeableWorld,
   name: string,
   host: string | undefined,
+  by: string | undefined,
 ): Promise<Replacement | string> {
   const old = world.topology().nodes.find((node) => node.name === name);
   if (old === undefined) return `There is no node ${name}.`;
-  const result = await world.wish?.({ kind: 'replace-node', id: old.id, host: host ?? null });
+  const result = await world.wish?.({ kind: 'replace-node', id: old.id, host: host ?? null }, by);
   if (result === undefined) return 'No node of this machine runs. Run the command on another machine.';
   if (result.kind === 'refused') return result.sentence;
   if (result.kind === 'unavailable')
