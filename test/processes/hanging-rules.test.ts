@@ -177,10 +177,14 @@ test('a stray rejection and a hanging query need no operator, and a timed start 
   assert.equal(await ann('shared.say'), 2);
   assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
-  ann('shared.say', POISON).catch(() => undefined);
+  const poisoned = ann('shared.say', POISON);
   await named(world, /shared\.say \(entry/);
   await end(world, 'SIGTERM');
   assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble skip shared\.say`/);
+  await run(world, ['skip', 'shared.say']);
+  const again = up(t, world.folder);
+  assert.equal(await poisoned, 'faulty-call');
+  await end(again, 'SIGTERM');
 });
 
 test('dev keeps its data after a hung entry is skipped', async (t) => {

@@ -102,7 +102,7 @@ test('a skipped query is a faulty call for its player, and works for others', as
   context.after(() => skipInReads(new Set()));
   await simulate(world({ smith: smith.queries({ price: () => 3 }) }, { stock: [] }), {}, async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-    skipInReads(new Set([skipKey('smith.price', ann.player)]));
+    skipInReads(new Set([skipKey('smith.price', ann.id)]));
     await assert.rejects(ann.smith.price().orThrow(), { reason: 'faulty-call' });
     assert.equal(await bob.smith.price().orThrow(), 3);
   });
