@@ -32,6 +32,7 @@ import {
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
+import { keptWorkshops } from './restored-goods.ts';
 
 export { job };
 export const GATHERED_AT_ONCE = 4;
@@ -64,7 +65,14 @@ export function craftingBy(rules: CraftingRules): Crafting {
     advice: 'Run `bluemarble close crafting.start --why closing`, and have the players collect their jobs',
     needsOwners: true,
   });
-  return { ...stockFeature('crafting', callsBy(rules)), stockTraits: { heldGoods, refusesCatalogue: true } };
+  return {
+    ...stockFeature('crafting', callsBy(rules)),
+    stockTraits: {
+      outlivesRestore: keptWorkshops,
+      heldGoods,
+      refusesCatalogue: true,
+    },
+  };
 }
 
 // oxlint-disable-next-line eslint/max-lines-per-function -- a feature is one expression, which these rules go through

@@ -23,6 +23,7 @@ import type { Surroundings } from '../world/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from './freight-events.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
+import { keptStashes } from './restored-goods.ts';
 
 /** After a restore, a stash may hold stale items on top of the most that a player can own. */
 const STASHED_MAX = 1_000_000;
@@ -94,6 +95,7 @@ const calls = store
 export const stash: StockFeature<typeof calls> = {
   ...stockFeature('stash', calls),
   stockTraits: {
+    outlivesRestore: keptStashes,
     heldGoods: goodsInRows({
       table: 'stashes',
       goods: ['items of 1 player', 'items of # players'],

@@ -28,6 +28,7 @@ import { placeAt, type Spot } from '../wire/spot.ts';
 import { STORE } from '../wire/levels.ts';
 import { felledQuarries, killsCounted } from './hunting.ts';
 import { type BeastKind, beastKinds, findKinds, growNature } from './nature.ts';
+import { keptFinds } from './restored-goods.ts';
 import { playerHurt, stepSeen, thingLeft, thingPicked, type Wound } from './wilds-events.ts';
 import { DOWN_MS, healthOf, ifWorse, woundOf } from './wilds-health.ts';
 
@@ -267,6 +268,7 @@ const sharingCalls = calls
 const traits: Pick<StockFeature<typeof calls>, 'sendsTo' | 'stockTraits'> = {
   sendsTo: ['spoils'],
   stockTraits: {
+    outlivesRestore: keptFinds,
     regionTask: growNature,
     keptAt: 'keptAt',
     isSetAside: isFarSouth,

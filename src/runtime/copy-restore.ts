@@ -36,6 +36,8 @@ export interface RestoreWish {
   readonly copies: readonly ReadDisk[];
   readonly target: RestoreTarget;
   readonly machine: StateMachine;
+  /** Runs once the machine has the wanted state, and may change that state. */
+  readonly amend?: ((sequence: number) => void) | undefined;
   /** What a region that goes back must do, as part of the entry at which its log goes on. */
   readonly afterwards: readonly Uint8Array[];
   /** Where the log would go on by what copies elsewhere hold: not before it. */
@@ -85,6 +87,7 @@ function findInLog(region: RegionName, { target, machine, ...o }: RestoreWish): 
   if (reached === undefined) return refused(nothing(region, log));
   const mark = nextMark(copies, o.beyond);
   const { index: sequence, timeMs } = reached;
+  o.amend?.(sequence);
   const place = { index: mark.sequence, timeMs: mark.timeMs };
   const replies = o.afterwards.map((command) => machine.apply({ ...place, command }).reply);
   return { kind: 'found', sequence, timeMs, state: machine.snapshot(), replies, mark, newestEpoch: log.end.term };

@@ -94,6 +94,16 @@ export class Outboxes {
     return count;
   }
 
+  /** Takes matching events over from a later state of this log. They keep their numbers, so none arrives twice. */
+  takeOver(later: Outboxes, matches: (body: Uint8Array) => boolean): void {
+    for (const [to, theirs] of later.#boxes) {
+      const box = this.#boxes.get(to) ?? EMPTY;
+      const added = [...inOrder(theirs, box.lastNumber)].filter(({ body }) => matches(body));
+      const always = added.reduce((queue, event) => queue.with(event), box.always);
+      if (added.length > 0) this.#boxes.set(to, { ...box, lastNumber: theirs.lastNumber, always });
+    }
+  }
+
   trim(to: number, upTo: number): void {
     const box = this.#boxes.get(to);
     if (box === undefined) return;

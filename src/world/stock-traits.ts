@@ -2,6 +2,7 @@
 //
 // Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
 import type { LatLon } from '../base/earth.ts';
+import type { EventShape } from '../wire/events.ts';
 import type { StaffRole } from '../wire/staff-calls.ts';
 import type { Lock } from './ledger/stake.ts';
 import type { PersonalRules } from './personal/personal-rules.ts';
@@ -26,6 +27,8 @@ export interface StockTraits<State = unknown> {
    * named as in `HeldRow`, so the feature may leave out the locks without it.
    */
   locks?(state: State, player: number, item: number): readonly Lock[];
+  /** Says what a restore of the region must keep, because another log has the other half. */
+  readonly outlivesRestore?: OutlivesRestore<State>;
   /** The primary of each region runs this task regularly. */
   readonly regionTask?: RegionTask;
   /**
@@ -39,6 +42,13 @@ export interface StockTraits<State = unknown> {
   readonly inZones?: 'each' | 'none';
   /** Lists the staff roles that may make the feature's calls for operators. */
   readonly staffRights?: readonly StaffRight[];
+}
+
+export interface OutlivesRestore<State = unknown> {
+  /** These events carry goods. The restored region still sends those that were on their way. */
+  readonly events: readonly { readonly name: string }[];
+  /** Changes `restored`. `since` returns those of `events` that the region sent or took between the two states. */
+  keep(restored: State, newest: State, since: <Args>(event: EventShape<Args>) => readonly Args[]): void;
 }
 
 /** A row of the manual's table of staff roles. */

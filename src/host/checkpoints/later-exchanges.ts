@@ -28,6 +28,8 @@ export interface Exchanges {
   readonly own: EventCounts;
   /** Stock features have sent or taken these. They define what a restore does to them. */
   readonly stock: EventCounts;
+  /** The encoded events that count in `stock`. */
+  readonly stockBodies: readonly Uint8Array[];
   /** The position of the last entry that counts in `own`, or 0. */
   readonly lastAt: number;
 }
@@ -42,6 +44,7 @@ export interface WatchedLog {
 /** The first of `steps` must leave the machine at the restored position. */
 export function laterExchanges(log: WatchedLog, steps: Iterable<ReplayStep>): Exchanges {
   const [own, stock, watch] = [new Map<string, number>(), new Map<string, number>(), new EventWatch(log)];
+  const stockBodies: Uint8Array[] = [];
   let lastAt = 0;
   for (const step of steps) {
     const count = (name: string, counts: Map<string, number>): void => {
@@ -56,10 +59,14 @@ export function laterExchanges(log: WatchedLog, steps: Iterable<ReplayStep>): Ex
       if (args === undefined || UNCOUNTED.includes(name) || isMirrorEvent(name)) continue;
       if (name === requested.name) count(requested.args.decode(args).call, own);
       else if (name === answered.name) count('replies to requests', own);
-      else count(name, isStudios(log, name, command?.call ?? '') ? own : stock);
+      else if (isStudios(log, name, command?.call ?? '')) count(name, own);
+      else {
+        count(name, stock);
+        stockBodies.push(body);
+      }
     }
   }
-  return { own: Object.fromEntries(own), stock: Object.fromEntries(stock), lastAt };
+  return { own: Object.fromEntries(own), stock: Object.fromEntries(stock), stockBodies, lastAt };
 }
 
 /** Returns why the log must not go back to `sequence`, or `undefined`. */
@@ -117,6 +124,10 @@ class EventWatch {
   }
 
   get #state(): EventState | undefined {
-    return this.#log.parts().find(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;
+    return eventStateIn(this.#log.parts());
   }
+}
+
+export function eventStateIn(parts: readonly Part[]): EventState | undefined {
+  return parts.find(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;
 }

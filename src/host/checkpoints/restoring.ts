@@ -42,7 +42,8 @@ import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
-import { type EventCounts, exchangesFault, laterExchanges } from './later-exchanges.ts';
+import { keepMovedGoods } from './keep-moved-goods.ts';
+import { type EventCounts, type Exchanges, exchangesFault, laterExchanges } from './later-exchanges.ts';
 import { laterMoves } from './later-moves.ts';
 import { noteRestore } from '../../adapters/node/audit-history.ts';
 
@@ -203,11 +204,21 @@ function findIn(
   const create = () => createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
   const { machine, parts } = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
+  let exchanges: Exchanges | undefined;
+  const amend = (sequence: number): void => {
+    const later = create();
+    exchanges = laterExchanges(
+      { number: plan.number, parts: later.parts, isStockFeature: (each) => includesStock(code.features, each) },
+      replayFrom(name, { copies, machine: later.machine }, sequence),
+    );
+    keepMovedGoods(parts(), later.parts(), exchanges.stockBodies);
+  };
   const found = findState(name, {
     copies,
     target,
     beyond,
     machine,
+    amend: acceptLoss === true ? undefined : amend,
     afterwards: [
       ...settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
       ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),
@@ -219,12 +230,7 @@ function findIn(
   if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
   const faults = retiredGoodsFaults(plan, parts());
   if (faults.length > 0) return { kind: 'refused', sentence: faults.join(' ') };
-  if (acceptLoss === true) return found;
-  const later = create();
-  const exchanges = laterExchanges(
-    { number: plan.number, parts: later.parts, isStockFeature: (each) => includesStock(code.features, each) },
-    replayFrom(name, { copies, machine: later.machine }, found.sequence),
-  );
+  if (exchanges === undefined) return found;
   const sentence = exchangesFault(plan.name, found.sequence, exchanges);
   return sentence === undefined
     ? { ...found, stockEvents: exchanges.stock }

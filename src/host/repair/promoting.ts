@@ -302,7 +302,7 @@ async function goOnWithout(
   const next = isDone
     ? `Put new nodes in their places: ${names.map((name) => `\`bluemarble replace ${name}\``).join(', ')}.`
     : 'The group continues as soon as all survivors answer: see `bluemarble status`.';
-  return { done: isDone, text: `${lines.join('\n')}\n${next}` };
+  return { done: isDone, text: `${lines.join('\n')}\n${ONE_SIDED}.\n${next}` };
 }
 
 /** Returns the topology with these nodes marked as lost. `stranded` has all groups without a majority. */
@@ -382,7 +382,7 @@ function adviceOn(names: readonly string[]): string {
   const [them, are] = [names.join(' and '), names.length === 1 ? 'is' : 'are'];
   return (
     `Nothing is changed. Bring ${names.join(' or ')} back, and nothing is lost. If ${them} ${are} gone for good, add --accept-loss: ` +
-    `what only ${them} had is lost then. First make sure that nobody starts the old machines again.`
+    `what only ${them} had is lost then. ${ONE_SIDED}. First make sure that nobody starts the old machines again.`
   );
 }
 

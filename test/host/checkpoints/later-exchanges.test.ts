@@ -6,12 +6,13 @@ import { event, feature, t, takes, world } from 'bluemarble';
 import { openFolder } from '../../../src/adapters/node/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';
-import { freight, stash } from '../../../src/presets/stock.ts';
+import { crafting, freight, spoils, stash, wilds } from '../../../src/presets/stock.ts';
 import { COPY_SEGMENT_BYTES } from '../../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
 import { Journal } from '../../../src/runtime/journal.ts';
 import type { HoldingsView } from '../../../src/wire/calls.ts';
 import { serviceCommand } from '../../../src/wire/command.ts';
+import { idIn } from '../../../src/wire/journeys.ts';
 import { reportVisits } from '../../../src/wire/region-visits.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
@@ -28,14 +29,17 @@ const field = feature('regional', { mined: event({ gold: t.int }) })
   })
   .on(bag, 'dropped', () => {});
 const bank = feature('linearizable', {}).on(field, 'mined', () => {});
-const FILE = world({ bag, field, bank }, { stock: [freight, stash], newPlayers: { gold: 0, items: ['rope'] } });
+const FILE = world(
+  { bag, field, bank },
+  { stock: [crafting, freight, spoils, stash, wilds], newPlayers: { gold: 0, items: ['rope'] } },
+);
 
 function begin(context: TestContext) {
   const game = new StoredWorld(FILE);
   const region = game.log(EU);
   region.ask(ANN, 'field.wave');
   /** One copy has the entries up to `keptUpTo`, and another has a checkpoint of the newest state. */
-  const restoreTo = async (sequence: number, { acceptLoss = false, keptUpTo = region.index } = {}) => {
+  const restoreTo = async (sequence: number, { acceptLoss = false, keptUpTo = region.index, goesOn = false } = {}) => {
     const stored = { ...game.stored, folder: join(studioFolder(context), 'node_modules'), basePort: 7_400 };
     publishWorld(stored);
     const plan = stored.topology.regions.find(({ number }) => number === EU) ?? assert.fail();
@@ -60,6 +64,7 @@ function begin(context: TestContext) {
       code: game.code,
       acceptLoss,
     });
+    if (goesOn && found.kind === 'found') region.restore(found.state);
     return found.kind === 'refused' ? found.sentence : `found ${JSON.stringify(found.stockEvents ?? {})}`;
   };
   return { game, region, restoreTo, before: region.index };
@@ -97,10 +102,55 @@ test('entries that no journal holds any more count as exchanges', async (context
   assert.match(await restoreTo(before, { keptUpTo: before }), /unreadable stretches/);
 });
 
-test('events of stock features are named, and stop no restore', async (context) => {
-  const { game, restoreTo, before } = begin(context);
+test('events of stock features are named, and a stash keeps what has arrived', async (context) => {
+  const { game, region, restoreTo, before } = begin(context);
   const { value } = game.log(ECONOMY).ask(ANN, 'holdings.open') as { readonly value: HoldingsView };
   game.log(ECONOMY).ask(ANN, 'freight.store', { item: value.items[0]?.id, region: 'eu' });
   game.links.send(ECONOMY, EU);
-  assert.equal(await restoreTo(before), 'found {"stash.arrives":1}');
+  assert.equal(await restoreTo(before, { goesOn: true }), 'found {"stash.arrives":1}');
+  assert.match(JSON.stringify(region.query(ANN, 'stash.mine')), /rope/);
+});
+
+test('a rare job outlives a restore and makes one item, wherever its event was', async (context) => {
+  for (const isDelivered of [true, false]) {
+    const { game, region, restoreTo, before } = begin(context);
+    const { value } = game.log(ECONOMY).ask(ANN, 'holdings.open') as { readonly value: HoldingsView };
+    const exchange = (): void => {
+      game.links.send(EU, ECONOMY);
+      game.links.send(ECONOMY, EU);
+    };
+    const act = (call: string, args: object): number => {
+      region.timeMs += 10_000;
+      assert.equal(region.ask(ANN, `crafting.${call}`, args).kind, 'done');
+      return region.index;
+    };
+    for (const material of ['wood', 'fibre']) act('gather', { material });
+    for (const recipe of ['plank', 'plank', 'cord']) act('collect', { job: act('start', { recipe, item: null }) });
+    const job = act('start', { recipe: 'rope-ladder', item: value.items[0]?.id });
+    if (isDelivered) exchange();
+    await restoreTo(before, { goesOn: true });
+    region.index += 1;
+    region.timeMs += 1;
+    exchange();
+    act('collect', { job });
+    exchange();
+    assert.deepEqual(JSON.stringify(game.log(ECONOMY).query(ANN, 'holdings.mine')).match(/rope[-\w]*/g), [
+      'rope-ladder',
+    ]);
+  }
+});
+
+test("a find that was picked can't be picked again after a restore, and its neighbour can", async (context) => {
+  const { region, restoreTo } = begin(context);
+  const place = { lat: 480_000_000, lon: 110_000_000 };
+  region.serve('wilds.grow', { finds: ['herb', 'wood'].map((kind) => ({ kind, place })), beasts: [] });
+  const grown = region.index;
+  const pick = (counter: number) => {
+    const find = idIn({ number: EU, name: 'eu', regionNamed: () => EU }, counter);
+    const answer = region.ask(ANN, 'wilds.pick', { find }, place);
+    return answer.kind === 'rejected' ? answer.reason : answer.kind;
+  };
+  assert.equal(pick(1), 'done');
+  await restoreTo(grown, { goesOn: true });
+  assert.deepEqual([pick(1), pick(2)], ['gone', 'done']);
 });
