@@ -37,6 +37,7 @@ import { failedFeatures } from './failed-features.ts';
 import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { GroupRequestServer } from './group-request-server.ts';
+import { firstMark } from './history/first-mark.ts';
 import type { NodeSetting } from './node-role.ts';
 import { readCheckpointWish } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
@@ -300,7 +301,9 @@ export class RegionCopies {
     const write = this.#auditLogs.get(name) ?? doors.openBooks?.(name);
     this.#auditLogs.set(name, write);
     const held = write === undefined ? undefined : new HeldLines(write);
-    const hold = held === undefined ? undefined : (line: AuditLine): void => held.hold(line);
+    let isOpen = false;
+    const hold =
+      held && ((line: AuditLine): void => held.hold(isOpen ? line : firstMark(line, plan, versionedMachine)));
     const checked = setting.outcomeChecks?.of(plan);
     const auditLog = checked?.listener(hold) ?? hold;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
@@ -337,6 +340,7 @@ export class RegionCopies {
       tap: doors.tap,
       troubles: setting.troubles,
     });
+    isOpen = true;
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     const parts = (): ReturnType<VersionedMachine['parts']> => versionedMachine.parts();
     opening.atClose(this.auditor.add(() => set, parts));

@@ -30,7 +30,7 @@ interface Reading {
   readonly matters?: (log: string) => boolean;
   /** A silent archive may have the trimmed lines. */
   readonly isArchiveSilent?: boolean | undefined;
-  /** Other logs have shown that the world is older than its audit logs. The marks of regions never do. */
+  /** Other logs have shown that the world is older than its audit logs. */
   readonly isOldWorld?: boolean;
 }
 
