@@ -18,6 +18,8 @@ export type EditKind =
   | { readonly kind: 'in-place' }
   /** The drawing has moved by so many tiles within its grid. */
   | { readonly kind: 'shifted'; readonly by: Point }
+  /** The size has changed, and the tiles don't show at which side. */
+  | { readonly kind: 'resized' }
   /** Part of the drawing has moved, or too little of it is left to compare. */
   | { readonly kind: 'unclear' };
 
@@ -65,7 +67,19 @@ function compare(from: Version, to: Version, staysPut: boolean): EditKind {
   const isTorn = edges.some(
     (by) => !isSame(by, expected) && votesFor(by, lost) > Math.max(WALL_VOTES, (all - kept) / 2),
   );
-  return { kind: isTorn || (2 * kept < all && !isMajority(moves, expected)) ? 'unclear' : 'in-place' };
+  if (isTorn || (2 * kept < all && !isMajority(moves, expected))) return { kind: 'unclear' };
+  if (!isSame(expected, { x: 0, y: 0 })) return { kind: 'in-place' };
+  // Objects prove nothing here, because a plain grid keeps their numbers whichever side grows.
+  const witnesses = lost.length === 0 ? corners : corners.filter((each) => isInner(from.grid, each));
+  const support = (by: Point): number => witnesses.filter((each) => fits(each, by)).length;
+  return {
+    kind: edges.every((by) => isSame(by, expected) || support(by) < support(expected)) ? 'in-place' : 'resized',
+  };
+}
+
+/** A room's outer wall moves with the edge that grows, so its corners don't show where the floor belongs. */
+function isInner({ width, height }: TileGrid, { x, y }: Point): boolean {
+  return x > 1 && y > 1 && x < width - 1 && y < height - 1;
 }
 
 /** Returns the move with the most votes, other than the expected one. Each corner votes for all corners of its pattern. */

@@ -56,6 +56,8 @@ function drawingFault(was: Blueprint, is: Blueprint): string | undefined {
   if (object !== undefined)
     return `on the map "${name}", ${objectLabel(object)} has another ID now, so rows would belong to other objects. Give it id: ${object.id}, and the others their former IDs`;
   if (edit.kind === 'in-place') return undefined;
+  if (edit.kind === 'resized')
+    return `the map "${name}" is resized, and its tiles don't show at which side. For the left or the top, say how far under shifted in the options of tilemaps()`;
   return (
     `the map "${name}" is redrawn or has moved in parts, so players and rows could stand at other spots. ` +
     'If all of it has moved, say how far under shifted in the options of tilemaps()'

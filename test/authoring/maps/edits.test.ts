@@ -132,7 +132,6 @@ test('new walls, moved objects, and growth at the right and the bottom need no o
   const edits = [
     [TOWN, resized(TOWN, [0, 0, 6, 2])],
     [TOWN, resized(TOWN, [0, 0, 6, 2], '.')],
-    [ROOM, resized(ROOM, [0, 0, 6, 2], '.')],
     [TOWN, { ...TOWN, rows: TOWN.rows.with(3, '#.~~.#...#.#') }],
     [TOWN, { ...TOWN, objects: resized(TOWN, [1]).objects }],
     [ROOM, { ...ROOM, objects: resized(ROOM, [1]).objects }],
@@ -247,4 +246,17 @@ test('entries from before the revision replay as they were decided', () => {
   game.log(EU).apply(REVISE);
   game.restart();
   assert.partialDeepStrictEqual(game.log(EU).query(ANN, 'camp.saves'), { value: 0 });
+});
+
+test('the studio must say at which side a bare room has grown, though its objects keep their numbers', () => {
+  for (const rows of [ROOM.rows, ['#####', '#...#', '....#', '#...#', '#####']]) {
+    const cave = { rows, objects: [spawn] };
+    const grids = { cave: { ...cave, rows: rows.map((row) => row.replace(/^(.)(.)/, '$1$2$2$2')) } };
+    const region = new Region({ cave });
+    const refusal = region.edit(grids);
+    assert.match(refusal, /"cave" is resized.*under shifted/);
+    assert.deepEqual([region.edit(grids, consentIn(refusal)), region.edit({ cave })], ['taken', 'taken']);
+    const shifted = { cave: { x: 2, y: 0 } };
+    assert.equal(region.edit(grids, { shifted, ...consentIn(region.edit(grids, { shifted })) }), 'taken');
+  }
 });
