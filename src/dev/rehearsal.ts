@@ -55,8 +55,7 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
   const { hasTests, hasSimulation, limitMs, note } = options;
   const file = change.own?.file ?? '';
   const lines: string[] = [];
-  if (hasTests) note("Running your project's tests …");
-  const tests = hasTests ? await testProject(file) : undefined;
+  const tests = hasTests ? await testProject(file, () => note("Running your project's tests …")) : undefined;
   if (tests?.kind === 'failed')
     throw notPublished(`the tests of your project fail.\n${tests.text}`, file, '--no-tests');
   if (tests?.kind === 'passed')

@@ -6,6 +6,7 @@
 import { supervisorOf } from '../adapters/node/control.ts';
 import { hasFile } from '../adapters/node/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
+import { NAMED_API_LEVEL } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { hasMap } from '../services/topology/growth.ts';
@@ -13,6 +14,8 @@ import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { EXIT_USAGE } from './ask.ts';
+import { catalogueChanges } from './code/catalogue-change.ts';
+import { mapChanges } from './code/map-changes.ts';
 import { onceBooted, requireHosts } from './machines/booting.ts';
 import {
   type ChangeToTry,
@@ -31,13 +34,15 @@ import {
   type KnownWorld,
   refuseFewerShards,
 } from './joining/joining.ts';
-import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
+import { commonLevel, fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptMaps } from './mapped-world.ts';
 import { printResult } from './lines.ts';
+import { formerFeaturesOf } from './publish/publishing.ts';
+import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';
 import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunDoors, type RunOptions } from './run.ts';
@@ -261,6 +266,7 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const world = planWorld({ ...wish, here, engines, former, own: isOld ? undefined : given, file, entropy });
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
+  if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
   const code = file === undefined ? undefined : { file: file.file, digest: file.digest };
   const untried = logs.filter((log) => !isLogHere(world, log));
   const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
@@ -269,6 +275,14 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
   const changes = [...lines, ...further.map(({ name }) => `${name} is new, and takes new players`)];
   const passedOver = published === undefined ? undefined : named?.file;
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+}
+
+/** Throws `StartError` as `publish` does. A machine may always start with the code that all others have. */
+function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldFile): void {
+  const { others = [] } = world;
+  if (commonLevel(others) >= NAMED_API_LEVEL || others.every(({ own }) => own?.digest === digest)) return;
+  const former = formerFeaturesOf(world);
+  checkDuringUpgrade(mapChanges(former, features), catalogueChanges(former, features));
 }
 
 /** Returns the world in the folder, with the latest map that this machine knows. */

@@ -11,6 +11,7 @@ import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { planRollback, rollbackLines, triedRollback } from '../../src/host/publish/rollback.ts';
 import { checkDuringUpgrade } from '../../src/host/publish/unfinished-upgrade.ts';
+import { planUp } from '../../src/host/up.ts';
 import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -35,7 +36,7 @@ async function tried(t: TestContext, before: string, after: string, ends = new M
     { clock },
   );
   const warning = rollbackLines(triedRollback(planned, logs)).join('\n');
-  return { refusal, warning, maps: mapChanges(file.features, next.features) };
+  return { world, next, refusal, warning, maps: mapChanges(file.features, next.features) };
 }
 
 test('renames, a new column and a new feature need no warning', async (t) => {
@@ -73,4 +74,26 @@ test('during an upgrade, no map or property is removed, and a new property has n
   assert.deepEqual(check({}, { added: ['wear'] }), ['a machine runs an earlier release']);
   assert.throws(() => check({ removed: ['cave'] }, {}), /delete players' rows with the map "cave"/);
   assert.throws(() => check({}, { removed: ['wear'] }), /can't drop the property "wear"/);
+});
+
+test('a larger map warns that a row on a new tile prevents the rollback', async (t) => {
+  const town = (more: string) => land(`town: { ...grid(''), rows: ['...${more}', '...${more}'] }`);
+  const { warning } = await tried(t, town(''), town('##'));
+  assert.match(warning, /but not while:\n.*a row stands on a new tile of the map "town"/);
+});
+
+test('a start removes no map while another machine runs an earlier release', async (t) => {
+  const after = land("town: grid('...')").replace('start:', "removed: ['cave'], start:");
+  const { world, next } = await tried(t, land("town: grid('...'), cave: grid('...')"), after);
+  const wish = {
+    folder: world.folder,
+    worldFile: next.file,
+    only: ['eu'],
+    topologyFile: undefined,
+    basePort: undefined,
+  };
+  const beside = (apiLevel: number) =>
+    planUp(wish, entropy, async () => ({ ...world, others: [{ ...world, apiLevel }] }));
+  await assert.rejects(beside(2), /delete players' rows with the map "cave"/);
+  await beside(3);
 });

@@ -85,10 +85,11 @@ type TestsOfProject =
   /** `text`: each failure with its file and place. */
   | { readonly kind: 'failed'; readonly text: string };
 
-/** Of the project in which the file lies: first its types, then its tests. */
-export async function testProject(file: string): Promise<TestsOfProject> {
+/** Of the project in which the file lies: first its types, then its tests. Calls `begins` only if it has a test script. */
+export async function testProject(file: string, begins?: () => void): Promise<TestsOfProject> {
   const manifest = above(dirname(file), MANIFEST);
   if (manifest === undefined || !isTestedByUs(manifest)) return { kind: 'none' };
+  begins?.();
   const errors = await checkTypes(file).errors;
   if (errors.length > 0) return { kind: 'failed', text: errors.join('\n') };
   return runTests(dirname(manifest));

@@ -10,6 +10,7 @@ import {
   type SummedFile,
 } from '../../adapters/node/backup-files.ts';
 import { formerIn, keepFormer } from '../../adapters/node/data-folder.ts';
+import { isKeptSource } from '../../adapters/node/kept-contents.ts';
 import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
@@ -100,6 +101,10 @@ export function checkBackup(
   else if (faults.length === 0)
     terminal.print(`${folder} is whole: ${contents.world} as it was at ${takenAt}, ${files.length} files\n`);
   else terminal.note(`${folder} is damaged: ${faults.join('; ')}. Keep another backup.\n`);
+  if (!isJson && files.some(({ path }) => isKeptSource(`${folder}/${path}`)))
+    terminal.note(
+      "This backup has source files that a project's `tsc` would read. Keep it outside, or begin its name with a dot.\n",
+    );
   return faults.length === 0 ? 0 : 1;
 }
 

@@ -1,6 +1,6 @@
 // Corrects what a trial promises while a node may still run an earlier release.
 //
-// `publish.ts` calls it. The trial decides by the newest revision, but until the upgrade ends, the logs don't.
+// `publish` and `up` call it. The trial decides by the newest revision, but until the upgrade ends, the logs don't.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { CatalogueChanges } from '../code/catalogue-change.ts';
 import type { MapChanges } from '../code/map-changes.ts';
@@ -13,7 +13,7 @@ export function checkDuringUpgrade(maps: MapChanges, { props }: CatalogueChanges
   ];
   if (harm !== undefined) {
     throw new StartError(
-      `Nothing was published: a machine may still run an earlier release, which ${harm}. Publish again when all machines run this one.`,
+      `Nothing was changed: a machine may still run an earlier release, which ${harm}. Keep the previous file, and publish this one when all machines are upgraded.`,
     );
   }
   return props.added.length + props.changed.length > 0 ? ['a machine runs an earlier release'] : [];

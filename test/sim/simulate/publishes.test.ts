@@ -3,6 +3,7 @@
 // `bluemarble chaos --publish` plays the same files with real processes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { addSteps, countStep, STEPS_MAX } from '../../../src/base/step-budget.ts';
 import { feature, t, table, world } from '../../../src/index.ts';
 import { Random } from '../../../src/base/random.ts';
 import type { Pending } from '../../../src/client/world-calls.ts';
@@ -133,4 +134,17 @@ test('a world with its own chat is rehearsed while it gives up its last stock fe
   const { decided, faults } = await rehearse({ seed: 2, copy, before, after, victims: ['primary of eu'], alive() {} });
   assert.deepEqual([...faults.keys()], []);
   assert.ok(decided > 0);
+});
+
+test('an overrun is the same fault under a lowered budget, so publish recognises an old one', async () => {
+  const spin = (): void => {
+    addSteps(STEPS_MAX);
+    countStep();
+  };
+  const features = world({ mine: feature('linearizable', {}).commands({ spin }) }, { stock: [] });
+  const before = { features, digest: 'endless', drawDeed: drawnCalls(features) };
+  const topology = withAllFeatures(seedTopology({ world: 'rehearsed' }), features);
+  const copy = { topology, states: new Map(), wallMs: 0, digest: before.digest, earlier: new Map() };
+  const { faults } = await rehearse({ seed: 1, copy, before, victims: ['leader of economy'], alive() {} });
+  assert.match([...faults.keys()].join('\n'), /^mine\.spin: .*took more than # steps.*$/);
 });
