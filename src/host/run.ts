@@ -266,7 +266,7 @@ export class Run {
         return this.#announceReplaced(topology, retired);
       },
       learn: (topology) => this.#local.learner.learn(topology),
-      wish: (wish) => askOwnNode(this.#changeable(watch), wish, watch.view),
+      wish: (wish, by) => askOwnNode(this.#changeable(watch), wish, watch.view, { by }),
       home: this.#local.home,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,
