@@ -3,7 +3,7 @@
 // One state machine alone, without disk or network. Its words are numbers of accounts.
 import { createHash } from 'node:crypto';
 import type { StateMachine } from '../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
 import { enterAsGuest, proofsOf } from '../src/system/proofs.ts';
 import { heapBytes } from './heap.ts';

@@ -5,11 +5,11 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
 import { openArchive } from '../src/adapters/archive/open.ts';
-import { AuditLogReader } from '../src/adapters/node/audit-log-file.ts';
+import { AuditLogReader } from '../src/adapters/node/audit/audit-log-file.ts';
 import { postgres } from '../src/adapters/servers/postgres.ts';
 import { Random } from '../src/base/random.ts';
 import { Projector } from '../src/host/archive/projector.ts';
-import { encodeLine } from '../src/wire/audit-log.ts';
+import { encodeLine } from '../src/wire/staff/audit-log.ts';
 import { mustEqual } from './proof.ts';
 import { spread, table } from './spread.ts';
 

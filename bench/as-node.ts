@@ -1,7 +1,7 @@
 // Runs a benchmark with the flags of a node. They size the heap, and so decide how long the garbage collector pauses.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { FRUGAL, HEAP_FLAGS } from '../src/adapters/node/children.ts';
+import { FRUGAL, HEAP_FLAGS } from '../src/adapters/node/processes/children.ts';
 
 type Run = (rounds: number, words: readonly string[]) => Promise<void>;
 

@@ -2,7 +2,7 @@
 //
 // In one process, without disks and links. Its words are numbers of players. The log of staff calls has the same bytes once more.
 import { PARTS_MAX, PlayerSet } from '../src/wire/player-sets.ts';
-import { encodeCommand, OF_A_SERVICE, serviceQuery, serviceValue } from '../src/wire/command.ts';
+import { encodeCommand, OF_A_SERVICE, serviceQuery, serviceValue } from '../src/wire/calls/command.ts';
 import { encodeWith } from '../src/wire/schema.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { gifts } from '../src/system/gifts.ts';

@@ -6,11 +6,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Child, signalProcess, startChild } from '../src/adapters/node/children.ts';
+import { type Child, signalProcess, startChild } from '../src/adapters/node/processes/children.ts';
 import { systemClock } from '../src/adapters/node/clock.ts';
-import { FaultGate } from '../src/adapters/node/fault-gate.ts';
-import { openPeers } from '../src/adapters/node/peers.ts';
-import { loadOrCreateWorldKey } from '../src/adapters/node/world-key.ts';
+import { FaultGate } from '../src/adapters/node/peers/fault-gate.ts';
+import { openPeers } from '../src/adapters/node/peers/peers.ts';
+import { loadOrCreateWorldKey } from '../src/adapters/node/keys/world-key.ts';
 import type { Outcome } from '../src/base/errors.ts';
 import { nodeId } from '../src/base/id.ts';
 import { buildShims, type Shims } from '../src/chaos/native-faults.ts';
@@ -22,9 +22,9 @@ import { type Ask, Route } from '../src/services/calls/route.ts';
 import { withAllFeatures } from '../src/presets/world-topology.ts';
 import { withShards } from '../src/services/topology/shards.ts';
 import { seedTopology, type NodePlan, type Topology } from '../src/services/topology/topology.ts';
-import { decodePeerMessage, type PeerMessage } from '../src/wire/peer.ts';
+import { decodePeerMessage, type PeerMessage } from '../src/wire/peers/peer.ts';
 import type { Schema } from '../src/wire/schema.ts';
-import type { GroupStatus, NodeStatus } from '../src/wire/status.ts';
+import type { GroupStatus, NodeStatus } from '../src/wire/status/status.ts';
 import { prove } from './proof.ts';
 
 const SELF = nodeId(9);

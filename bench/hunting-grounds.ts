@@ -3,8 +3,8 @@
 // On the Earth, half of them hunt and the others sleep out of reach. On the map, all of them hunt, and need paths.
 import type { Random } from '../src/base/random.ts';
 import { feature, t, table, takes, tilemaps, world } from '../src/index.ts';
-import type { Place } from '../src/wire/calls.ts';
-import { serviceCommand } from '../src/wire/command.ts';
+import type { Place } from '../src/wire/calls/calls.ts';
+import { serviceCommand } from '../src/wire/calls/command.ts';
 import type { Feature } from '../src/world/feature.ts';
 import type { Terrain } from '../src/world/maps/terrain.ts';
 import { callOf } from '../src/world/named-calls.ts';

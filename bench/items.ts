@@ -3,9 +3,9 @@
 // It applies commands to one log's state in this process, without disks or a network. So nothing dilutes a difference.
 import { feature, holdings, t } from '../src/authoring/index.ts';
 import { world } from '../src/authoring/world.ts';
-import { worldFeatures } from '../src/presets/catalogue.ts';
+import { worldFeatures } from '../src/presets/registry.ts';
 import { commandsOf } from '../test/sim/steps/group.ts';
-import { decodeReply } from '../src/wire/command.ts';
+import { decodeReply } from '../src/wire/calls/command.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { createGroupMachine } from '../src/world/group-machine.ts';
 import { SETUP } from '../src/world/world-setup.ts';

@@ -1,7 +1,7 @@
 // Measures the turns of a log that may grow with its state, by the processor time of the thread that answers players.
 import { feature, t, table, world } from '../src/index.ts';
 import { slicesOf } from '../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/calls/command.ts';
 import { atOnce } from '../src/base/slices.ts';
 import { type FeatureRegistry, versionOfFeature } from '../src/world/feature-versions.ts';
 import type { Feature } from '../src/world/feature.ts';

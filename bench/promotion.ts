@@ -14,7 +14,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { askControl } from '../src/adapters/node/control.ts';
+import { askControl } from '../src/adapters/node/processes/control.ts';
 import { type Client, connect } from '../src/client/index.ts';
 import { HEALTHY } from '../src/host/faults/network.ts';
 import type { Answer, Question } from '../src/host/operator.ts';

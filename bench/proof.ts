@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from '../src/base/errors.ts';
 import type { StateMachine } from '../src/protocols/state-machine.ts';
-import { decodeReply } from '../src/wire/command.ts';
+import { decodeReply } from '../src/wire/calls/command.ts';
 
 const PLAYERS_AT_ONCE = 256;
 const RETRY_MS = 50;

@@ -2,7 +2,7 @@
 import { withAllFeatures } from '../src/presets/world-topology.ts';
 import { surroundingsOf } from '../src/services/topology/surroundings.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
-import { worldFeatures } from '../src/presets/catalogue.ts';
+import { worldFeatures } from '../src/presets/registry.ts';
 import { onlyThese } from '../src/world/feature-versions.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { createVersionedMachine } from '../src/world/group-machine.ts';

@@ -2,8 +2,8 @@
 //
 // One state machine alone, without disk or network. Its words are numbers of sessions.
 import type { StateMachine } from '../src/protocols/state-machine.ts';
-import { myHoldings } from '../src/wire/calls.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../src/wire/command.ts';
+import { myHoldings } from '../src/wire/calls/calls.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
 import { FIRST_GOLD } from '../src/system/holdings.ts';
 import { give } from '../src/system/trade.ts';

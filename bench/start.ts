@@ -10,7 +10,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Report } from '../src/host/status/report.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
-import type { NodeStatus } from '../src/wire/status.ts';
+import type { NodeStatus } from '../src/wire/status/status.ts';
 import { mustEqual, prove } from './proof.ts';
 import { type Row, spread, table } from './spread.ts';
 

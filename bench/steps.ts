@@ -2,9 +2,9 @@
 //
 // One side is the shipped engine with counted code. The other has uncounted code, and an engine whose budget does nothing.
 import { join } from 'node:path';
-import { loadModule } from '../src/adapters/node/module-file.ts';
+import { loadModule } from '../src/adapters/node/code/module-file.ts';
 import type { StateMachine } from '../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
 import type { Feature } from '../src/world/feature.ts';
 import { withChangedSources } from '../tools/changed-sources.ts';

@@ -16,7 +16,7 @@ import type { Client } from '../src/client/index.ts';
 import { HEALTHY } from '../src/host/faults/network.ts';
 import { wanDelays } from '../src/host/faults/wan.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
-import { type AckLevel, ackLevels } from '../src/wire/levels.ts';
+import { type AckLevel, ackLevels } from '../src/wire/calls/levels.ts';
 import { mustEqual, untilDone } from './proof.ts';
 import { type Row, spread, table } from './spread.ts';
 import { StoreWorld } from './store-world.ts';

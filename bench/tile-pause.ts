@@ -5,10 +5,10 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type bossWorld from '../examples/boss.ts';
-import { askControl } from '../src/adapters/node/control.ts';
+import { askControl } from '../src/adapters/node/processes/control.ts';
 import { connect } from '../src/client/index.ts';
-import type { WishAnswer, WishQuestion } from '../src/host/growth/wish-desk.ts';
-import type { MapWish } from '../src/services/map/wishes.ts';
+import type { WishAnswer, WishQuestion } from '../src/host/growth/change-desk.ts';
+import type { MapWish } from '../src/services/changes/changes.ts';
 import { MERGE, northOfEdge, SPLIT } from '../test/support/edge-world.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
 import { type Ending, urlOf } from '../test/support/players.ts';

@@ -4,8 +4,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from '../src/base/errors.ts';
 import { Random } from '../src/base/random.ts';
-import { myHoldings, openHoldings } from '../src/wire/calls.ts';
-import { encodeCommand, encodeQuery } from '../src/wire/command.ts';
+import { myHoldings, openHoldings } from '../src/wire/calls/calls.ts';
+import { encodeCommand, encodeQuery } from '../src/wire/calls/command.ts';
 import { encodeWith } from '../src/wire/schema.ts';
 import { give } from '../src/system/trade.ts';
 import type { GlobalNodes } from './global-nodes.ts';

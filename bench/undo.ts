@@ -4,7 +4,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { encodeLine } from '../src/wire/audit-log.ts';
+import { encodeLine } from '../src/wire/staff/audit-log.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { openAuditLogs } from '../src/host/audit/audit-logs.ts';
 import { follow } from '../src/host/staff/undo/follow.ts';

@@ -3,7 +3,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { PLAYER_LIMITS, Players } from '../src/adapters/node/players.ts';
+import { PLAYER_LIMITS, Players } from '../src/adapters/node/http/players.ts';
 import type { PlayerLink, PlayerListener } from '../src/runtime/ports.ts';
 import type { ClientsOrder, Frames } from './walls-clients.ts';
 

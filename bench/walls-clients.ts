@@ -4,7 +4,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { PLAYERS_PATH } from '../src/adapters/node/players.ts';
+import { PLAYERS_PATH } from '../src/adapters/node/http/players.ts';
 
 /** The updates of each frame. */
 export type Frames = readonly (readonly { readonly player: number; readonly bytes: Uint8Array }[])[];

@@ -9,13 +9,13 @@ export { type PlayerId, playerId } from './base/id.ts';
 export { earlyMs, type Pace, paidAfter } from './base/pace.ts';
 export type { Random } from './base/random.ts';
 export { firstOf, loadedInSlices, type Loading, savedInSlices, savedMap, type Slices } from './base/slices.ts';
-export { type Shape, shape } from './wire/call-shape.ts';
-export { askedBy, type CommandId, type EventShape } from './wire/events.ts';
-export type { AckLevel } from './wire/levels.ts';
-export type { PromiseKind } from './wire/feature-calls.ts';
-export { STORE } from './wire/levels.ts';
-export type { Parcel } from './wire/land-calls.ts';
-export type { OwnCall, OwnCalls } from './wire/feature-calls.ts';
+export { type Shape, shape } from './wire/calls/call-shape.ts';
+export { askedBy, type CommandId, type EventShape } from './wire/events/events.ts';
+export type { AckLevel } from './wire/calls/levels.ts';
+export type { PromiseKind } from './wire/calls/feature-calls.ts';
+export { STORE } from './wire/calls/levels.ts';
+export type { Parcel } from './wire/calls/land-calls.ts';
+export type { OwnCall, OwnCalls } from './wire/calls/feature-calls.ts';
 export {
   boolean,
   distinct,
@@ -82,7 +82,7 @@ export { bookedAs, commandIn } from './world/ledger/booked.ts';
 export type { Account, HeldItem, Holder, Ledger } from './world/ledger/ledger.ts';
 export type { Locks } from './stock/locks.ts';
 export { rewardOnce, rewardPaid } from './stock/rewards.ts';
-export type { Fact } from './wire/audit-log.ts';
+export type { Fact } from './wire/staff/audit-log.ts';
 export { RowChanges as Facts } from './world/row-changes.ts';
 export { isIdle } from './world/idle-promise.ts';
 export { playerCalls } from './world/named-calls.ts';

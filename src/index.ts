@@ -107,10 +107,10 @@ export {
   type Topology,
 } from './services/topology/topology.ts';
 export { type Column, type Columns, t } from './wire/columns.ts';
-export type { IssuerLogIn, LogIns, StoreLogIn } from './wire/log-ins.ts';
-export type { Call, FeatureOffer, Offering, Rejection } from './wire/offer.ts';
+export type { IssuerLogIn, LogIns, StoreLogIn } from './wire/accounts/log-ins.ts';
+export type { Call, FeatureOffer, Offering, Rejection } from './wire/calls/offer.ts';
 export { placeAt, type Spot, type Way } from './wire/spot.ts';
-export type { NodeStatus } from './wire/status.ts';
-export { stockFeatures } from './presets/catalogue.ts';
+export type { NodeStatus } from './wire/status/status.ts';
+export { stockFeatures } from './presets/registry.ts';
 export type { Feature } from './world/feature.ts';
 export type { ListedFeature, NewPlayers } from './world/world-setup.ts';

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import test from 'node:test';
 import { HOST_FOLDERS, MAY_IMPORT } from '../oxlint.config.ts';
-import { stockFeatures } from '../src/presets/catalogue.ts';
+import { stockFeatures } from '../src/presets/registry.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
 import { referencePages } from '../tools/reference.ts';
@@ -114,7 +114,7 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/stock/r.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
   ['src/demo/s.ts', "import '../services/node.ts';", 'no-restricted-imports'],
   ['src/services/t.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
-  ['src/services/u.ts', "import '../presets/catalogue.ts';", 'no-restricted-imports'],
+  ['src/services/u.ts', "import '../presets/registry.ts';", 'no-restricted-imports'],
   ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
   ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
   ['src/client/x.ts', "export type * from '../stock/chat.ts';", 'no-restricted-imports'],

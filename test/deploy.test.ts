@@ -7,9 +7,9 @@ import test from 'node:test';
 
 import { parseAllDocuments } from 'yaml';
 
-import { CERTS_FOLDER } from '../src/adapters/node/certificates.ts';
+import { CERTS_FOLDER } from '../src/adapters/node/keys/certificates.ts';
 import { topologyFaults } from '../src/host/topology-file.ts';
-import { withWish } from '../src/services/map/wishes.ts';
+import { withWish } from '../src/services/changes/changes.ts';
 import { OPERATOR_PORT, parseTopology, seedTopology } from '../src/services/topology/topology.ts';
 import { wordsAfter } from './support/pods.ts';
 

@@ -1,7 +1,7 @@
 // Builds the page that shows the world: one script, one style sheet and the frame that they hang in.
 //
 // `launch.cjs` calls it in a clone when a source is newer than what was built, npm when it installs from git, and
-// `pack.ts` for the package. What it makes is served by `src/adapters/node/page-server.ts`.
+// `pack.ts` for the package. What it makes is served by `src/adapters/node/http/page-server.ts`.
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';

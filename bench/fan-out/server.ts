@@ -8,9 +8,9 @@ import { createServer } from 'node:http';
 import { getHeapSpaceStatistics } from 'node:v8';
 import { WebSocketServer } from 'ws';
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { openHttp } from '../../src/adapters/node/http.ts';
-import { listen } from '../../src/adapters/node/listen.ts';
-import { openSecrets } from '../../src/adapters/node/secrets.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import { listen } from '../../src/adapters/node/http/listen.ts';
+import { openSecrets } from '../../src/adapters/node/keys/secrets.ts';
 import { nodeId, type PlayerId } from '../../src/base/id.ts';
 import type { Logger, Peers } from '../../src/runtime/ports.ts';
 import { Accounts } from '../../src/services/gateway/accounts.ts';
@@ -113,7 +113,20 @@ async function openRegion(): Promise<Opened> {
   const { presences } = spaces;
   const standsIn = (player: PlayerId): string | undefined => presences.regionOf(player)?.name;
   const regional = new RegionCalls({ calls, self, regions, home: whole.name, standsIn });
-  const gateway = new Gateway({ clock, logger, calls, regional, accounts, presences, sights: spaces.sights, profiles: new Profiles({ cache, clock, calls, presences }), arrive: (_, welcome) => welcome(), survey: (args) => args as never, live: new LiveQueries({ clock, calls, regionFor: () => undefined, survey: (args) => args as never }), sanctions: new Sanctions({ clock, calls, logs: [] }) });
+  const gateway = new Gateway({
+    clock,
+    logger,
+    calls,
+    regional,
+    accounts,
+    presences,
+    sights: spaces.sights,
+    profiles: new Profiles({ cache, clock, calls, presences }),
+    arrive: (_, welcome) => welcome(),
+    survey: (args) => args as never,
+    live: new LiveQueries({ clock, calls, regionFor: () => undefined, survey: (args) => args as never }),
+    sanctions: new Sanctions({ clock, calls, logs: [] }),
+  });
   spaces.start();
   spaces.appointed(whole.number, self);
   const http = await openHttp({

@@ -7,7 +7,7 @@ import { loadTowns } from '../../src/adapters/earth/towns.ts';
 import { cosine, MM_PER_UNIT } from '../../src/base/earth.ts';
 import { Random } from '../../src/base/random.ts';
 import { birth, largestCities } from '../../src/crowd/birth.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { createLand } from '../../src/world/space/land.ts';
 
 export const METRES_PER_SECOND = 5;

@@ -3,7 +3,7 @@
 // The way of every frame is the shipped one: WebSocket adapter, gateway, live queries. The log answers in the same process,
 // so its part is in the figures, too.
 import { feature, t, table, takes, world } from 'bluemarble';
-import { openHttp } from '../../src/adapters/node/http.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
 import { issueToken } from '../../src/services/gateway/token.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { plainSecrets, TinyWorld } from '../../test/support/tiny-world.ts';

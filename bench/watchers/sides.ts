@@ -7,9 +7,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { edited } from '../../src/wire/edits.ts';
-import type { WatchedFrame } from '../../src/wire/live-queries.ts';
-import { parseServerFrame } from '../../src/wire/player.ts';
+import { edited } from '../../src/wire/clients/edits.ts';
+import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
+import { parseServerFrame } from '../../src/wire/clients/player.ts';
 import { RawClient } from '../fan-out/raw-client.ts';
 import { colyseusState } from './colyseus-state.ts';
 

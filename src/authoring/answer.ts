@@ -2,7 +2,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { exact } from '../wire/exact-schemas.ts';
 import type { Schema } from '../wire/schema.ts';
-import { ANSWER_CHARACTERS_MAX } from '../wire/world-description.ts';
+import { ANSWER_CHARACTERS_MAX } from '../wire/calls/world-description.ts';
 
 /** A copy as JSON has it: what is iterable becomes a list, what is absent `null`. Stops as soon as there is too much. */
 export function plain(value: unknown): unknown {

@@ -1,8 +1,8 @@
 // What a call takes and answers, as the log and the gateway know it.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
-import type { Shape } from '../wire/call-shape.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
 import { saidSchema } from '../wire/columns.ts';
-import { parcelsIn } from '../wire/parcel-arguments.ts';
+import { parcelsIn } from '../wire/calls/parcel-arguments.ts';
 import { formOf, nothing, type Schema } from '../wire/schema.ts';
 import { type Command, surveyed } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';

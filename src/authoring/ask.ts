@@ -3,7 +3,7 @@
 // `logged-calls.ts` builds players' commands with it, in worlds that have requests.
 // The command's changes, the open request and its event belong to one entry. So all of them happen, or none.
 import { type Decision, InvalidInputError } from '../base/errors.ts';
-import { AWAITS_REPLY } from '../wire/requests.ts';
+import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import type { CommandContext } from '../world/feature.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';

@@ -4,10 +4,10 @@
 // says it: answers have the bytes of their columns, and a gateway describes the call to clients in any language.
 import type { Pace } from '../base/pace.ts';
 import { type AnyColumn, type Columns, type ObjectOf, schemaOf, type ValueOf } from '../wire/columns.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import type { Rejection } from '../wire/offer.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import { nothing, type Schema } from '../wire/schema.ts';
-import type { StaffRole } from '../wire/staff-calls.ts';
+import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
 import type { Asked } from './request-types.ts';
 import type { ArgsOf, Spending, Taken } from './takes.ts';

@@ -1,8 +1,8 @@
 // What a feature can do with a stock feature of its log: typed methods, and no state to break.
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { Surroundings } from '../world/feature.ts';
 import type { HeldTable } from '../world/held-rows.ts';
-import type { Restriction } from '../wire/restriction-calls.ts';
+import type { Restriction } from '../wire/economy/restriction-calls.ts';
 
 declare const API: unique symbol;
 

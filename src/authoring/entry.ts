@@ -6,11 +6,11 @@ import { type Decision, done, InvalidInputError, invariant, rejected } from '../
 import { flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { EntryContext, Surroundings } from '../world/feature.ts';
 import { commandIn } from '../world/ledger/booked.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
-import { refusalOf, type Restriction } from '../wire/restriction-calls.ts';
+import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.ts';
 import { plain } from './answer.ts';
 import type { Answered } from './call.ts';
 import type { CallUnderWay, RuleAuthor } from './capability.ts';

@@ -8,7 +8,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { noteLimit } from '../base/reached-limits.ts';
 import { type Columns, keptSchema, personalMarks } from '../wire/columns.ts';
-import { EVENT_BYTES_MAX, type PersonalEvent } from '../wire/events.ts';
+import { EVENT_BYTES_MAX, type PersonalEvent } from '../wire/events/events.ts';
 import { markOfFields } from '../wire/personal-marks.ts';
 import { decodeWith, type Schema } from '../wire/schema.ts';
 

@@ -4,8 +4,8 @@
 // author writes no types. `world.ts` runs features.
 import { loadingApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { EventShape } from '../wire/events.ts';
-import type { Call, FeatureOffer, Rejection } from '../wire/offer.ts';
+import type { EventShape } from '../wire/events/events.ts';
+import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
 import type { Faults, Fitting, Supported } from './fitting.ts';
 import type {
   CommandContext,
@@ -88,7 +88,7 @@ declare const OFFERED: unique symbol;
 export interface Offers<Offer> {
   readonly [OFFERED]?: Offer;
 }
-/** What a feature offers its callers: see `wire/offer.ts`. */
+/** What a feature offers its callers: see `wire/calls/offer.ts`. */
 export type OfferedBy<F> = F extends { readonly [OFFERED]?: infer O } ? Exclude<O, undefined> : never;
 
 type None = Record<never, never>;

@@ -1,7 +1,7 @@
 // Records which gold and items a studio's feature has set aside, so that an operator can release them once it is removed.
 //
 // `holdings.ts` reports each `hold`, `free` and `pass`. The ledger itself knows only that something is locked, not by whom.
-import type { Stacks } from '../wire/goods.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import { GOLD, heldKey, type HeldRow, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';

@@ -1,8 +1,8 @@
 // `holdings` as a part of a feature, without a catalogue of items or with one.
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns, ObjectOf, Shown } from '../wire/columns.ts';
-import type { Catalogued } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Catalogued } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import { watchedView } from './absent-goods.ts';

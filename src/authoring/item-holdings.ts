@@ -2,8 +2,8 @@
 //
 // `holdings.ts` hands them to rules. Each method checks everything before it changes anything.
 import { InvalidInputError } from '../base/errors.ts';
-import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/goods.ts';
-import type { Props } from '../wire/item-catalogue.ts';
+import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/economy/goods.ts';
+import type { Props } from '../wire/economy/item-catalogue.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
 import { wholeIfRevised } from '../world/shards/whole-goods.ts';

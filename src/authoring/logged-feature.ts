@@ -1,6 +1,6 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
-import type { Fact } from '../wire/audit-log.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';

@@ -4,7 +4,7 @@
 // `logged-calls.ts` uses this for commands, and `turns.ts` for the rules of rows.
 import { needApiLevel, OTHER_PLAYERS } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../wire/turns.ts';
+import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../wire/space/turns.ts';
 import type { Command } from '../world/feature.ts';
 import type { WantedPlayers } from '../world/looking.ts';
 import type { Call } from './entry.ts';

@@ -13,8 +13,8 @@ import {
   updateBy,
   type UpdateContext,
 } from '../world/convergent/feature.ts';
-import type { EventShape } from '../wire/events.ts';
-import type { PartChange } from '../wire/live-queries.ts';
+import type { EventShape } from '../wire/events/events.ts';
+import type { PartChange } from '../wire/clients/live-queries.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findMerged } from '../wire/personal.ts';
 import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/feature.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';

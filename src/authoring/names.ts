@@ -1,7 +1,7 @@
 // Features by what `world({ … })` calls them: a feature does not know its own name.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
 import { isMadeStock, notListed } from './made-stock.ts';
 import type { SomeFeature } from './plan.ts';

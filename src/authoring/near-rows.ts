@@ -4,7 +4,7 @@
 // `world/space/cells.ts`, whose exact numbers are the same on every copy.
 import { distanceMm, mayBeWithin } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
 import { Cells } from '../world/space/cells.ts';
 import type { Table } from '../world/tables/table.ts';
@@ -36,10 +36,16 @@ export function cellsOf(spot: Spot | null): readonly number[] {
 }
 
 /** Those within so many metres at that time, the nearest first, and equally near ones in the order of all rows. */
-export function rowsNear(table: Table<Row>, column: string, o: { readonly place: Spot; readonly metres: number; readonly nowMs: number }): readonly Row[] {
+export function rowsNear(
+  table: Table<Row>,
+  column: string,
+  o: { readonly place: Spot; readonly metres: number; readonly nowMs: number },
+): readonly Row[] {
   const { place, metres, nowMs } = o;
   if (!(metres >= 0 && metres <= NEAR_METRES_MAX)) {
-    throw new InvalidInputError(`${table.name}.near() finds rows within ${NEAR_METRES_MAX} metres at most, and not ${metres}`);
+    throw new InvalidInputError(
+      `${table.name}.near() finds rows within ${NEAR_METRES_MAX} metres at most, and not ${metres}`,
+    );
   }
   const from = placeAt(place, nowMs);
   const found = new Map<Row, number>();

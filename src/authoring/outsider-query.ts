@@ -2,7 +2,7 @@
 //
 // `logged-calls.ts` and `watched.ts` use it. A query that never reads `player` answers everybody, so watches can share it.
 import { InvalidInputError } from '../base/errors.ts';
-import { NOT_HERE } from '../wire/region-visits.ts';
+import { NOT_HERE } from '../wire/accounts/region-visits.ts';
 import type { Run } from './plan.ts';
 import { reject } from './reject.ts';
 

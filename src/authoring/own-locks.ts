@@ -6,7 +6,7 @@
 // 3. Any rule can free goods that no feature claims. Code of API level 1 keeps no record of them.
 import { NAMED_API_LEVEL } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { NO_STACKS } from '../wire/goods.ts';
+import { NO_STACKS } from '../wire/economy/goods.ts';
 import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger, Stake } from '../world/ledger/ledger.ts';

@@ -1,7 +1,7 @@
 // What a feature is at run time: its parts, and the functions that its author wrote.
 //
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { NeededStates } from '../world/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';

@@ -1,9 +1,9 @@
 // What a feature sends besides its answers: pushes to players, and events to features in other logs.
 import { InvalidInputError } from '../base/errors.ts';
 import { type Columns, keptSchema, schemaOf, type ValueOf } from '../wire/columns.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { Schema } from '../wire/schema.ts';
-import { shortPushes } from '../wire/stock-pushes.ts';
+import { shortPushes } from '../wire/calls/stock-pushes.ts';
 import type { Keep, Surroundings } from '../world/feature.ts';
 import { mustBeColumns } from './table.ts';
 

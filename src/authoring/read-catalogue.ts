@@ -2,9 +2,9 @@
 //
 // `holdings.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../base/errors.ts';
-import { HELD_ITEMS_MAX } from '../wire/calls.ts';
+import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import type { AnyColumn, Columns } from '../wire/columns.ts';
-import { STACK_KINDS_MAX, STACK_MAX } from '../wire/goods.ts';
+import { STACK_KINDS_MAX, STACK_MAX } from '../wire/economy/goods.ts';
 import {
   type Catalogue,
   type ItemKind,
@@ -12,7 +12,7 @@ import {
   PROPS_BYTES_MAX,
   propSchema,
   type PropValue,
-} from '../wire/item-catalogue.ts';
+} from '../wire/economy/item-catalogue.ts';
 import { encodeWith, type Form, formOf } from '../wire/schema.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 

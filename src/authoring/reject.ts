@@ -1,8 +1,8 @@
 // How a call refuses.
 import { InvalidInputError } from '../base/errors.ts';
-import { type GroupRefusal, groupRefusals } from '../wire/command.ts';
-import type { Rejection } from '../wire/offer.ts';
-import type { CommonRefusal } from '../wire/player.ts';
+import { type GroupRefusal, groupRefusals } from '../wire/calls/command.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import type { CommonRefusal } from '../wire/clients/player.ts';
 
 /** The log itself refuses a call with it. Clients take it for `unavailable`. */
 export const TOO_BUSY = 'too-many-events-wait';

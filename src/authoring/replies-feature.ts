@@ -10,8 +10,8 @@
 //    need a row that has left, the request joins the player's slot, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import { decodeReply, encodeReply } from '../wire/command.ts';
-import type { CommandId } from '../wire/events.ts';
+import { decodeReply, encodeReply } from '../wire/calls/command.ts';
+import type { CommandId } from '../wire/events/events.ts';
 import {
   DOUBTFUL_REQUESTS,
   OPEN_REQUESTS,
@@ -20,7 +20,7 @@ import {
   replyPassed,
   REQUEST_BYTES_MAX,
   requested,
-} from '../wire/requests.ts';
+} from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';

@@ -1,9 +1,9 @@
 // The types of requests: `.requests()`, `ask` and `.replied()`.
 //
 // A feature's requests travel in the type of its parts, so every later step of the feature keeps them.
-import type { GroupRefusal } from '../wire/command.ts';
-import type { Call, Rejection } from '../wire/offer.ts';
-import type { SanctionRefusal } from '../wire/sanction-calls.ts';
+import type { GroupRefusal } from '../wire/calls/command.ts';
+import type { Call, Rejection } from '../wire/calls/offer.ts';
+import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
 import type { ArgsOf, SaidArgs } from './takes.ts';
 
 declare const REQUESTS: unique symbol;

@@ -5,7 +5,7 @@
 // 2. Each request gets one reply, also if its rule throws or a publish has removed it.
 // 3. With shards, a request with `spends` travels like a player's command, and the player's shard replies.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
-import { type Request, requested, REQUESTS } from '../wire/requests.ts';
+import { type Request, requested, REQUESTS } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, encodeWith, nothing } from '../wire/schema.ts';
 import { type Command, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';

@@ -4,7 +4,7 @@
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
-import { REQUEST_BYTES_MAX } from '../wire/requests.ts';
+import { REQUEST_BYTES_MAX } from '../wire/events/requests.ts';
 import type { Schema } from '../wire/schema.ts';
 import { plain } from './answer.ts';
 import { argsSchema, isStandard } from './arguments.ts';

@@ -6,7 +6,7 @@ import { type Decision, done, InvalidInputError, rejected } from '../base/errors
 import { formOf, type Infer, integer, nothing, nullable, object, type Schema, text } from '../wire/schema.ts';
 import type { Trait } from '../wire/columns.ts';
 import { checkedKeyOrColumns, parsedJson } from '../wire/json-checks.ts';
-import type { ShownTable } from '../wire/world-description.ts';
+import type { ShownTable } from '../wire/calls/world-description.ts';
 import { type Query, query } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Parts } from './context.ts';

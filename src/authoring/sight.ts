@@ -4,9 +4,9 @@
 import { distanceMm } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../wire/spot.ts';
-import type { NearPlayer } from '../wire/turns.ts';
+import type { NearPlayer } from '../wire/space/turns.ts';
 import type { Tell } from '../world/feature.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
 import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';

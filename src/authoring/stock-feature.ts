@@ -1,8 +1,8 @@
 // A feature of the stock world out of one that is written as a studio's.
 //
-// `system`, `stock` and `demo` make their features with it, and `presets/catalogue.ts` lists them.
+// `system`, `stock` and `demo` make their features with it, and `presets/registry.ts` lists them.
 import { FIRST_API_LEVEL } from '../base/api-level.ts';
-import type { Offering } from '../wire/offer.ts';
+import type { Offering } from '../wire/calls/offer.ts';
 import type { ConvergentFeature } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
 import type { Merging, ReadParts } from './context.ts';

@@ -1,6 +1,6 @@
 // Calls with arguments: `takes({ gold: t.int }, (context, { gold }) => …)`.
 import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
-import type { StackCounts, Stacks } from '../wire/goods.ts';
+import type { StackCounts, Stacks } from '../wire/economy/goods.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */

@@ -4,8 +4,8 @@
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
 import { SEES_QUITTERS } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/turns.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/space/turns.ts';
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
 import type { Value } from '../world/tables/slots.ts';

@@ -1,7 +1,7 @@
 // Tracks which players are online, so that features learn when a player joins or leaves.
 //
 // `world()` adds this feature if another one uses `.joined` or `.left`. Gateways report their players to it
-// (`wire/visit-calls.ts`). Those features share its log. They run in the entry that brought the report, or soon after.
+// (`wire/accounts/visit-calls.ts`). Those features share its log. They run in the entry that brought the report, or soon after.
 // 1. For each player, a feature gets `joined` and `left` in turn, each once.
 // 2. A player is online while any gateway has them, also on another device or after a change of gateway.
 // 3. A silent gateway is dead only if it stays silent while the log runs. An outage of the log silences all gateways,
@@ -10,7 +10,7 @@
 import { done } from '../base/errors.ts';
 import { firstOf } from '../base/slices.ts';
 import { boolean, integer, list, oneOf } from '../wire/schema.ts';
-import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/visit-calls.ts';
+import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';

@@ -4,9 +4,9 @@
 // world, and `region-visits.ts` for each region.
 import { CORRECTED_TABLES } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
-import { NOT_HERE, REGION_VISITS } from '../wire/region-visits.ts';
+import { NOT_HERE, REGION_VISITS } from '../wire/accounts/region-visits.ts';
 import { nothing } from '../wire/schema.ts';
-import { JOINED, LEFT, visitor, VISITS } from '../wire/visit-calls.ts';
+import { JOINED, LEFT, visitor, VISITS } from '../wire/accounts/visit-calls.ts';
 import { type Command, command, type CommandContext, type Feature } from '../world/feature.ts';
 import { holdsMaps } from '../world/maps/plots.ts';
 import { runRule, type RuleOptions } from './entry.ts';

@@ -3,7 +3,7 @@
 // `logged-feature.ts` and `merging-feature.ts` give them to each feature that has queries. A query is run with a context
 // that notes what it reads. So a gateway knows when to ask again, and whether other players may see the same result.
 import { type Decision, done, InvalidInputError, rejected } from '../base/errors.ts';
-import type { GroupRefusal } from '../wire/command.ts';
+import type { GroupRefusal } from '../wire/calls/command.ts';
 import {
   CHANGES,
   changes,
@@ -17,8 +17,8 @@ import {
   RULES_PART,
   TOUCHED,
   touched,
-} from '../wire/live-queries.ts';
-import { REGION_VISITS } from '../wire/region-visits.ts';
+} from '../wire/clients/live-queries.ts';
+import { REGION_VISITS } from '../wire/accounts/region-visits.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import { type Query, query, type QueryContext } from '../world/feature.ts';
 import type { UndoLog } from '../world/tables/undo-log.ts';

@@ -3,7 +3,7 @@
 // `world()` adds it together with `region-visits.ts`, whose events it takes. News of two regions can arrive in any order.
 // So a row keeps one stay for each region that has the player. If none has, it keeps the stay that ended last.
 import { boolean, integer, list, object, type Infer } from '../wire/schema.ts';
-import { visitsChanged, WHEREABOUTS, zoneVisitsChanged } from '../wire/region-visits.ts';
+import { visitsChanged, WHEREABOUTS, zoneVisitsChanged } from '../wire/accounts/region-visits.ts';
 import { type Feature, type Surroundings, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { partsOf } from '../world/log-parts.ts';

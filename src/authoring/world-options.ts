@@ -2,8 +2,8 @@
 //
 // `world.ts` calls it while a world file loads. Each error says what to write.
 import { InvalidInputError } from '../base/errors.ts';
-import { CHARACTERS_MAX } from '../wire/character-calls.ts';
-import { type Catalogue, CatalogueIndex } from '../wire/item-catalogue.ts';
+import { CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
+import { type Catalogue, CatalogueIndex } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';

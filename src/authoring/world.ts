@@ -1,7 +1,7 @@
 // Builds the list of `Feature`s that `bluemarble up --world` runs. The list's type keeps the types of its calls.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Catalogued, PropsOf } from '../wire/goods.ts';
-import type { Listing, Offering } from '../wire/offer.ts';
+import type { Catalogued, PropsOf } from '../wire/economy/goods.ts';
+import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { ListedFeature } from '../world/world-setup.ts';

@@ -1,6 +1,6 @@
 // Describes an imported data file, as `dataTable` receives it, and collects the tables that a load makes.
 //
-// `adapters/node/data-imports.ts` makes these values. Worlds keep them with their code, so their shape can only grow.
+// `adapters/node/code/data-imports.ts` makes these values. Worlds keep them with their code, so their shape can only grow.
 import type { Sheet } from './sheet.ts';
 
 /** The default export of a `.csv` or `.tsv` file. Pass it to `dataTable`. */

@@ -6,7 +6,7 @@
 // differ between engines. Invariant: longitude is a circle; +180 degrees is the meridian of -180 degrees.
 // Source: the haversine (Sinnott, 1984), which stays exact for small distances and at the poles.
 
-/** A place; `wire/calls` describes it as `Place`. */
+/** A place; `wire/calls/calls` describes it as `Place`. */
 export interface LatLon {
   readonly lat: number;
   readonly lon: number;

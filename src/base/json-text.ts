@@ -1,6 +1,6 @@
 // JSON as people write it into configuration files: with comments, and with a comma after the last item.
 //
-// `adapters/node/process-files` reads with it. Node's own parser takes neither, and does not say as a value
+// `adapters/node/files/process-files` reads with it. Node's own parser takes neither, and does not say as a value
 // where it stopped. Everything else is as there: what `JSON.parse` takes is read alike.
 import { InvalidInputError } from './errors.ts';
 

@@ -1,7 +1,7 @@
 // What the rules of a studio's features must not use, because each copy of a world would get another answer from it.
 //
 // `authoring` says when a rule runs. Processes that load a studio's code replace clock, chance and all that waits by guards
-// for good (`adapters/node/module-file`): that costs a rule 20 ns. The simulator puts them in place for each rule and takes
+// for good (`adapters/node/code/module-file`): that costs a rule 20 ns. The simulator puts them in place for each rule and takes
 // them out again, which costs 2.5 us and leaves a test's own process alone.
 import { stackFrom } from './errors.ts';
 import { beginRun, endRun, enterRule, runDepth } from './running-rule.ts';

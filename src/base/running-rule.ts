@@ -1,7 +1,7 @@
 // Records which rule runs in this thread, and makes a rule throw that an operator has skipped.
 //
 // A log's state machine and `rule-guard.ts` write the marks. A node's watchdog reads them from another thread, so it can
-// name a rule that never returns (`adapters/node/watchdog.ts`). No decision reads the marks.
+// name a rule that never returns (`adapters/node/processes/watchdog.ts`). No decision reads the marks.
 
 /** The place of each mark. `run` numbers the entry or query under way, and is 0 between them. */
 export const MARK = {

@@ -1,6 +1,6 @@
 // Counts the steps of a studio's rules, and ends a rule that takes too many.
 //
-// `adapters/node/counted-source.ts` makes each loop round and each function of a studio's code call `countStep`.
+// `adapters/node/code/counted-source.ts` makes each loop round and each function of a studio's code call `countStep`.
 // No clock is involved, so all copies of a log end the same rule at the same step.
 // Logs replay by these figures. Change one only together with the revision (`world/revision.ts`).
 import { stackFrom } from './errors.ts';

@@ -9,8 +9,8 @@
 // 2. A part of a minute of a channel is a list of its own, since a region forgets what is old of a long one.
 //    A reading counts where it goes back to the beginning of its part.
 import type { Note } from '../crowd/player.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import { CHAT_HISTORY_MAX, type ChatMessage } from '../wire/regional-calls.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import { CHAT_HISTORY_MAX, type ChatMessage } from '../wire/calls/regional-calls.ts';
 
 /** Within it mostly less is said in a channel than is remembered of it. */
 const PART_MS = 20_000;

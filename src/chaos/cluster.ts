@@ -4,9 +4,9 @@
 // operators run. `bluemarble status` and the commands that act on nodes and links work on it meanwhile; who
 // is a member is the nemesis's business alone.
 // Invariant: after `stop` no process of it is left.
-import { type Child, type ChildListener, startChild } from '../adapters/node/children.ts';
-import { copyFolder, removeFolder } from '../adapters/node/drill-files.ts';
-import { takenPort } from '../adapters/node/listen.ts';
+import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
+import { copyFolder, removeFolder } from '../adapters/node/files/drill-files.ts';
+import { takenPort } from '../adapters/node/http/listen.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { NodeId } from '../base/id.ts';
 import { type Claim, claimWorld } from '../host/claim.ts';

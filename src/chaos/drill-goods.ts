@@ -7,7 +7,7 @@ import { callAsOperator } from '../host/staff/calls.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { StartingGoods } from '../system/holdings.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 
 /** Traders and merchants deal with these. Residents craft with these kinds of items. */
 const NEEDED: StartingGoods = { gold: 1_000, items: ['lantern', 'compass', 'rope'] };

@@ -1,7 +1,7 @@
 // Works out what a drill can play and check in a world, from the features that the world has.
 //
 // `drill-players.ts` chooses its players by this. The verdict lists what the drill left out.
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';
 import { hasMaps } from '../world/maps/plots.ts';

@@ -2,7 +2,7 @@
 //
 // `run.ts` opens them with `--fight`. They go into a lair, strike its bear until it falls, and come out for the next one. In
 // the end the region's log says what each blow did, and who must have a part of the loot.
-import { readTaps } from '../adapters/node/drill-files.ts';
+import { readTaps } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
 import { nearestOf, reachFor } from '../crowd/hunt.ts';
@@ -11,8 +11,8 @@ import type { Player } from '../crowd/player.ts';
 import { Walker } from '../crowd/walker.ts';
 import type { SeenThing } from '../client/index.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { Place } from '../wire/calls.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { wilds } from '../demo/wilds.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { includesStock } from '../world/stock-mark.ts';

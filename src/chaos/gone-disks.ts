@@ -3,11 +3,11 @@
 // A primary that comes back owns up to what the others had not got of its log. One that was replaced never
 // does: what its disk alone held is lost with it, as is promised of such a disk. The drill has the folder
 // still, and says in its place how much that was.
-import { lookInto } from '../adapters/node/disk.ts';
+import { lookInto } from '../adapters/node/files/disk.ts';
 import { COPIES_FOLDER } from '../runtime/copy-journal.ts';
 import { placesIn, storedCopy } from '../runtime/stored-log.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { Position } from '../wire/placement.ts';
+import type { Position } from '../wire/topology/placement.ts';
 
 export interface GoneEnd {
   readonly region: string;

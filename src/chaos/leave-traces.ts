@@ -1,7 +1,7 @@
 // What a drill leaves when it ends: the exit code, the picture, the histories, and how to have it again.
 //
 // `run.ts` calls it last. A guarantee that was seen broken counts for more than that the operator ended the drill.
-import { openLines, writeText } from '../adapters/node/drill-files.ts';
+import { openLines, writeText } from '../adapters/node/files/drill-files.ts';
 import { shellWord } from '../base/shell-word.ts';
 import type { Struck } from './nemesis.ts';
 import { drawPicture } from './picture.ts';
@@ -89,7 +89,8 @@ export function writeStory(
     path: lines.path,
     looked: () => broadcaster.looked(cluster.watch),
     struck: (words) => broadcaster.happened('cut', words),
-    kept: ({ node, kind, words }) => broadcaster.happened(kindOf(kind), `${node} is ${kind}${words === '' ? '' : ` (${words})`}`),
+    kept: ({ node, kind, words }) =>
+      broadcaster.happened(kindOf(kind), `${node} is ${kind}${words === '' ? '' : ` (${words})`}`),
     end: () => writer.end(),
   };
 }

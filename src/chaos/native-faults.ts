@@ -5,15 +5,10 @@
 // direction of each link has rules of its own, so that a cut can be one-way: then the acknowledgements of TCP vanish too.
 // Delays are handed to `packetdelay.c` by the mark of a packet.
 // Invariant: all rules change at once, so no link is healthy for a moment between two faults.
-import { buildPreload, buildProgram, writeText } from '../adapters/node/drill-files.ts';
-import {
-  type Delayer,
-  loadRules,
-  retransmittedSegments,
-  startDelayer,
-} from '../adapters/node/own-network.ts';
+import { buildPreload, buildProgram, writeText } from '../adapters/node/files/drill-files.ts';
+import { type Delayer, loadRules, retransmittedSegments, startDelayer } from '../adapters/node/peers/own-network.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { FaultyLink, LinkFaults } from '../wire/link-faults.ts';
+import type { FaultyLink, LinkFaults } from '../wire/peers/link-faults.ts';
 
 /** From here it is the same way in the sources and in the built package. */
 const NATIVE = '../../src/chaos/native/';
@@ -76,16 +71,15 @@ function startCompiled(folder: string): Delayer {
 }
 
 /** For `nft`: one table that replaces the former one. */
-export function kernelRules(
-  { nodes }: Topology,
-  faults: ReadonlyMap<string, readonly FaultyLink[]>,
-): string {
+export function kernelRules({ nodes }: Topology, faults: ReadonlyMap<string, readonly FaultyLink[]>): string {
   const rules = nodes.flatMap(({ name, host }) =>
     (faults.get(name) ?? []).flatMap((link) => {
       const to = nodes.find(({ id }) => id === link.to);
-      return to === undefined ? [] : verdicts(link).map((verdict) => {
-        return `ip saddr ${host} ip daddr ${to.host} meta l4proto tcp ${verdict}`;
-      });
+      return to === undefined
+        ? []
+        : verdicts(link).map((verdict) => {
+            return `ip saddr ${host} ip daddr ${to.host} meta l4proto tcp ${verdict}`;
+          });
     }),
   );
   // What is dropped on its way in has left its sender, as on a wire. The rule that delays comes after.

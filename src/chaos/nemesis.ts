@@ -2,7 +2,7 @@
 //
 // `run.ts` lets it loose on a cluster. What a fault can't reach at its moment (nobody leads, a node is down
 // already) it leaves alone: that is chaos too. Everything it did is undone by `Cluster.heal` at the latest.
-import { writeText } from '../adapters/node/drill-files.ts';
+import { writeText } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { pause } from '../crowd/insist.ts';
 import { formatDuration, spanOf } from '../host/duration.ts';

@@ -3,7 +3,7 @@
 // `run.ts` opens it where the drill is of a world file. These players know of each other and of nobody else, so that
 // whatever their deeds do to gold and items stays among them. The nodes write into a folder of the world's, which stays with
 // it if a guarantee was broken.
-import { readTaps } from '../adapters/node/drill-files.ts';
+import { readTaps } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { Random } from '../base/random.ts';
@@ -16,7 +16,7 @@ import { mapsRegionOf } from '../services/topology/maps-region.ts';
 import { withOwnFeatures } from '../services/topology/own-features.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { isWrittenAlike } from '../wire/schema.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { economyScopeOf } from '../world/checks/economy-replay.ts';
 import { placeInside, tracksPlayers } from '../world/checks/standing-players.ts';
 import { isConvergent } from '../world/convergent/feature.ts';

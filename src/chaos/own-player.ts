@@ -6,12 +6,12 @@
 import type { Random } from '../base/random.ts';
 import type { CallOptions } from '../client/index.ts';
 import type { Note, Player } from '../crowd/player.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import { groupRefusals, isSessionRefusal } from '../wire/command.ts';
-import type { OwnCall as AskedCall } from '../wire/feature-calls.ts';
-import { type AckLevel, ackLevels } from '../wire/levels.ts';
+import { groupRefusals, isSessionRefusal } from '../wire/calls/command.ts';
+import type { OwnCall as AskedCall } from '../wire/calls/feature-calls.ts';
+import { type AckLevel, ackLevels } from '../wire/calls/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import { learn } from '../presets/stock-deeds.ts';
 import { type Deed, type DrawDeed, type Known, noGoodsKnown, sound } from '../world/deed.ts';

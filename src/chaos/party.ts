@@ -10,8 +10,8 @@ import { retryUntilDecided, inTurns } from '../crowd/insist.ts';
 import { accountOf } from '../crowd/names.ts';
 import { type Note, Player } from '../crowd/player.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { HoldingsView } from '../wire/calls.ts';
-import type { OwnCalls } from '../wire/feature-calls.ts';
+import type { HoldingsView } from '../wire/calls/calls.ts';
+import type { OwnCalls } from '../wire/calls/feature-calls.ts';
 import { patience } from './patience.ts';
 
 /** Log-ins cost their region node some 40 ms of hashing each. */

@@ -5,8 +5,8 @@
 import type { NodeId } from '../base/id.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Appointment } from '../verify/invariants.ts';
-import type { Appointment as Placed } from '../wire/placement.ts';
-import type { NodeStatus } from '../wire/status.ts';
+import type { Appointment as Placed } from '../wire/topology/placement.ts';
+import type { NodeStatus } from '../wire/status/status.ts';
 import type { GoneEnd } from './gone-disks.ts';
 
 /** Places in a region's log that a promotion cost, as an observation of a history. */
@@ -114,8 +114,7 @@ export class Promotions {
 
   #claim(claim: Appointment): void {
     const isKnown = this.#claims.some(
-      ({ group, epoch, node }) =>
-        group === claim.group && epoch === claim.epoch && node === claim.node,
+      ({ group, epoch, node }) => group === claim.group && epoch === claim.epoch && node === claim.node,
     );
     if (!isKnown) this.#claims.push(claim);
   }

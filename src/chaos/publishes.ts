@@ -2,7 +2,7 @@
 //
 // `run.ts` lets it loose beside the nemesis, where a drill names such files. It runs `bluemarble publish`, as an operator does.
 // The seed draws who is killed, and how long after the world was asked to take the file.
-import { runCommand } from '../adapters/node/children.ts';
+import { runCommand } from '../adapters/node/processes/children.ts';
 import { Random } from '../base/random.ts';
 import { pause } from '../crowd/insist.ts';
 import { formatDuration } from '../host/duration.ts';

@@ -5,7 +5,7 @@
 // reported (world), and `own-drill.ts` what a studio's own features were asked and answered (own).
 // docs/reference/histories.md describes the format. An invocation is recorded before it is sent and an answer after
 // it was received, so that nothing is claimed to have been quicker than it was.
-import { type LinesFile, openLines } from '../adapters/node/drill-files.ts';
+import { type LinesFile, openLines } from '../adapters/node/files/drill-files.ts';
 import { invariant, type Outcome } from '../base/errors.ts';
 import { CHANGES } from '../verify/changes/changes.ts';
 import { type History, HistoryReader } from '../verify/history.ts';

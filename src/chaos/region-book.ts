@@ -6,7 +6,7 @@
 // Bounded by what residents say and are shown.
 import type { Client, Entered, ValueOf } from '../client/index.ts';
 import type { Note } from '../crowd/player.ts';
-import { CHAT_HISTORY_MAX, type ChatMessage, type Job } from '../wire/regional-calls.ts';
+import { CHAT_HISTORY_MAX, type ChatMessage, type Job } from '../wire/calls/regional-calls.ts';
 import type { LostPlaces } from './promotions.ts';
 import type { Entry, Recorder } from './recorder.ts';
 

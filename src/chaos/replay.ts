@@ -5,7 +5,7 @@
 // feature forgets in between shows although no node of the drill happened to need a checkpoint.
 import { isEqual } from '../base/bytes.ts';
 import type { LateAnswer, StateMachine } from '../protocols/state-machine.ts';
-import type { Tapped } from '../wire/tap.ts';
+import type { Tapped } from '../wire/status/tap.ts';
 import type { FeatureVersions } from '../world/feature-versions.ts';
 import type { VersionedMachine } from '../world/group-machine.ts';
 

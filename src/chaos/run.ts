@@ -4,8 +4,8 @@
 // while they play, heal, wait until the world is whole, read everything, judge, draw the picture.
 // Invariant: whatever happens in between, no process and no temporary file is left; a world that broke its
 // promise keeps its folder, for whoever looks into it.
-import { makeTempFolder, mustTakeFiles, removeFolder } from '../adapters/node/drill-files.ts';
-import { enterOwnNetwork } from '../adapters/node/own-network.ts';
+import { makeTempFolder, mustTakeFiles, removeFolder } from '../adapters/node/files/drill-files.ts';
+import { enterOwnNetwork } from '../adapters/node/peers/own-network.ts';
 import { pause } from '../crowd/insist.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
 import type { RunDoors } from '../host/run.ts';

@@ -6,7 +6,7 @@
 import { Random } from '../base/random.ts';
 import { HEALTHY } from '../host/faults/network.ts';
 import { describeFault } from '../host/operator.ts';
-import type { LinkFault } from '../wire/link-faults.ts';
+import type { LinkFault } from '../wire/peers/link-faults.ts';
 
 /** What is done, and undone when its time is over. */
 export type Deed =

@@ -4,7 +4,7 @@
 // only then it is known which changes an answer told of. A call of unknown fate stands in no line: what it did may
 // be there or not.
 import type { Topology } from '../services/topology/topology.ts';
-import type { AckLevel } from '../wire/levels.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
 import type { Struck } from './nemesis.ts';
 import type { NemesisName } from './schedule.ts';
 import type { ReportedCall, StoreReplay } from './store-truth.ts';

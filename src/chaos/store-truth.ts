@@ -5,13 +5,13 @@
 // has come to. Changes are numbered, a block for each replica, for the model `changes`.
 import { isEqual } from '../base/bytes.ts';
 import type { Context } from '../protocols/crdt/index.ts';
-import { STORE_NAME, storeCopies, storeFeatures } from '../services/store/store-plan.ts';
+import { STORE_NAME, storeCopies, storeFeatures } from '../services/topology/store-plan.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import { decodeCommand, decodeQuery, decodeReply } from '../wire/command.ts';
+import { decodeCommand, decodeQuery, decodeReply } from '../wire/calls/command.ts';
 import { canonical } from '../verify/reading.ts';
 import { decodeWith } from '../wire/schema.ts';
-import { STORE } from '../wire/levels.ts';
-import type { Tapped, TappedQuery } from '../wire/tap.ts';
+import { STORE } from '../wire/calls/levels.ts';
+import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
 import { decodeRecord } from '../world/convergent/records.ts';
 import { Seen, seenIn, stateIn } from '../world/convergent/seen.ts';
 import { ConvergentStates } from '../world/convergent/states.ts';

@@ -7,7 +7,7 @@
 // older epoch than what stands there in the end.
 // Invariant: an entry is believed to follow another one only where some process applied both in a row, or placement says so.
 import { isEqual } from '../base/bytes.ts';
-import type { Tapped, TappedQuery } from '../wire/tap.ts';
+import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
 
 /** Enough to see what is wrong. */
 const DIFFERENCES_MAX = 10;
@@ -64,7 +64,9 @@ export class TappedLog {
   }
 
   /** Follows the log back from its newest entry. `startOf`: the last entry that the primary of an epoch went on from, if that is known. */
-  finish(startOf: (epoch: number) => { readonly epoch: number; readonly sequence: number } | undefined = () => undefined): FinalLog {
+  finish(
+    startOf: (epoch: number) => { readonly epoch: number; readonly sequence: number } | undefined = () => undefined,
+  ): FinalLog {
     const entries: Tapped[] = [];
     let at = this.#newest();
     while (at !== undefined) {
@@ -128,7 +130,5 @@ export class TappedLog {
 function isSame(one: Tapped, other: Tapped): boolean {
   if (one.timeMs !== other.timeMs) return false;
   if (one.applied === undefined || other.applied === undefined) return one.applied === other.applied;
-  return (
-    isEqual(one.applied.command, other.applied.command) && isEqual(one.applied.reply, other.applied.reply)
-  );
+  return isEqual(one.applied.command, other.applied.command) && isEqual(one.applied.reply, other.applied.reply);
 }

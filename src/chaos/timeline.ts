@@ -3,8 +3,8 @@
 // All players' calls go into it, `picture.ts` draws the spans. Bounded: a span keeps a histogram, not calls.
 import { type Note, timed } from '../crowd/player.ts';
 import { type OutcomeKind, Outcomes } from '../crowd/tally.ts';
-import type { OutcomeCounts } from '../wire/status.ts';
-import type { Latency } from '../wire/world-view.ts';
+import type { OutcomeCounts } from '../wire/status/status.ts';
+import type { Latency } from '../wire/status/world-view.ts';
 
 export const SPAN_MS = 250;
 /** Two hours; later calls count to the last span. */

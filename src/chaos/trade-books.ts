@@ -2,7 +2,7 @@
 //
 // `traders.ts` has each call noted here. One call may say something in two histories.
 import type { Note } from '../crowd/player.ts';
-import type { HoldingsView } from '../wire/calls.ts';
+import type { HoldingsView } from '../wire/calls/calls.ts';
 import type { Gift, GoldLeft } from '../system/trade.ts';
 import type { Entry, Recorder } from './recorder.ts';
 

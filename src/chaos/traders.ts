@@ -9,7 +9,7 @@ import { retryUntilDecided } from '../crowd/insist.ts';
 import type { Player } from '../crowd/player.ts';
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { HoldingsView } from '../wire/calls.ts';
+import type { HoldingsView } from '../wire/calls/calls.ts';
 import { giveGold, giveItem, learn } from '../presets/stock-deeds.ts';
 import type { Known } from '../world/deed.ts';
 import { Party } from './party.ts';

@@ -5,7 +5,7 @@
 import { formatDuration } from '../host/duration.ts';
 import type { ReplicaStanding } from '../host/status/agreement.ts';
 import type { NodeFacts } from '../host/status/view.ts';
-import type { HoldingsTotals } from '../wire/world-view.ts';
+import type { HoldingsTotals } from '../wire/status/world-view.ts';
 import type { History } from '../verify/history.ts';
 import { itemsOwnedOnce, onePrimaryPerEpoch, type Appointment } from '../verify/invariants.ts';
 import { describeReport, type Report, reportOf } from '../verify/report.ts';

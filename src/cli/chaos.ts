@@ -103,7 +103,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
   const { runEach } = await import('../chaos/each.ts');
   const { openTerminal } = await import('../adapters/node/terminal.ts');
   const { systemClock } = await import('../adapters/node/clock.ts');
-  const { systemEntropy } = await import('../adapters/node/secrets.ts');
+  const { systemEntropy } = await import('../adapters/node/keys/secrets.ts');
   const { readDrawnWorldFile } = await import('../host/code/world-file.ts');
   const { world: file, publish = [], times = publish.length } = options;
   if (publish.length > 0 && file === undefined)

@@ -55,7 +55,7 @@ ${EXIT_HELP}`,
 async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {
   const { Development } = await import('../dev/development.ts');
   const { watchDevHangs } = await import('../dev/dev-hangs.ts');
-  const { catchStrayFaults } = await import('../adapters/node/stray-faults.ts');
+  const { catchStrayFaults } = await import('../adapters/node/processes/stray-faults.ts');
   const terminal = openTerminal();
   watchDevHangs(data, process.pid);
   const ended = Promise.withResolvers<number>();
@@ -84,7 +84,7 @@ async function run(file: string, { port, page, data, reset: isAnew, json: isJson
   try {
     await development.start();
     if (page !== undefined) {
-      const { openGamePage } = await import('../adapters/node/game-page.ts');
+      const { openGamePage } = await import('../adapters/node/http/game-page.ts');
       const served = await openGamePage({ folder: page, port: port - BELOW_WORLD, gateways: () => address });
       closePage = () => served.close();
       terminal.note(`The page of your game: ${served.address}\n`);

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { readTlsFiles, startingWith } from '../adapters/node/engine-tls.ts';
+import { readTlsFiles, startingWith } from '../adapters/node/keys/engine-tls.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { engineFiles, enginesIn } from '../services/topology/engines.ts';
 import { type AskOptions, askWorld, EXIT_HELP, folder, withData, withJson } from './options.ts';

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import Module from 'node:module';
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { readJson } from '../adapters/node/process-files.ts';
+import { readJson } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -42,7 +42,7 @@ Examples:
 Exit codes: 0 all passed; 1 some failed.`,
     )
     .action(async (words: readonly string[]) => {
-      const { asTestPattern, WITH_DATA_IMPORTS } = await import('../adapters/node/studio-project.ts');
+      const { asTestPattern, WITH_DATA_IMPORTS } = await import('../adapters/node/code/studio-project.ts');
       const patterns = words.map((word, place) =>
         TAKES_FILE.test(words[place - 1] ?? '') ? word : asTestPattern(word),
       );
@@ -88,7 +88,7 @@ Exit codes: 0 or what the program ends with; 2 there is no such file.`,
       if (process.env[VARIABLE] === '' && command.getOptionValueSource('data') === 'cli')
         openTerminal().note(`${data} holds no world, so connect() tries the default ports. Check --data.\n`);
       process.argv.splice(1, process.argv.indexOf(file, 2), path);
-      const { registerDataImports } = await import('../adapters/node/data-imports.ts');
+      const { registerDataImports } = await import('../adapters/node/code/data-imports.ts');
       registerDataImports();
       Module.runMain();
     });

@@ -3,7 +3,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { Stacks } from '../wire/goods.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
 const GOLD_MAX = 1_000_000_000;

@@ -1,12 +1,12 @@
 // `bluemarble node add`, `node set`, `node drain`, `members` and `shard add`: a running world gets other nodes and logs.
 //
-// Each command sends one wish (`services/map/wishes.ts`), and waits until the nodes have carried it out.
+// Each command sends one wish (`services/changes/changes.ts`), and waits until the nodes have carried it out.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { WishOptions } from '../host/growth/wish-command.ts';
-import type { AddNodes } from '../services/map/added-nodes.ts';
-import type { MapWish } from '../services/map/wishes.ts';
-import { ADDRESS_MAX, GATEWAY_URL } from '../wire/gateway-list.ts';
+import type { WishOptions } from '../host/growth/change-command.ts';
+import type { AddNodes } from '../services/changes/added-nodes.ts';
+import type { MapWish } from '../services/changes/changes.ts';
+import { ADDRESS_MAX, GATEWAY_URL } from '../wire/clients/gateway-list.ts';
 import { type AskOptions, duration, host, names, wholeNumber, withData, withJson } from './options.ts';
 import { PORT_MAX } from './world-commands.ts';
 
@@ -38,7 +38,7 @@ export async function sendWish(
   options: WishCommandOptions & { readonly keepKeys?: boolean },
   finished: WishOptions['finished'],
 ): Promise<void> {
-  const { runWish } = await import('../host/growth/wish-command.ts');
+  const { runWish } = await import('../host/growth/change-command.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { data: folder, json: isJson, wait, timeout = WAIT_MS, keepKeys: keepsKeys } = options;
   const waitMs = wait ? timeout : 0;
@@ -228,7 +228,7 @@ Examples:
 ${WISH_HELP}`,
     )
     .action(async (given: string | undefined, options: ShardOptions) => {
-      const { nextShardName } = await import('../host/growth/wish-command.ts');
+      const { nextShardName } = await import('../host/growth/change-command.ts');
       const name = given ?? (await nextShardName({ folder: options.data, isJson: options.json }, openTerminal()));
       if (name === undefined) process.exitCode = 1;
       else

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 
 import { MaelstromDoor, openTemporaryFolder } from '../adapters/maelstrom/door.ts';
 import { systemClock } from '../adapters/node/clock.ts';
-import { claimDataFolder } from '../adapters/node/data-folder.ts';
-import { openDisk } from '../adapters/node/disk.ts';
-import { systemEntropy } from '../adapters/node/secrets.ts';
+import { claimDataFolder } from '../adapters/node/files/data-folder.ts';
+import { openDisk } from '../adapters/node/files/disk.ts';
+import { systemEntropy } from '../adapters/node/keys/secrets.ts';
 import { openLogger } from '../adapters/node/log.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
@@ -19,7 +19,7 @@ import { Journal } from '../runtime/journal.ts';
 import { MaelstromNode } from '../services/maelstrom/maelstrom-node.ts';
 import type { Members } from '../services/maelstrom/workload.ts';
 import { workloads } from '../services/maelstrom/workloads.ts';
-import { keepFolderOutOfGit } from '../adapters/node/keep-out-of-git.ts';
+import { keepFolderOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
 
 /** Runs are short: a start then writes little. */
 const SEGMENT_BYTES: number = 1_024 * 1_024;

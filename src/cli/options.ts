@@ -11,7 +11,7 @@ import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
 
 /** Of the page, and the first that a world uses. */
 export const PORT = 7_400;
-/** As in `wire/journeys`, which is not loaded for it. */
+/** As in `wire/economy/journeys`, which is not loaded for it. */
 export const SHARDS_MAX = 32;
 
 /** At the end of the help of every command that has no codes of its own. */

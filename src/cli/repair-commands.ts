@@ -172,7 +172,7 @@ ${EXIT_HELP}`,
     )
     .action(async (region: string, { data, json: isJson, to, force, acceptLoss }: RestoreOptions) => {
       const { restore } = await import('../host/repair/checkpoint-commands.ts');
-      const { runLasting } = await import('../adapters/node/lasting-command.ts');
+      const { runLasting } = await import('../adapters/node/processes/lasting-command.ts');
       const terminal = openTerminal();
       const work = (): Promise<number> =>
         restore({ folder: data, isJson, region, target: to, isForced: force, acceptLoss }, terminal);

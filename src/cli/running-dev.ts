@@ -38,7 +38,7 @@ export async function findRunningDev(command: Command, name: string): Promise<vo
   const devFolder = join(project, DEV_FOLDER);
   const isNamed = command.getOptionValueSource('data') !== 'default';
   if (isNamed && data !== devFolder) return;
-  const { supervisorOf } = await import('../adapters/node/control.ts');
+  const { supervisorOf } = await import('../adapters/node/processes/control.ts');
   if ((await supervisorOf(devFolder)) === undefined) return;
 
   const upFolder = join(project, DATA_FOLDER);
@@ -78,7 +78,7 @@ function ownerOf(path: string): number | undefined {
 
 /** Says what kind of world a folder holds. */
 async function worldKindIn(folder: string): Promise<'none' | 'running' | 'stopped' | 'several-machines'> {
-  const { supervisorOf } = await import('../adapters/node/control.ts');
+  const { supervisorOf } = await import('../adapters/node/processes/control.ts');
   if ((await supervisorOf(folder)) !== undefined) return 'running';
   const { findWorld } = await import('../host/world-folder.ts');
   const { isOperatorsFolder } = await import('../host/machines/operators-folder.ts');

@@ -3,7 +3,7 @@
 // `sim.ts` calls it. A failing seed is made smaller and reported: the one command that repeats it, its
 // plan and timeline as text, and a picture.
 import { join } from 'node:path';
-import { mustTakeFiles, writeText } from '../adapters/node/drill-files.ts';
+import { mustTakeFiles, writeText } from '../adapters/node/files/drill-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { shellWord } from '../base/shell-word.ts';

@@ -3,7 +3,7 @@ import { Argument, type Command, Option } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { type StaffRole, staffRoles } from '../wire/staff-calls.ts';
+import { type StaffRole, staffRoles } from '../wire/staff/staff-calls.ts';
 import { type AskOptions, collected, EXIT_HELP, names, wholeNumber, withData, withJson } from './options.ts';
 
 const AMOUNT_MAX = 1_000_000_000;

@@ -1,7 +1,7 @@
 // `bluemarble players`, `partition`, `heal` and `maelstrom`: simulated players, and faults on the links of a running world.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { DELAY_MS_MAX, type LinkFault } from '../wire/link-faults.ts';
+import { DELAY_MS_MAX, type LinkFault } from '../wire/peers/link-faults.ts';
 import { type AskOptions, askWorld, duration, EXIT_HELP, folder, wholeNumber, withData, withJson } from './options.ts';
 import { PLAYERS_MAX, SEED_MAX } from './world-commands.ts';
 
@@ -22,7 +22,7 @@ export function playersCommand(program: Command): void {
     .addHelpText('after', `\nExamples:\n  bluemarble players --players 50 --for 20s --seed 2\n${EXIT_HELP}`)
     .action(async ({ data, for: forMs, json: isJson, players, seed }: PlayersOptions) => {
       const { runPlayers } = await import('../host/players.ts');
-      const { openParentLink } = await import('../adapters/node/children.ts');
+      const { openParentLink } = await import('../adapters/node/processes/children.ts');
       const doors = { terminal: openTerminal(), parent: openParentLink() };
       process.exitCode = await runPlayers({ folder: data, players, seed, forMs, isJson }, doors);
     });

@@ -76,7 +76,7 @@ async function verify(file: string, options: VerifyOptions, terminal: Terminal):
 }
 
 async function readHistory(file: string, progress: Progress): Promise<History> {
-  const { readLines } = await import('../adapters/node/drill-files.ts');
+  const { readLines } = await import('../adapters/node/files/drill-files.ts');
   const { HistoryReader, LINE_LENGTH_MAX } = await import('../verify/history.ts');
   const reader = new HistoryReader();
   for (const { lines, bytes, bytesTotal } of readLines(file, LINE_LENGTH_MAX)) {

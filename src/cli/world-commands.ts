@@ -1,12 +1,12 @@
 // `bluemarble up`, `status`, `dashboard`, `replay` and `down`: a world is started, shown and stopped.
 import { existsSync } from 'node:fs';
 import { type Command, Option } from 'commander';
-import type { GamePage } from '../adapters/node/game-page.ts';
+import type { GamePage } from '../adapters/node/http/game-page.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
 import type { ServePage } from '../host/up.ts';
-import type { AddNodes } from '../services/map/added-nodes.ts';
+import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { enginesOf } from './engines.ts';
 import { gatewaysOf } from './feature-commands.ts';
 import {
@@ -136,8 +136,8 @@ ${EXIT_HELP}`,
 
 async function start(options: UpOptions, script: string): Promise<void> {
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  const { proxiesAt } = await import('../adapters/node/http-calls.ts');
-  const { systemEntropy: entropy } = await import('../adapters/node/secrets.ts');
+  const { proxiesAt } = await import('../adapters/node/http/http-calls.ts');
+  const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
   const { dryRun, runUp } = await import('../host/up.ts');
   const {
     backup,
@@ -231,7 +231,7 @@ function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | un
 /** Gives `run` a function that serves the game's page, and closes the page when the run ends. */
 async function besidePage({ page, data }: UpOptions, run: (servePage?: ServePage) => Promise<number>): Promise<number> {
   if (page === undefined) return run();
-  const { openGamePage } = await import('../adapters/node/game-page.ts');
+  const { openGamePage } = await import('../adapters/node/http/game-page.ts');
   let served: GamePage | undefined;
   try {
     return await run(async (basePort = PORT) => {

@@ -7,7 +7,7 @@ import { remembered, todaysStock } from '../host/code/kept-code.ts';
 import { orRefuse } from '../host/refusals.ts';
 import { planChange } from '../host/code/world-change.ts';
 import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';
 import type { Plan } from '../sim/plan/plan.ts';

@@ -7,7 +7,7 @@ import { type DeviceKeys, random } from './device-keys.ts';
 import { type Carrier, partOf } from './facing.ts';
 import type { Pending } from './world-calls.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls.ts';
+import type { LoggedIn, LogIn, OwnProofs, Ticket } from '../wire/calls/calls.ts';
 
 /**
  * A ticket or ID token that a log-in service gave your game. If the token contains a hashed nonce, pass the original

@@ -3,7 +3,7 @@
 // `index.ts` gives it out. The gateway leads the browser to the service and back to the game (docs/reference/protocol.md).
 import { gatewayAddress } from './world-addresses.ts';
 import { toBase64Url } from '../base/base64url.ts';
-import { LOG_IN_PATH } from '../wire/log-ins.ts';
+import { LOG_IN_PATH } from '../wire/accounts/log-ins.ts';
 
 /** A log-in that `browserLogIn` has started: the page to open, and a secret that only this game knows. */
 export interface BrowserLogIn {

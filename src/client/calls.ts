@@ -8,9 +8,9 @@
 import { backoffMs } from './dialer.ts';
 import { Outbox } from './outbox.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { GroupRefusal } from '../wire/command.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import type { CallFacts } from '../wire/feature-calls.ts';
+import type { GroupRefusal } from '../wire/calls/command.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import type { CallFacts } from '../wire/calls/feature-calls.ts';
 import {
   type CommonRefusal,
   formatCommandId,
@@ -18,7 +18,7 @@ import {
   PLAYER_FRAME_BYTES_MAX,
   type StatedBound,
   wishesOf,
-} from '../wire/player.ts';
+} from '../wire/clients/player.ts';
 
 const RETRY_MS_MIN = 20;
 const UNAVAILABLE_RETRY_MS = 500;

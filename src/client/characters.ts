@@ -6,7 +6,7 @@ import { type Carrier, partOf } from './facing.ts';
 import type { Proof } from './proofs.ts';
 import type { Pending } from './world-calls.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { CharacterList } from '../wire/character-calls.ts';
+import type { CharacterList } from '../wire/accounts/character-calls.ts';
 
 /**
  * The reasons for which a call about one character is rejected.

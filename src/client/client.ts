@@ -15,10 +15,10 @@ import type { ThingChange } from './things.ts';
 import type { CallName, StockCalls, Unsurveyed } from './stock-world.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { Point } from '../base/tile-grid.ts';
-import type { LoggedIn, LogIn, Place } from '../wire/calls.ts';
-import type { Entered, Whereabouts } from '../wire/position-calls.ts';
-import type { SeenThing } from '../wire/things.ts';
-import { type CommonRefusal, REGION_LOST_PUSH, type RegionLost, regionLost } from '../wire/player.ts';
+import type { LoggedIn, LogIn, Place } from '../wire/calls/calls.ts';
+import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
+import type { SeenThing } from '../wire/space/things.ts';
+import { type CommonRefusal, REGION_LOST_PUSH, type RegionLost, regionLost } from '../wire/clients/player.ts';
 import type { Infer } from '../wire/schema.ts';
 
 const LAT_MAX = 900_000_000;

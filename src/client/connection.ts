@@ -20,12 +20,12 @@ import {
 } from './session.ts';
 import { type ThingChange, ThingsInSight } from './things.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
-import type { Place } from '../wire/calls.ts';
-import { MAP_PUSH } from '../wire/map-calls.ts';
-import { type Entered, enter } from '../wire/position-calls.ts';
-import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/motion.ts';
-import { decodeThings, type SeenThing, THINGS } from '../wire/things.ts';
-import { CROSSED_PUSH } from '../wire/player.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import { MAP_PUSH } from '../wire/space/map-calls.ts';
+import { type Entered, enter } from '../wire/space/position-calls.ts';
+import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/space/motion.ts';
+import { decodeThings, type SeenThing, THINGS } from '../wire/space/things.ts';
+import { CROSSED_PUSH } from '../wire/clients/player.ts';
 
 const TIMER_MS_MAX = 60_000;
 /** After a question that nobody could answer. */

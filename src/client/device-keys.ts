@@ -9,7 +9,7 @@
 import type { DeviceStore } from './device-store.ts';
 import { readPlayers, type Remembered, writePlayers } from './remembered-players.ts';
 import { isOnThisMachine, storedAddress } from './world-addresses.ts';
-import type { DeviceProof, LoggedIn, NewDevice } from '../wire/calls.ts';
+import type { DeviceProof, LoggedIn, NewDevice } from '../wire/calls/calls.ts';
 
 const OLDER_MAX = 32;
 /** The device keeps this many addresses for each player, and drops the oldest first. */

@@ -2,7 +2,7 @@
 //
 // `session.ts` owns one and reports to it how links ended. A link that held for a while was a good one: its
 // gateway is tried once more first, and soon. Pure.
-import type { GatewayList } from '../wire/gateway-list.ts';
+import type { GatewayList } from '../wire/clients/gateway-list.ts';
 import { usableGateways } from './named-gateways.ts';
 
 /**

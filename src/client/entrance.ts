@@ -14,7 +14,7 @@ import { type Player, playerOf } from './player.ts';
 import { byCode, byDevice, byPassword, byRegistering, byTicket } from './proofs.ts';
 import type { StoredSession } from './session.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { LoggedIn, LogIn } from '../wire/calls.ts';
+import type { LoggedIn, LogIn } from '../wire/calls/calls.ts';
 
 /**
  * The reasons for which `enter` or `resume` is rejected.

@@ -7,10 +7,10 @@ import { type CallOptions, NO_OPTIONS } from './calls.ts';
 import type { Shown } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
 import type { Outcome } from '../base/errors.ts';
-import type { GroupRefusal } from '../wire/command.ts';
-import type { WatchRefusal } from '../wire/live-queries.ts';
-import type { CommonRefusal } from '../wire/player.ts';
-import { shortPushes } from '../wire/stock-pushes.ts';
+import type { GroupRefusal } from '../wire/calls/command.ts';
+import type { WatchRefusal } from '../wire/clients/live-queries.ts';
+import type { CommonRefusal } from '../wire/clients/player.ts';
+import { shortPushes } from '../wire/calls/stock-pushes.ts';
 
 const RETRY_AFTER_MS = 1_000;
 /**

@@ -6,7 +6,7 @@ import { type KnownMap, pathOn } from './player-map.ts';
 import { MM_PER_UNIT } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
 import type { ClosedTiles } from '../base/tile-map.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 
 /** A longer frame counts as this long, so that a player doesn't leap when a hidden page wakes up. */
 const FRAME_MS_MAX = 500;

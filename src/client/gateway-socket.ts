@@ -5,7 +5,7 @@
 // G2. A frame leaves after one microtask at most. Text, motion and the end keep their order, in both directions.
 // G3. A push that follows an answer in a list waits until no microtask is left. So the game has had the answer.
 import { InvalidInputError } from '../base/errors.ts';
-import { framesIn, LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX, READS_LISTS } from '../wire/player.ts';
+import { framesIn, LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX, READS_LISTS } from '../wire/clients/player.ts';
 import { afterMicrotasks } from './after-microtasks.ts';
 
 /** In UTF-16 units, with brackets and commas. No unit takes more than three bytes. */

@@ -12,8 +12,8 @@ import { HeardCalls, type KnownCalls, knownCalls } from './known-calls.ts';
 import type { SessionOptions, StoredSession } from './session.ts';
 import { gatewayAddress, type PageLocation, worldAddresses } from './world-addresses.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { OwnCalls } from '../wire/feature-calls.ts';
-import { OUTSTANDING_CALLS_MAX } from '../wire/player.ts';
+import type { OwnCalls } from '../wire/calls/feature-calls.ts';
+import { OUTSTANDING_CALLS_MAX } from '../wire/clients/player.ts';
 
 export { type BrowserLogIn, browserLogIn } from './browser-log-in.ts';
 export { CallError } from './call-error.ts';
@@ -23,7 +23,7 @@ export type { Motion } from './connection.ts';
 export type { Socket, SocketConstructor } from './gateway-socket.ts';
 export type { Account, ByService, LinkRefusal, ShownTicket } from './account.ts';
 export type { CharacterRefusal, Characters } from './characters.ts';
-export type { Character, CharacterList } from '../wire/character-calls.ts';
+export type { Character, CharacterList } from '../wire/accounts/character-calls.ts';
 export type { DeviceStore } from './device-store.ts';
 export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './entrance.ts';
 export type { Seen } from './motion.ts';
@@ -34,14 +34,14 @@ export type { ClientState, StoredSession } from './session-terms.ts';
 export type { StockCalls } from './stock-world.ts';
 export type { ThingChange } from './things.ts';
 export type { Pending, Pushed, WorldCalls } from './world-calls.ts';
-export type { OwnCall, OwnCalls } from '../wire/feature-calls.ts';
-export type { RegionLost, StatedBound } from '../wire/player.ts';
+export type { OwnCall, OwnCalls } from '../wire/calls/feature-calls.ts';
+export type { RegionLost, StatedBound } from '../wire/clients/player.ts';
 export type { Outcome } from '../base/errors.ts';
 export { flat, metresOf } from '../base/flat-map.ts';
 export type { Point } from '../base/tile-grid.ts';
-export type { LoggedIn, LogIn, Place } from '../wire/calls.ts';
-export type { Entered } from '../wire/position-calls.ts';
-export type { SeenThing } from '../wire/things.ts';
+export type { LoggedIn, LogIn, Place } from '../wire/calls/calls.ts';
+export type { Entered } from '../wire/space/position-calls.ts';
+export type { SeenThing } from '../wire/space/things.ts';
 
 /** The options of the untyped `connect({ urls })`: the gateways, a stored session, your own calls and the limits. */
 export interface ConnectOptions extends LinkOptions {

@@ -4,7 +4,7 @@
 import { fromBase64Url } from '../base/base64url.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileGrid } from '../base/tile-grid.ts';
-import { type MapNews, tiles } from '../wire/map-calls.ts';
+import { type MapNews, tiles } from '../wire/space/map-calls.ts';
 import { knownFields } from './known-fields.ts';
 
 /** A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago. */

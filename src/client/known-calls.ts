@@ -3,11 +3,11 @@
 // `index.ts` makes the table once, `client.ts` looks each call up. Accounts and positions are not in it: they
 // have methods of their own.
 import { InvalidInputError } from '../base/errors.ts';
-import { type PlayedCall, readCalls } from '../wire/described-calls.ts';
-import { isPromise, type OwnCall, type OwnCalls, type PromiseKind } from '../wire/feature-calls.ts';
-import { CALL_NAME_MAX } from '../wire/player.ts';
-import { stockCalls } from '../wire/stock-facts.ts';
-import { UNWATCH, WATCH } from '../wire/live-queries.ts';
+import { type PlayedCall, readCalls } from '../wire/calls/described-calls.ts';
+import { isPromise, type OwnCall, type OwnCalls, type PromiseKind } from '../wire/calls/feature-calls.ts';
+import { CALL_NAME_MAX } from '../wire/clients/player.ts';
+import { stockCalls } from '../wire/calls/stock-facts.ts';
+import { UNWATCH, WATCH } from '../wire/clients/live-queries.ts';
 
 /** Every world has these features, so no studio's feature can have their names. */
 const RESERVED: readonly string[] = ['account', 'holdings', 'names', 'position', 'trade'];

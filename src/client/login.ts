@@ -7,8 +7,14 @@ import type { BookLimits } from './calls.ts';
 import { knownFields } from './known-fields.ts';
 import type { Proof, Refusal } from './proofs.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
-import type { LoggedIn } from '../wire/calls.ts';
-import { formatPlayerFrame, REGION_LOST_PUSH, regionLost, type ServerFrame, SIGNED_OUT } from '../wire/player.ts';
+import type { LoggedIn } from '../wire/calls/calls.ts';
+import {
+  formatPlayerFrame,
+  REGION_LOST_PUSH,
+  regionLost,
+  type ServerFrame,
+  SIGNED_OUT,
+} from '../wire/clients/player.ts';
 import { AckedAtOne, type PlaceAtOne } from '../base/acked-at-one.ts';
 
 const RETRY_MS_MIN = 50;

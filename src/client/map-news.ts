@@ -5,7 +5,7 @@ import { knownFields } from './known-fields.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { SIDE_TILES_MAX } from '../base/tile-grid.ts';
-import { type DoorColumn, MAP_PUSH, type MapNews } from '../wire/map-calls.ts';
+import { type DoorColumn, MAP_PUSH, type MapNews } from '../wire/space/map-calls.ts';
 import { boolean, integer, nullable, object, text } from '../wire/schema.ts';
 
 const NAME_MAX = 1_024;

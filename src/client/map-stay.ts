@@ -11,9 +11,9 @@ import type { ThingChange } from './things.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Point } from '../base/tile-grid.ts';
 import { TileMap } from '../base/tile-map.ts';
-import type { Place } from '../wire/calls.ts';
-import type { MapNews } from '../wire/map-calls.ts';
-import type { Correction } from '../wire/motion.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { MapNews } from '../wire/space/map-calls.ts';
+import type { Correction } from '../wire/space/motion.ts';
 
 /** The pause after a page of tiles that didn't come. */
 const AGAIN_MS = 1_000;

@@ -15,7 +15,7 @@ import {
 } from '../base/dead-reckoning.ts';
 import { distanceMm } from '../base/earth.ts';
 import type { Walls } from '../base/tile-map.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import {
   type Avatar,
   CLIENT_STRAY_MM,
@@ -23,7 +23,7 @@ import {
   encodeUpdate,
   FORGET_AFTER_MS,
   HEARTBEAT_MS,
-} from '../wire/motion.ts';
+} from '../wire/space/motion.ts';
 
 const SEQUENCE_END: number = 2 ** 32;
 /** Of a player who is moved more seldom than this, nobody can say whether he walks or leaps. */

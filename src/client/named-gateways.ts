@@ -1,7 +1,7 @@
 // Decides which of the gateways that a world names a client may dial.
 //
 // `dialer.ts` calls it. The client will send its token there, so a named address must be as safe as the one in use.
-import type { GatewayList } from '../wire/gateway-list.ts';
+import type { GatewayList } from '../wire/clients/gateway-list.ts';
 import { gatewayAddress, isOnThisMachine, storedAddress } from './world-addresses.ts';
 
 /** Returns the usable addresses, in the world's order. `dialled` is the address of the gateway that has sent the list. */

@@ -8,9 +8,9 @@ import { InvalidInputError } from '../base/errors.ts';
 import { GROUND, type Point, WATER } from '../base/tile-grid.ts';
 import type { ClosedTiles, TileMap, Walls } from '../base/tile-map.ts';
 import { findPath, VISITS_MAX } from '../base/tile-path.ts';
-import type { Place } from '../wire/calls.ts';
-import type { MapNews } from '../wire/map-calls.ts';
-import type { SeenThing } from '../wire/things.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { MapNews } from '../wire/space/map-calls.ts';
+import type { SeenThing } from '../wire/space/things.ts';
 
 /** No game has a reason to name a point farther from a map's corner, in tiles. */
 const COORDINATE_MAX = 10_000;

@@ -18,11 +18,11 @@ import { Watches } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
 import { type Outcome, rejected } from '../base/errors.ts';
 import type { Point } from '../base/tile-grid.ts';
-import type { Place } from '../wire/calls.ts';
-import { CALLS_PUSH } from '../wire/described-calls.ts';
-import type { Entered, Whereabouts } from '../wire/position-calls.ts';
-import type { CommonRefusal, RegionLost } from '../wire/player.ts';
-import type { SeenThing } from '../wire/things.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
+import type { Entered, Whereabouts } from '../wire/space/position-calls.ts';
+import type { CommonRefusal, RegionLost } from '../wire/clients/player.ts';
+import type { SeenThing } from '../wire/space/things.ts';
 
 /** The type of `me.session`: the player's log-in, which lasts across reconnects. */
 export interface Session {

@@ -3,7 +3,7 @@
 // `login.ts` sends them, as often as it takes. A proof says what to try after a refusal, and what logs in when the session is over.
 import { type DeviceKeys, random } from './device-keys.ts';
 import type { Remembered } from './remembered-players.ts';
-import type { LoggedIn, LogIn, NewDevice, Ticket } from '../wire/calls.ts';
+import type { LoggedIn, LogIn, NewDevice, Ticket } from '../wire/calls/calls.ts';
 
 /** Two windows that log in at once need a few. A gateway closes a link after five. */
 const KEYS_TRIED_MAX = 4;

@@ -14,9 +14,9 @@ import { Outbox } from './outbox.ts';
 import type { Proof } from './proofs.ts';
 import type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession } from './session-terms.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
-import type { LoggedIn } from '../wire/calls.ts';
-import { CALLS_PUSH } from '../wire/described-calls.ts';
-import { gatewayList, GATEWAYS_PUSH } from '../wire/gateway-list.ts';
+import type { LoggedIn } from '../wire/calls/calls.ts';
+import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
+import { gatewayList, GATEWAYS_PUSH } from '../wire/clients/gateway-list.ts';
 import {
   closings,
   type CommonRefusal,
@@ -25,7 +25,7 @@ import {
   longAnswer,
   type ServerFrame,
   serverFrameOf,
-} from '../wire/player.ts';
+} from '../wire/clients/player.ts';
 
 export type { ClientState, Renewed, SessionEffect, SessionOptions, StoredSession };
 

@@ -1,9 +1,9 @@
 // The stock world as players' programs see it: types alone.
-import type { Shape } from '../wire/call-shape.ts';
-import type { accountCalls, Place } from '../wire/calls.ts';
-import type { Parcel } from '../wire/land-calls.ts';
-import type { Call, Rejection } from '../wire/offer.ts';
-import type { positionCalls } from '../wire/position-calls.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import type { accountCalls, Place } from '../wire/calls/calls.ts';
+import type { Parcel } from '../wire/calls/land-calls.ts';
+import type { Call, Rejection } from '../wire/calls/offer.ts';
+import type { positionCalls } from '../wire/space/position-calls.ts';
 import type { StockWorld } from '../presets/stock-offer.ts';
 
 export type { StockWorld, SystemName } from '../presets/stock-offer.ts';

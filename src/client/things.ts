@@ -4,7 +4,7 @@
 // Invariant: a thing keeps its number here over links and gateways, for as long as it is in sight.
 import type { Point } from '../base/tile-grid.ts';
 import { spotFrom } from '../wire/spot.ts';
-import type { SeenThing, ThingsFrame } from '../wire/things.ts';
+import type { SeenThing, ThingsFrame } from '../wire/space/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
 export interface ThingChange {

@@ -4,11 +4,11 @@
 // listeners it has. A new link knows nothing of what the one before watched: it's told again, with the name of the result
 // that is here, so that only what has changed meanwhile is sent. Each listener gets a copy of its own, and may change it.
 import { type Outcome, rejected } from '../base/errors.ts';
-import { CALLS_PUSH } from '../wire/described-calls.ts';
-import { patched } from '../wire/differences.ts';
-import { edited } from '../wire/edits.ts';
-import { UNWATCH, WATCH, type WatchedFrame } from '../wire/live-queries.ts';
-import { type CommonRefusal, WATCHED_PUSH } from '../wire/player.ts';
+import { CALLS_PUSH } from '../wire/calls/described-calls.ts';
+import { patched } from '../wire/clients/differences.ts';
+import { edited } from '../wire/clients/edits.ts';
+import { UNWATCH, WATCH, type WatchedFrame } from '../wire/clients/live-queries.ts';
+import { type CommonRefusal, WATCHED_PUSH } from '../wire/clients/player.ts';
 
 /** Until a gateway is asked again that couldn't watch, or is of an earlier release. */
 const AGAIN_MS = 2_000;

@@ -6,8 +6,8 @@ import type { CallOptions } from './calls.ts';
 import type { ReasonOf, Shown, StockWorld, SystemName, ValueOf } from './stock-world.ts';
 import type { Outcome } from '../base/errors.ts';
 import type { CatalogueWorld } from '../presets/catalogue-offer.ts';
-import type { PropsOf } from '../wire/goods.ts';
-import type { Call, FeatureOffer, OfferOf, StockOf } from '../wire/offer.ts';
+import type { PropsOf } from '../wire/economy/goods.ts';
+import type { Call, FeatureOffer, OfferOf, StockOf } from '../wire/calls/offer.ts';
 
 /** A function that removes a listener. */
 export type Stop = () => void;

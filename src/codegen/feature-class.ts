@@ -1,7 +1,7 @@
 // Generates the C# class of one feature, with methods and types for its calls, watched queries and pushes.
 //
 // `world-source.ts` calls it for each feature.
-import type { ShownCall, ShownFeature, ShownForm } from '../wire/world-description.ts';
+import type { ShownCall, ShownFeature, ShownForm } from '../wire/calls/world-description.ts';
 import { FeatureTypes, type Field, statement } from './feature-types.ts';
 import { JSON_VALUE, LIBRARY } from './held-value.ts';
 import { joinedForm } from './joined-form.ts';

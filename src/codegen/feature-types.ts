@@ -2,7 +2,7 @@
 //
 // `feature-class.ts` asks for the type of each form, and prints the declarations last. A type is named after the place
 // that uses it, and only rows are shared. So changing one call never renames a type of another call.
-import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../wire/world-description.ts';
+import { ANSWER_CHARACTERS_MAX, type ShownForm, type ShownTable } from '../wire/calls/world-description.ts';
 import { grouped } from '../base/grouped.ts';
 import {
   ANY,

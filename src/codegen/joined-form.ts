@@ -2,7 +2,7 @@
 //
 // `feature-types.ts` calls it. Objects merge into one object with all their fields. A field that some of them lack
 // becomes optional. Forms that have nothing in common become `any`.
-import type { ShownForm } from '../wire/world-description.ts';
+import type { ShownForm } from '../wire/calls/world-description.ts';
 
 const ANY: ShownForm = { kind: 'any' };
 const NOTHING: ShownForm = { kind: 'nothing' };

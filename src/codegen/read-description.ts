@@ -3,8 +3,8 @@
 // `host/code/write-types.ts` calls it. It follows "How the description grows" in docs/reference/description.md: it ignores
 // unknown fields, and reads unknown forms as `any`.
 import { InvalidInputError } from '../base/errors.ts';
-import { isPromise } from '../wire/feature-calls.ts';
-import type { RenamedPush, ShownCall, ShownFeature, ShownForm, ShownTable } from '../wire/world-description.ts';
+import { isPromise } from '../wire/calls/feature-calls.ts';
+import type { RenamedPush, ShownCall, ShownFeature, ShownForm, ShownTable } from '../wire/calls/world-description.ts';
 
 /** The latest format that this generator understands. */
 const FORMAT = 1;

@@ -3,7 +3,7 @@
 // `host/code/write-types.ts` calls it. docs/reference/description.md describes the output.
 // 1. Equal features give equal text, wherever their description came from.
 // 2. Mono compiles it as C# 7.2 without a warning, whatever names the world uses.
-import type { ShownFeature } from '../wire/world-description.ts';
+import type { ShownFeature } from '../wire/calls/world-description.ts';
 import { featureClass } from './feature-class.ts';
 import { LIBRARY } from './held-value.ts';
 import { block, docLine, INHERITED, pascalCase, Scope } from './spelling.ts';

@@ -5,7 +5,7 @@
 // hundred players on a whole planet still meet each other. The same seed gives the same births.
 import type { Town } from '../adapters/earth/towns.ts';
 import type { Random } from '../base/random.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { type Meridians, regionAt } from '../world/space/region-map.ts';
 import { ahead } from './great-circle.ts';
 

@@ -6,7 +6,7 @@
 import { Random } from '../base/random.ts';
 import { namedRegions } from '../services/topology/growth.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import type { HoldingsView, Place } from '../wire/calls.ts';
+import type { HoldingsView, Place } from '../wire/calls/calls.ts';
 import { birth, type City } from './birth.ts';
 import { gatewaysOf } from './gateways.ts';
 import { inTurns, pause } from './insist.ts';

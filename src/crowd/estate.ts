@@ -6,8 +6,8 @@
 //    know of.
 // 2. Test players do not bid: the end of an auction has no place in the log that the ledger could sort it by.
 import type { Random } from '../base/random.ts';
-import type { HoldingsView, Place } from '../wire/calls.ts';
-import { CLAIM_GOLD, DAY_MS } from '../wire/land-calls.ts';
+import type { HoldingsView, Place } from '../wire/calls/calls.ts';
+import { CLAIM_GOLD, DAY_MS } from '../wire/calls/land-calls.ts';
 import { retryUntilDecided } from './insist.ts';
 import type { Ledger } from './ledger.ts';
 import type { Player } from './player.ts';

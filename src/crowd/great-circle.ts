@@ -2,7 +2,7 @@
 //
 // Births and walkers use it. By vectors, so that nothing special happens at the poles or at 180 degrees.
 // Angles are bearings in radians, clockwise from north; floats are allowed here, the crowd is no replica.
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { EARTH_RADIUS_MM, normalLon, RADIANS_PER_UNIT } from '../base/earth.ts';
 
 type Vector = readonly [number, number, number];
@@ -14,8 +14,7 @@ export function ahead(from: Place, bearing: number, metres: number): Place {
   const { up, north, east } = compass(from);
   const angle = metres / EARTH_RADIUS_METRES;
   const on = (axis: 0 | 1 | 2): number =>
-    up[axis] * Math.cos(angle) +
-    (north[axis] * Math.cos(bearing) + east[axis] * Math.sin(bearing)) * Math.sin(angle);
+    up[axis] * Math.cos(angle) + (north[axis] * Math.cos(bearing) + east[axis] * Math.sin(bearing)) * Math.sin(angle);
   const [x, y, z] = [on(0), on(1), on(2)];
   return {
     // Plus zero, since rounding makes a negative zero, which is another value to some.

@@ -6,7 +6,7 @@
 // A move whose outcome stayed uncertain either happened or did not: the players it links are then
 // checked together, and each of them within what it could have changed.
 // Invariant: a player's opening holdings are read before anybody can move anything to him.
-import type { HoldingsView } from '../wire/calls.ts';
+import type { HoldingsView } from '../wire/calls/calls.ts';
 import type { Stake } from '../world/ledger/ledger.ts';
 import type { Offer } from '../system/trade.ts';
 

@@ -2,10 +2,10 @@
 //
 // The crowd sends `stats` every second, of which some may be lost, `gathered` once everybody has joined or given up,
 // and `result` as its last words. `host/up` sends `finish` when the world is about to stop.
-import type { CrowdStats } from '../wire/world-view.ts';
+import type { CrowdStats } from '../wire/status/world-view.ts';
 import type { Comparison } from './ledger.ts';
 
-export type { CrowdStats } from '../wire/world-view.ts';
+export type { CrowdStats } from '../wire/status/world-view.ts';
 
 export interface CrowdResult {
   readonly stats: CrowdStats;

@@ -3,7 +3,7 @@
 // A second run over the same data finds its accounts again by them. The passwords are no secret: whoever
 // can start a crowd owns the world anyway.
 import { Random } from '../base/random.ts';
-import type { LogIn } from '../wire/calls.ts';
+import type { LogIn } from '../wire/calls/calls.ts';
 
 const FIRST = ['Al', 'Be', 'Ca', 'Do', 'El', 'Fa', 'Gi', 'Ha', 'In', 'Jo', 'Ka', 'Li', 'Mo', 'Nu'];
 const LAST = ['bert', 'dan', 'fred', 'gard', 'lena', 'mar', 'nia', 'rik', 'ros', 'tina', 'vin', 'za'];

@@ -3,7 +3,7 @@
 // Every call of every test player is recorded; `crowd.ts` takes a summary each second for the screen
 // and one at the end for the report. Bounded by the number of calls that there are.
 import type { Outcome } from '../base/errors.ts';
-import type { CallSummary, Latency } from '../wire/world-view.ts';
+import type { CallSummary, Latency } from '../wire/status/world-view.ts';
 import { Histogram } from './histogram.ts';
 
 export type OutcomeKind = Outcome<unknown>['kind'];
@@ -56,13 +56,15 @@ export class Tally {
       return { call, ...all.counts, ...all.latency, recent: { perSecond, ...latencyOf(window) } };
     };
     const [sum, recent] = [new Outcomes(), new Histogram()];
-    const byName = [...this.#calls].sort(([a], [b]) => (a < b ? -1 : 1)).map(([call, { all, window }]) => {
-      sum.merge(all);
-      recent.merge(window);
-      const summary = summaryOf(call, all, window);
-      window.clear();
-      return summary;
-    });
+    const byName = [...this.#calls]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([call, { all, window }]) => {
+        sum.merge(all);
+        recent.merge(window);
+        const summary = summaryOf(call, all, window);
+        window.clear();
+        return summary;
+      });
     return [summaryOf(ALL_CALLS, sum, recent), ...byName];
   }
 }

@@ -7,8 +7,8 @@
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
 import { connect, type LogIn, type SeenThing } from '../client/index.ts';
-import { type HoldingsView } from '../wire/calls.ts';
-import type { Job, Workshop } from '../wire/regional-calls.ts';
+import { type HoldingsView } from '../wire/calls/calls.ts';
+import type { Job, Workshop } from '../wire/calls/regional-calls.ts';
 import { giveGold, giveItem, makeOffer, settleOffer, type Trader } from '../presets/stock-deeds.ts';
 import type { Deed } from '../world/deed.ts';
 import { findKinds } from '../demo/wilds.ts';

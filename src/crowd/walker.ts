@@ -5,7 +5,7 @@
 // not be taken (water, the region's edge) he stands for that step and sets out for another point.
 // Invariant: whoever starts where he may stand is never anywhere else.
 import type { Random } from '../base/random.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { distanceMm } from '../base/earth.ts';
 import { ahead, bearingTo } from './great-circle.ts';
 
@@ -42,7 +42,13 @@ export class Walker {
   #leg: Leg | undefined;
   #restMs = 0;
 
-  constructor(o: { random: Random; start: Place; mayStand: (place: Place) => boolean; roamMetres?: number; market?: Place }) {
+  constructor(o: {
+    random: Random;
+    start: Place;
+    mayStand: (place: Place) => boolean;
+    roamMetres?: number;
+    market?: Place;
+  }) {
     this.#random = o.random;
     this.#mayStand = o.mayStand;
     this.#home = o.start;
@@ -99,7 +105,14 @@ export class Walker {
 
   #legTo(goal: Place, metresPerSecond: number, restMs: number): Leg {
     const from = this.#place;
-    return { from, bearing: bearingTo(from, goal), metres: distanceMm(from, goal) / 1_000, metresPerSecond, restMs, gone: 0 };
+    return {
+      from,
+      bearing: bearingTo(from, goal),
+      metres: distanceMm(from, goal) / 1_000,
+      metresPerSecond,
+      restMs,
+      gone: 0,
+    };
   }
 
   #near(place: Place, metres: number): Place {

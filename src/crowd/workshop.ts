@@ -4,8 +4,8 @@
 // from the workshop, where each job stays until they collect it.
 import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
-import type { HoldingsView } from '../wire/calls.ts';
-import type { Job, Workshop } from '../wire/regional-calls.ts';
+import type { HoldingsView } from '../wire/calls/calls.ts';
+import type { Job, Workshop } from '../wire/calls/regional-calls.ts';
 import type { Deed } from '../world/deed.ts';
 import { countOf } from '../demo/materials.ts';
 import { gathered, type Recipe, recipes } from '../demo/recipes.ts';

@@ -1,9 +1,9 @@
 // Every call of every feature as a form, a studio's own first: made of the calls' own descriptions.
 import type { JSX, TargetedEvent } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import type { Form } from '../wire/schema.ts';
-import type { CallFacts } from '../wire/watch.ts';
+import type { CallFacts } from '../wire/page/watch.ts';
 import { areStacks, type Field, fieldsOf, hintOf, type Typed, valueOf } from './forms.ts';
 
 export interface AskProps {

@@ -3,7 +3,7 @@
 // `page.tsx` shows it above the footer, because the row that opened it may leave the page.
 import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
-import type { WorldView } from '../wire/world-view.ts';
+import type { WorldView } from '../wire/status/world-view.ts';
 import type { Changes, Proposal } from './changes.ts';
 
 interface ChangeFormProps {

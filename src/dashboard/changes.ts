@@ -2,7 +2,7 @@
 //
 // `main.tsx` has one, and `change-form.tsx` shows it. The nodes do the work, so a change goes on when its form closes.
 // Invariant: only the open form's change is followed.
-import type { WishAnswer } from '../wire/wish-answer.ts';
+import type { WishAnswer } from '../wire/topology/change-answer.ts';
 
 /** What a button has asked for. Nothing is sent until the operator confirms it. */
 export type Proposal = { readonly kind: 'add' } | { readonly kind: 'split' | 'merge' | 'drain'; readonly name: string };
@@ -16,7 +16,7 @@ export interface Progress {
   readonly text: string;
 }
 
-/** A question of `host/growth/wish-desk.ts`. The supervisor checks the wish. */
+/** A question of `host/growth/change-desk.ts`. The supervisor checks the wish. */
 export interface WishQuestion {
   readonly kind: 'wish' | 'wish-progress';
   readonly wish: object;

@@ -3,7 +3,7 @@
 // `world-model.ts` feeds it the crowd's frames, `globe.ts` draws its dots. On a whole Earth a pixel is some 25 km wide, so
 // that nobody could be seen beside another otherwise. Pure.
 // Invariants: a player keeps his seed as long as he stays in town; a free seed is taken before a new one.
-import { type Crowd, degreesOf, type Dot } from '../wire/watch.ts';
+import { type Crowd, degreesOf, type Dot } from '../wire/page/watch.ts';
 
 /** Numbers of each dot: latitude and longitude of the town, rank, region, and 1 for who walks, -1 for a parcel of land. */
 export const DOT_FLOATS = 5;
@@ -107,7 +107,11 @@ export class CrowdMap {
   facing({ lat, lon }: { readonly lat: number; readonly lon: number }): number {
     let sum = 0;
     for (const town of [...this.#towns.values()].flat()) {
-      const [a, b, c] = [town.lat, lat, town.lon - lon].map((degrees) => (degrees * Math.PI) / 180) as [number, number, number];
+      const [a, b, c] = [town.lat, lat, town.lon - lon].map((degrees) => (degrees * Math.PI) / 180) as [
+        number,
+        number,
+        number,
+      ];
       sum += town.count * Math.max(0, Math.sin(a) * Math.sin(b) + Math.cos(a) * Math.cos(b) * Math.cos(c));
     }
     return sum;

@@ -2,8 +2,8 @@
 //
 // A cut or a slow link is drawn as a line on the globe, or chosen out of the list that opens with the button.
 import type { JSX, TargetedEvent } from 'preact';
-import type { NodePlace } from '../wire/watch.ts';
-import type { WorldView } from '../wire/world-view.ts';
+import type { NodePlace } from '../wire/page/watch.ts';
+import type { WorldView } from '../wire/status/world-view.ts';
 import type { Order } from './operator.ts';
 
 export type Drill = 'cut' | 'slow';

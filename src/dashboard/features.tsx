@@ -4,7 +4,7 @@
 import type { JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Outcome } from '../base/errors.ts';
-import type { ShownCall, ShownFeature, ShownTable } from '../wire/world-description.ts';
+import type { ShownCall, ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
 import { Input, typedIn } from './ask.tsx';
 import { fieldsOf, valueOf } from './forms.ts';
 import { type DataTables, keyOf, placeAfter, type Row, ROWS_SHOWN, type Tables, timeIn } from './tables.ts';

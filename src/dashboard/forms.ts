@@ -2,10 +2,10 @@
 //
 // `ask.tsx` and `features.tsx` make the fields out of the same description. Nothing is judged here: the world says what is wrong with an
 // argument, in a sentence. Pure.
-import type { OwnCalls } from '../wire/feature-calls.ts';
-import { stockCalls } from '../wire/stock-facts.ts';
-import type { CallFacts } from '../wire/watch.ts';
-import type { ShownForm } from '../wire/world-description.ts';
+import type { OwnCalls } from '../wire/calls/feature-calls.ts';
+import { stockCalls } from '../wire/calls/stock-facts.ts';
+import type { CallFacts } from '../wire/page/watch.ts';
+import type { ShownForm } from '../wire/calls/world-description.ts';
 
 /** By path: `give.gold`. Absent: left empty. */
 export type Typed = Readonly<Record<string, string>>;

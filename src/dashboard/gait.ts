@@ -3,7 +3,7 @@
 // `player.ts` asks ten times a second. Places are in units of 1e-7 degree.
 import { UNITS_PER_METRE } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 
 export const STEP_MS = 100;
 /** Faster than deer, and slower than the world allows. */

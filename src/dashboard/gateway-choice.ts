@@ -1,6 +1,6 @@
 // Chooses the gateways for the page's own player. Pure.
-import type { NodePlace } from '../wire/watch.ts';
-import type { NodeView } from '../wire/world-view.ts';
+import type { NodePlace } from '../wire/page/watch.ts';
+import type { NodeView } from '../wire/status/world-view.ts';
 import { normal } from './globe/camera.ts';
 
 const UNITS = 1e7;

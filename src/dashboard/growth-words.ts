@@ -1,8 +1,8 @@
 // Words for the rows of nodes and zones. Pure.
 //
 // `node-list.tsx` and `health.tsx` show them.
-import type { LoadStage } from '../wire/status.ts';
-import type { NodeView, RegionView, WorldView } from '../wire/world-view.ts';
+import type { LoadStage } from '../wire/status/status.ts';
+import type { NodeView, RegionView, WorldView } from '../wire/status/world-view.ts';
 import { conditionOf } from './words.ts';
 
 export interface NodeRow {

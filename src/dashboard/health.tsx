@@ -3,10 +3,10 @@
 // A row opens to its copies by name, where an operator kills, stops and starts them.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { troublesOf } from '../wire/troubles.ts';
-import type { RegionStanding } from '../wire/watch.ts';
-import type { NodeView, RegionView, WorldView } from '../wire/world-view.ts';
-import { notableZones, regionsWithZones } from '../wire/zone-views.ts';
+import { troublesOf } from '../wire/status/troubles.ts';
+import type { RegionStanding } from '../wire/page/watch.ts';
+import type { NodeView, RegionView, WorldView } from '../wire/status/world-view.ts';
+import { notableZones, regionsWithZones } from '../wire/status/zone-views.ts';
 import type { Proposal } from './changes.ts';
 import { SeriesLines } from './series-lines.tsx';
 import type { DrillProps } from './drills.tsx';

@@ -1,5 +1,5 @@
 // What lies where on the globe: regions, land with its owners, and the nodes on each side of a line. Pure.
-import type { ParcelFacts, RegionFacts } from '../wire/watch.ts';
+import type { ParcelFacts, RegionFacts } from '../wire/page/watch.ts';
 import type { LatLon, Point } from './globe/camera.ts';
 
 const UNITS = 1e7;
@@ -19,7 +19,9 @@ export function parcelAt(place: LatLon, parcels: readonly ParcelFacts[]): Parcel
 
 /** The corners in units of 1e-7 degree, in turn. */
 export function cornersOf({ lat, lon, corners }: ParcelFacts): readonly LatLon[] {
-  return corners.flatMap((north, at) => (at % 2 === 0 ? [{ lat: lat + north, lon: lon + (corners[at + 1] ?? 0) }] : []));
+  return corners.flatMap((north, at) =>
+    at % 2 === 0 ? [{ lat: lat + north, lon: lon + (corners[at + 1] ?? 0) }] : [],
+  );
 }
 
 /** Of a parcel as seen from far. */

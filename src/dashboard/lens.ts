@@ -2,7 +2,7 @@
 //
 // `stage.ts` has one. On a whole Earth a pixel is 25 km wide and nobody is seen to walk; here everybody is. Who is where
 // comes from the world, as a player would be told; in between they go on as they were going.
-import type { SeenThing } from '../wire/things.ts';
+import type { SeenThing } from '../wire/space/things.ts';
 import { narrowingAt } from './gait.ts';
 import type { LatLon, Point } from './globe/camera.ts';
 import { Labels } from './labels.ts';

@@ -1,11 +1,11 @@
 // The page that shows a living world: joins the stream, the stage, the panels and the page's own player.
 //
-// The supervisor serves it (`adapters/node/page-server.ts`). A page of another build than the world's loads itself anew.
+// The supervisor serves it (`adapters/node/http/page-server.ts`). A page of another build than the world's loads itself anew.
 import { render } from 'preact';
 import type { Topology } from 'topojson-specification';
 import type { Outcome } from '../base/errors.ts';
-import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
-import { offersStock, type PlayerFound, type WorldFacts } from '../wire/watch.ts';
+import type { SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
+import { offersStock, type PlayerFound, type WorldFacts } from '../wire/page/watch.ts';
 import { Changes } from './changes.ts';
 import { centresOf, type Drill, type DrillProps } from './drills.tsx';
 import type { FeaturesProps } from './features.tsx';

@@ -3,7 +3,7 @@
 // A large world gets a search field, and shows the nodes that need attention first.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { WorldView } from '../wire/world-view.ts';
+import type { WorldView } from '../wire/status/world-view.ts';
 import type { Proposal } from './changes.ts';
 import { nodeCounts, nodeRows } from './growth-words.ts';
 

@@ -2,10 +2,10 @@
 //
 // The key comes behind the `#` of the page's address, which browsers send to nobody. It is taken out of the address bar
 // and kept in memory, and for this tab alone where the page is loaded anew.
-import type { LinkFault } from '../wire/link-faults.ts';
-import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
-import type { TablesAnswer, TablesQuestion } from '../wire/table-questions.ts';
-import type { WishAnswer } from '../wire/wish-answer.ts';
+import type { LinkFault } from '../wire/peers/link-faults.ts';
+import type { SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
+import type { TablesAnswer, TablesQuestion } from '../wire/page/table-questions.ts';
+import type { WishAnswer } from '../wire/topology/change-answer.ts';
 import type { WishQuestion } from './changes.ts';
 
 const STORED = 'operator';

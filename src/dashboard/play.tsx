@@ -1,7 +1,7 @@
 // The player's own panel: come in, see who is near, give, talk, and ask whatever the world's features let one ask.
 import type { JSX, TargetedEvent } from 'preact';
-import { CLAIM_GOLD } from '../wire/land-calls.ts';
-import type { ParcelFacts } from '../wire/watch.ts';
+import { CLAIM_GOLD } from '../wire/calls/land-calls.ts';
+import type { ParcelFacts } from '../wire/page/watch.ts';
 import { Ask, type AskProps } from './ask.tsx';
 import { parcelAt } from './land.ts';
 import type { Player } from './player.ts';

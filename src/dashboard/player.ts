@@ -5,9 +5,9 @@
 import { type Client, connect, type LogIn, type Outcome, type StoredSession } from '../client/index.ts';
 import { distanceMm } from '../base/earth.ts';
 import type { Point } from '../base/tile-grid.ts';
-import type { Place } from '../wire/calls.ts';
-import type { SeenThing } from '../wire/things.ts';
-import type { CallFacts } from '../wire/watch.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { SeenThing } from '../wire/space/things.ts';
+import type { CallFacts } from '../wire/page/watch.ts';
 import { type Chance, chancesOf } from './chances.ts';
 import { callsToName } from './forms.ts';
 import { directionOf, isWay, STEP_MS, stepBy, stepTowards } from './gait.ts';

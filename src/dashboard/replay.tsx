@@ -2,7 +2,7 @@
 //
 // `main.tsx` has one; the stage and the panels are handed the world as it was then.
 import type { JSX } from 'preact';
-import type { Deeds } from '../wire/watch.ts';
+import type { Deeds } from '../wire/page/watch.ts';
 import type { Story } from './story.ts';
 import type { WorldModel } from './world-model.ts';
 
@@ -75,9 +75,19 @@ export function ReplayBar(props: ReplayProps): JSX.Element {
   const next = SPEEDS[(SPEEDS.findIndex((speed) => speed === props.speed) + 1) % SPEEDS.length] ?? 1;
   return (
     <div class="bar" role="toolbar" aria-label="Time">
-      <button type="button" onClick={() => props.onRun(props.speed === 0 ? 1 : 0)}>{props.speed === 0 ? 'Play' : 'Pause'}</button>
-      {props.speed > 0 && <button type="button" onClick={() => props.onRun(next)} aria-label="Speed">{props.speed}×</button>}
-      {props.onNow !== undefined && <button type="button" onClick={props.onNow}>Now</button>}
+      <button type="button" onClick={() => props.onRun(props.speed === 0 ? 1 : 0)}>
+        {props.speed === 0 ? 'Play' : 'Pause'}
+      </button>
+      {props.speed > 0 && (
+        <button type="button" onClick={() => props.onRun(next)} aria-label="Speed">
+          {props.speed}×
+        </button>
+      )}
+      {props.onNow !== undefined && (
+        <button type="button" onClick={props.onNow}>
+          Now
+        </button>
+      )}
     </div>
   );
 }

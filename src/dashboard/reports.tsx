@@ -3,7 +3,7 @@
 // `support.tsx` shows it while nobody is looked for. Texts of players stay text, whatever is in them.
 import type { JSX, TargetedSubmitEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { ListedAppeal, ListedCase, SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
+import type { ListedAppeal, ListedCase, SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
 import { wordsOf } from './support-words.ts';
 
 export interface ReportsProps {

@@ -3,8 +3,8 @@
 // `main.tsx` keeps one of the page's own last minutes, and opens others from files. Pure. Bounded: beyond `KEPT_MS` or
 // `KEPT_LENGTH` the oldest part is dropped, up to the next moment at which everybody was told of.
 import { InvalidInputError } from '../base/errors.ts';
-import { crowdLine, crowdOf, frameLine, readHead, readLine, storyHead } from '../wire/story.ts';
-import type { Crowd, Deeds, FromWorld, Happening, WorldFacts } from '../wire/watch.ts';
+import { crowdLine, crowdOf, frameLine, readHead, readLine, storyHead } from '../wire/page/story.ts';
+import type { Crowd, Deeds, FromWorld, Happening, WorldFacts } from '../wire/page/watch.ts';
 import { LOOKS_MAX, WorldModel } from './world-model.ts';
 
 const KEPT_MS = 600_000;
@@ -28,7 +28,10 @@ export class Story {
   #facts: WorldFacts | undefined;
   #wholeAtMs: number = Number.NEGATIVE_INFINITY;
 
-  constructor(title: string, limits: { readonly ms: number; readonly length: number } = { ms: KEPT_MS, length: KEPT_LENGTH }) {
+  constructor(
+    title: string,
+    limits: { readonly ms: number; readonly length: number } = { ms: KEPT_MS, length: KEPT_LENGTH },
+  ) {
     this.title = title;
     this.#limits = limits;
   }

@@ -2,8 +2,8 @@
 //
 // `main.tsx` owns one. Each look is answered with its number once it is shown, so that a page that can't keep up is
 // sent less. The world sends a look every second, so a link that stays silent is dead: another one takes its place.
-import { type MapWish, wishText } from '../wire/map-views.ts';
-import { CROWD, type Crowd, decodeCrowd, type FromPage, type FromWorld, WHO_MAX } from '../wire/watch.ts';
+import { type MapWish, wishText } from '../wire/page/map-views.ts';
+import { CROWD, type Crowd, decodeCrowd, type FromPage, type FromWorld, WHO_MAX } from '../wire/page/watch.ts';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 2_000;

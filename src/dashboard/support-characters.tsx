@@ -2,7 +2,7 @@
 //
 // `support.tsx` shows it in the section `characters`.
 import type { JSX } from 'preact';
-import type { AccountCharacters } from '../wire/character-calls.ts';
+import type { AccountCharacters } from '../wire/accounts/character-calls.ts';
 import { timeIn } from './tables.ts';
 
 interface CharactersProps extends AccountCharacters {

@@ -3,7 +3,7 @@
 // `support.tsx` shows it in the section `holdings`. An item's number opens its history.
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ItemsView } from '../wire/goods.ts';
+import type { ItemsView } from '../wire/economy/goods.ts';
 import { Rows } from './features.tsx';
 import { History } from './support-history.tsx';
 import type { Asking } from './support-words.ts';

@@ -3,7 +3,7 @@
 // `support.tsx` and `support-goods.tsx` show them. Lines are read only when somebody opens them, because that reads logs.
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { SupportAnswer } from '../wire/support-questions.ts';
+import type { SupportAnswer } from '../wire/staff/support-questions.ts';
 import type { Asking } from './support-words.ts';
 import { timeIn } from './tables.ts';
 

@@ -3,8 +3,8 @@
 // `support.tsx` shows it. Rows are read when somebody opens the list: every log is asked. A row that has changed since it was read stays as it is.
 import type { JSX, TargetedEvent } from 'preact';
 import { useState } from 'preact/hooks';
-import { OPEN_REQUESTS } from '../wire/requests.ts';
-import type { ShownRow, SupportAnswer } from '../wire/support-questions.ts';
+import { OPEN_REQUESTS } from '../wire/events/requests.ts';
+import type { ShownRow, SupportAnswer } from '../wire/staff/support-questions.ts';
 import { typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
 import type { Typed } from './forms.ts';

@@ -2,8 +2,8 @@
 //
 // `support-rows.tsx` shows both above the player's rows, which they come from.
 import type { JSX } from 'preact';
-import { OPEN_REQUESTS } from '../wire/requests.ts';
-import type { ShownRow } from '../wire/support-questions.ts';
+import { OPEN_REQUESTS } from '../wire/events/requests.ts';
+import type { ShownRow } from '../wire/staff/support-questions.ts';
 import { Rows } from './features.tsx';
 
 export function Ranks({ rows }: { readonly rows: readonly ShownRow[] }): JSX.Element | null {

@@ -1,5 +1,5 @@
 // What all parts of the support panel have in common: how they ask, and what came of a call by staff, in a sentence.
-import type { SupportAnswer, SupportQuestion } from '../wire/support-questions.ts';
+import type { SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
 
 /** `undefined` where the world doesn't answer. */
 export type Asking = (question: SupportQuestion) => Promise<SupportAnswer | undefined>;

@@ -4,7 +4,7 @@
 // reason. What people wrote is text here, whatever is in it.
 import type { ComponentChildren, JSX, TargetedEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { type AccountCharacters, CHARACTERS } from '../wire/character-calls.ts';
+import { type AccountCharacters, CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Form } from '../wire/schema.ts';
 import type {
   FoundPlayer,
@@ -12,7 +12,7 @@ import type {
   ShownSection,
   ShownStaffCall,
   SupportAnswer,
-} from '../wire/support-questions.ts';
+} from '../wire/staff/support-questions.ts';
 import { Input, typedIn } from './ask.tsx';
 import { Rows } from './features.tsx';
 import { fieldsOf, valueOf } from './forms.ts';

@@ -1,10 +1,10 @@
 // The tables of the world's features, as an operator may see them: which there are, and their rows, read again and again.
 //
 // `main.tsx` owns one, `features.tsx` shows it. While nobody looks, nothing is asked.
-import type { StaffAnswer } from '../wire/outside-call.ts';
-import type { TablesAnswer, TablesQuestion } from '../wire/table-questions.ts';
-import type { AuditFact } from '../wire/watch.ts';
-import type { ShownFeature, ShownTable } from '../wire/world-description.ts';
+import type { StaffAnswer } from '../wire/staff/outside-call.ts';
+import type { TablesAnswer, TablesQuestion } from '../wire/page/table-questions.ts';
+import type { AuditFact } from '../wire/page/watch.ts';
+import type { ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
 
 const EVERY_MS = 500;
 /** As many as `rows-of` gives at once. */

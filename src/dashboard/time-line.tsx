@@ -2,7 +2,7 @@
 //
 // The sentence above opens the whole list, for who does not see signs, with the stories that can be saved and opened.
 import type { JSX, TargetedEvent } from 'preact';
-import type { Happening, HappeningKind } from '../wire/watch.ts';
+import type { Happening, HappeningKind } from '../wire/page/watch.ts';
 import { clock, faultOf, span } from './words.ts';
 
 const SIGNS: Readonly<Record<HappeningKind, string>> = {
@@ -45,19 +45,43 @@ export function TimeLine(props: TimeProps): JSX.Element {
   return (
     <section class="time" aria-label="What happened">
       <details>
-        <summary>{latest === undefined ? 'Nothing has happened yet' : <><time>{clock(latest.atMs)}</time> {textOf(latest)}</>}</summary>
+        <summary>
+          {latest === undefined ? (
+            'Nothing has happened yet'
+          ) : (
+            <>
+              <time>{clock(latest.atMs)}</time> {textOf(latest)}
+            </>
+          )}
+        </summary>
         <div class="all">
-          <ol>{happenings.toReversed().map((each) => <li key={`${each.atMs} ${each.number}`}><time>{clock(each.atMs)}</time> {textOf(each)}</li>)}</ol>
+          <ol>
+            {happenings.toReversed().map((each) => (
+              <li key={`${each.atMs} ${each.number}`}>
+                <time>{clock(each.atMs)}</time> {textOf(each)}
+              </li>
+            ))}
+          </ol>
           <p>
-            <button type="button" onClick={props.onSave}>Save these minutes</button>{' '}
-            <label class="button">Open a story<input type="file" accept=".jsonl" class="hidden" onChange={open} /></label>
+            <button type="button" onClick={props.onSave}>
+              Save these minutes
+            </button>{' '}
+            <label class="button">
+              Open a story
+              <input type="file" accept=".jsonl" class="hidden" onChange={open} />
+            </label>
           </p>
         </div>
       </details>
       <div class="track">
         <ol class="marks" aria-hidden="true">
           {shown.map((each) => (
-            <li key={`${each.atMs} ${each.number}`} class={BAD.has(each.kind) ? 'bad' : ''} style={{ left: `${((each.atMs - fromMs) / length) * 100}%` }} title={each.text}>
+            <li
+              key={`${each.atMs} ${each.number}`}
+              class={BAD.has(each.kind) ? 'bad' : ''}
+              style={{ left: `${((each.atMs - fromMs) / length) * 100}%` }}
+              title={each.text}
+            >
               {SIGNS[each.kind]}
             </li>
           ))}
@@ -73,7 +97,11 @@ export function TimeLine(props: TimeProps): JSX.Element {
           onInput={(event) => props.onSeek(Number(event.currentTarget.value))}
         />
       </div>
-      <p class="scale" aria-hidden="true"><span>{title === undefined ? `${span(length)} ago` : clock(fromMs)}</span><span>{title}</span><span>{title === undefined ? 'now' : clock(toMs)}</span></p>
+      <p class="scale" aria-hidden="true">
+        <span>{title === undefined ? `${span(length)} ago` : clock(fromMs)}</span>
+        <span>{title}</span>
+        <span>{title === undefined ? 'now' : clock(toMs)}</span>
+      </p>
     </section>
   );
 }

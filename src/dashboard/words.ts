@@ -1,10 +1,10 @@
 // What is going on, in plain words: the sentence at the top, and what each promise does meanwhile.
 //
 // The panels show it; screen readers are told when it changes. Pure.
-import type { PromiseKind } from '../wire/feature-calls.ts';
-import { troublesOf } from '../wire/troubles.ts';
-import type { FeatureFacts, RegionStanding } from '../wire/watch.ts';
-import type { NodeView, WorldView } from '../wire/world-view.ts';
+import type { PromiseKind } from '../wire/calls/feature-calls.ts';
+import { troublesOf } from '../wire/status/troubles.ts';
+import type { FeatureFacts, RegionStanding } from '../wire/page/watch.ts';
+import type { NodeView, WorldView } from '../wire/status/world-view.ts';
 import type { WorldModel } from './world-model.ts';
 
 export interface Sentence {

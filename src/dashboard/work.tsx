@@ -1,7 +1,7 @@
 // What the world does at this moment, in numbers: calls by what came of them, what is under way, what features count.
 import type { ComponentChildren, JSX } from 'preact';
-import type { ArchivedStatus } from '../wire/status.ts';
-import type { AuditFact, LookBody, WorldFacts } from '../wire/watch.ts';
+import type { ArchivedStatus } from '../wire/status/status.ts';
+import type { AuditFact, LookBody, WorldFacts } from '../wire/page/watch.ts';
 import { SeriesLines } from './series-lines.tsx';
 import { milliseconds, span, whole } from './words.ts';
 import type { WorldModel } from './world-model.ts';

@@ -2,8 +2,8 @@
 //
 // `main.tsx` hands in what the stream brings, the panels and the stage read it. Nothing is made up here: what was not
 // told is shown as not known. Pure: time comes in, by the page's own clock.
-import type { FromWorld, Happening, Land, LookBody, Named, WorldFacts } from '../wire/watch.ts';
-import type { RegionView } from '../wire/world-view.ts';
+import type { FromWorld, Happening, Land, LookBody, Named, WorldFacts } from '../wire/page/watch.ts';
+import type { RegionView } from '../wire/status/world-view.ts';
 import { CrowdMap } from './crowd-map.ts';
 
 /** Looks of which lines are drawn: a minute and a half. */
@@ -142,7 +142,8 @@ export class WorldModel {
       this.#lags.set(copy, longer(this.#lags.get(copy) ?? [], lag));
     };
     for (const { group, members } of view.groups) for (const { name, lag } of members) note(group, name, lag);
-    for (const { region, copies } of view.regions) for (const { name, lagEntries } of copies) note(region, name, lagEntries);
+    for (const { region, copies } of view.regions)
+      for (const { name, lagEntries } of copies) note(region, name, lagEntries);
     for (const copy of this.#lags.keys()) if (!known.has(copy)) this.#lags.delete(copy);
     this.#answers = longer(this.#answers, view.answers?.p99Ms);
   }

@@ -18,7 +18,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { CRAFT_JOBS_MAX, type Job, job, material, STOCK_MAX, workshop } from '../wire/regional-calls.ts';
+import { CRAFT_JOBS_MAX, type Job, job, material, STOCK_MAX, workshop } from '../wire/calls/regional-calls.ts';
 import {
   ALREADY_MADE,
   awaiting,

@@ -1,5 +1,5 @@
 // Defines the events about items between `freight`, in the economy, and the regions' stashes.
-import { askedBy, type CommandId, type EventShape } from '../wire/events.ts';
+import { askedBy, type CommandId, type EventShape } from '../wire/events/events.ts';
 import { type Infer, integer, list, object, text } from '../wire/schema.ts';
 
 /** This many items fit in one event, even with the longest names. */

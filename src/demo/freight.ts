@@ -18,7 +18,7 @@ import {
   stockFeature,
   table,
 } from '../authoring/index.ts';
-import { HELD_ITEMS_MAX } from '../wire/calls.ts';
+import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, type ObjectOf, t } from '../wire/columns.ts';
 import { text } from '../wire/schema.ts';
 import {

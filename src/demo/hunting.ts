@@ -16,9 +16,9 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { Schema } from '../wire/schema.ts';
-import { STORE } from '../wire/levels.ts';
+import { STORE } from '../wire/calls/levels.ts';
 
 /** Maps each kind of game to the hunter's cooldown in ms. Never change the names: players' data holds them. */
 export const quarries: Readonly<Record<string, number>> = { boar: 1_000, wolf: 2_000, bear: 4_000 };

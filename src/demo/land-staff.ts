@@ -3,7 +3,7 @@
 // Guarantee: linearizable, in the log of `land`. The old owner gets `land.lost`, and the new owner gets
 // `land.received`.
 import { actingFeature, call, feature, reject, type StockFeature, t } from '../authoring/index.ts';
-import { DAY_MS } from '../wire/land-calls.ts';
+import { DAY_MS } from '../wire/calls/land-calls.ts';
 import { isFull, lands, parcel } from './land.ts';
 
 const calls = feature('linearizable', lands.parts).commandsBy('operator', {

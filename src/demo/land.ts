@@ -15,10 +15,10 @@ import {
   stockFeature,
   table,
 } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
-import { GOLD_MAX } from '../wire/calls.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
-import { CLAIM_GOLD, DAY_MS } from '../wire/land-calls.ts';
+import { CLAIM_GOLD, DAY_MS } from '../wire/calls/land-calls.ts';
 import { integer, type Schema } from '../wire/schema.ts';
 
 /** An owner pays this for each parcel every day. */

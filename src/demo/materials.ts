@@ -1,7 +1,7 @@
 // A stock holds the amount of each kind of common material.
 //
 // `crafting` keeps one per player. There are few kinds, so it's a list in order of first arrival.
-import type { Material } from '../wire/regional-calls.ts';
+import type { Material } from '../wire/calls/regional-calls.ts';
 
 export function countOf(stock: readonly Material[], kind: string): number {
   return stock.find((material) => material.kind === kind)?.count ?? 0;

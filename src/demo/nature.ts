@@ -4,7 +4,7 @@
 // missing. So the world is alive around its players, and empty areas cost nothing.
 import { distanceMm, LAT_MAX, normalPlace, UNITS_PER_METRE } from '../base/earth.ts';
 import type { Random } from '../base/random.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import type { TaskCommand, TaskRegion } from '../world/region-task.ts';
 
 export const findKinds = ['herb', 'wood', 'stone', 'hide', 'fang', 'claw'] as const;

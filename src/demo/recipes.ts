@@ -2,7 +2,7 @@
 //
 // `crafting` uses these rules, or others of the same form. A recipe with an `item` replaces a rare item in the player's
 // holdings with another. All other recipes use and make common materials.
-import type { Material } from '../wire/regional-calls.ts';
+import type { Material } from '../wire/calls/regional-calls.ts';
 
 export interface Recipe {
   readonly name: string;

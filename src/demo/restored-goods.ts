@@ -2,8 +2,8 @@
 //
 // `crafting`, `stash` and `wilds` declare these in their traits. The economy doesn't go back with the region.
 import { consumeItem, makeItem } from '../system/events/crafting-events.ts';
-import type { Place } from '../wire/calls.ts';
-import type { Job } from '../wire/regional-calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { Job } from '../wire/calls/regional-calls.ts';
 import { tableNamed, type WithTables } from '../world/counting.ts';
 import type { OutlivesRestore } from '../world/stock-traits.ts';
 import type { Table } from '../world/tables/table.ts';

@@ -1,5 +1,5 @@
 // Defines the events that a region's `wilds` exchanges with `spoils` in the economy, with `quests` and with other regions.
-import { askedBy, type CommandId, type EventShape } from '../wire/events.ts';
+import { askedBy, type CommandId, type EventShape } from '../wire/events/events.ts';
 import { boolean, distinct, type Infer, integer, list, object, oneOf, text } from '../wire/schema.ts';
 
 const place = { lat: integer(-900_000_000, 900_000_000), lon: integer(-1_800_000_000, 1_800_000_000) };

@@ -23,9 +23,9 @@ import {
 import type { Sight } from '../authoring/sight.ts';
 import { without } from '../authoring/stock-feature.ts';
 import { distanceMm, normalLon, UNITS_PER_METRE } from '../base/earth.ts';
-import type { Place } from '../wire/calls.ts';
+import type { Place } from '../wire/calls/calls.ts';
 import { placeAt, type Spot } from '../wire/spot.ts';
-import { STORE } from '../wire/levels.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import { felledQuarries, killsCounted } from './hunting.ts';
 import { type BeastKind, beastKinds, findKinds, growNature } from './nature.ts';
 import { keptFinds } from './restored-goods.ts';

@@ -17,8 +17,8 @@ import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topol
 import type { CopiedWorld } from '../sim/simulate/game.ts';
 import { accounts } from '../system/accounts.ts';
 import { placement } from '../system/placement.ts';
-import { SHARDS } from '../wire/journeys.ts';
-import { ZONES } from '../wire/zones.ts';
+import { SHARDS } from '../wire/economy/journeys.ts';
+import { ZONES } from '../wire/zones/zones.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';

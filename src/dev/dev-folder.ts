@@ -2,13 +2,13 @@
 //
 // `development.ts` opens it, `dev-world.ts` reads and writes there. It's a world's folder as `up` makes them, whose files the
 // system writes when it likes: data outlive the process, and perhaps not a power cut.
-import { type ControlServer, serveControl } from '../adapters/node/control.ts';
-import { setAside } from '../adapters/node/disk.ts';
-import { incarnationFile } from '../adapters/node/data-folder.ts';
-import { makeFolder, makeWithParents, namesIn, removeFolder } from '../adapters/node/process-files.ts';
+import { type ControlServer, serveControl } from '../adapters/node/processes/control.ts';
+import { setAside } from '../adapters/node/files/disk.ts';
+import { incarnationFile } from '../adapters/node/files/data-folder.ts';
+import { makeFolder, makeWithParents, namesIn, removeFolder } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { openUnsynced } from '../adapters/node/unsynced-disk.ts';
-import { loadOrCreateWorldKey } from '../adapters/node/world-key.ts';
+import { openUnsynced } from '../adapters/node/files/unsynced-disk.ts';
+import { loadOrCreateWorldKey } from '../adapters/node/keys/world-key.ts';
 import {
   codeFolder,
   hideFromProject,
@@ -27,15 +27,15 @@ import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { NodeDoors } from '../services/node-role.ts';
 import type { IncarnationStore } from '../services/topology/incarnations.ts';
-import { STORE_NAME } from '../services/store/store-plan.ts';
+import { STORE_NAME } from '../services/topology/store-plan.ts';
 import { type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
-import type { LogIns } from '../wire/log-ins.ts';
+import type { LogIns } from '../wire/accounts/log-ins.ts';
 import type { Feature } from '../world/feature.ts';
 
 import { type NodeId, nodeId } from '../base/id.ts';
-import { trackedLogIns } from '../adapters/node/stray-faults.ts';
+import { trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
 import { keptSkips } from '../host/code/kept-skips.ts';
-import type { Skip } from '../wire/hangs.ts';
+import type { Skip } from '../wire/status/hangs.ts';
 
 const SEGMENT_BYTES = 256 * 1_024;
 const CHECKPOINTS_KEPT = 2;

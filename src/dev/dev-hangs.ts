@@ -1,7 +1,7 @@
 // Names a rule that hangs in `bluemarble dev`, and leaves the notes that `bluemarble skip` needs.
 //
 // `cli/dev.ts` calls it once, before the world starts.
-import { announceHangs, HANGING_RULE } from '../adapters/node/watchdog.ts';
+import { announceHangs, HANGING_RULE } from '../adapters/node/processes/watchdog.ts';
 import { shellWord } from '../base/shell-word.ts';
 import { holderNames, noteFinished } from '../host/hangs/finished-entries.ts';
 import { findWorld } from '../host/world-folder.ts';

@@ -21,7 +21,7 @@ import { Incarnations } from '../services/topology/incarnations.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { Feature } from '../world/feature.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';

@@ -3,11 +3,11 @@
 // `cli/dev.ts` runs it until Ctrl-C. Only the first file of a new world must be right: later the world goes on as it was.
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
-import { openHttp } from '../adapters/node/http.ts';
-import { openSecrets, systemEntropy as entropy } from '../adapters/node/secrets.ts';
-import { takenPort } from '../adapters/node/listen.ts';
-import { authorsPlace } from '../adapters/node/module-file.ts';
-import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/studio-project.ts';
+import { openHttp } from '../adapters/node/http/http.ts';
+import { openSecrets, systemEntropy as entropy } from '../adapters/node/keys/secrets.ts';
+import { takenPort } from '../adapters/node/http/listen.ts';
+import { authorsPlace } from '../adapters/node/code/module-file.ts';
+import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
 import { settleCode } from '../host/code/kept-code.ts';

@@ -4,10 +4,10 @@
 // `cli/feature-commands.ts` hands it to `host/publish/publish.ts`, which calls it once the change fits all rows. The simulator runs in a thread of
 // its own: a rule that never ends, or needs too much memory, ends there. Nothing is written.
 import { systemClock } from '../adapters/node/clock.ts';
-import { authorsPlace } from '../adapters/node/module-file.ts';
-import { testProject } from '../adapters/node/studio-project.ts';
+import { authorsPlace } from '../adapters/node/code/module-file.ts';
+import { testProject } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { workInThread } from '../adapters/node/thread.ts';
+import { workInThread } from '../adapters/node/processes/thread.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { type ChangeToTry, featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
 import { spanOf } from '../host/duration.ts';

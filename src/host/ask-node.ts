@@ -1,21 +1,21 @@
 // Asks nodes for what only the supervisors of their world may read: players' places and deeds, and what is in copies of logs.
 //
 // `page-broadcaster.ts` and `operator.ts` read it. A node answers with `forSupervisors`.
-import { getJson } from '../adapters/node/http-json.ts';
-import { sharedHalfOf, supervisorWord } from '../adapters/node/world-key.ts';
-import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http.ts';
+import { getJson } from '../adapters/node/http/http-json.ts';
+import { sharedHalfOf, supervisorWord } from '../adapters/node/keys/world-key.ts';
+import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { holdersOf } from '../services/topology/growth.ts';
 import { scrapeTargets } from '../services/topology/scrape-targets.ts';
 import type { WorldNode } from '../services/node.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import { decodeReply, encodeQuery } from '../wire/command.ts';
-import { encodeMapViews, parseMapsQuery } from '../wire/map-views.ts';
-import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../wire/reading.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
+import { encodeMapViews, parseMapsQuery } from '../wire/page/map-views.ts';
+import { decodeReadings, encodeReadings, parseReadingQuery, readingQuery } from '../wire/calls/reading.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
-import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../wire/share.ts';
+import { decodeShare, encodeShare, parseShareQuery, type Share, shareQuery } from '../wire/page/share.ts';
 import { readable } from '../world/replies.ts';
 import { repeat } from './waits.ts';
 

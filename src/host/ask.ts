@@ -2,10 +2,10 @@
 //
 // `bluemarble status`, `kill`, `partition` and their like are `askAndShow` with one question each. The exit code is 0 when it
 // was done, 1 when it was not or no world runs there, 2 when what was asked makes no sense in that world.
-import { askControl } from '../adapters/node/control.ts';
+import { askControl } from '../adapters/node/processes/control.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { type SagaDeed, SAGAS_TOLD_MAX } from '../wire/saga-calls.ts';
+import { type SagaDeed, SAGAS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import type { LockedName } from '../stock/locks.ts';
 import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';

@@ -1,7 +1,7 @@
 // Runs a studio's bots beside its world, for `up --bots`.
 //
 // `run.ts` starts them once the world is ready. They're a process of their own, so their faults don't reach the world.
-import { startChild } from '../adapters/node/children.ts';
+import { startChild } from '../adapters/node/processes/children.ts';
 
 export interface BotsOptions {
   /** A studio's program that plays in the world while it runs. */

@@ -5,14 +5,14 @@
 // read, the key.
 // Invariants: nothing is written to a folder that is in use; nothing that is left in the folder blocks the
 // next start.
-import { signalProcess } from '../adapters/node/children.ts';
-import { serveControl } from '../adapters/node/control.ts';
-import { takenPort } from '../adapters/node/listen.ts';
+import { signalProcess } from '../adapters/node/processes/children.ts';
+import { serveControl } from '../adapters/node/processes/control.ts';
+import { takenPort } from '../adapters/node/http/listen.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { loadOrCreateWorldKey, loadWorldKey } from '../adapters/node/world-key.ts';
+import { loadOrCreateWorldKey, loadWorldKey } from '../adapters/node/keys/world-key.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { isSpare } from '../services/map/unfinished-changes.ts';
+import { isSpare } from '../services/changes/unfinished-changes.ts';
 import { settleRestores } from './checkpoints/restoring.ts';
 import { toType } from './refusals.ts';
 import { pauseUntil } from './waits.ts';

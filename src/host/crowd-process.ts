@@ -2,7 +2,7 @@
 //
 // It is not brought back when it ends by itself: its books would be gone, so nobody could tell any more
 // whether the world kept its word. Where it could not be started at all, it is tried again.
-import type { Child, ChildListener, Ended } from '../adapters/node/children.ts';
+import type { Child, ChildListener, Ended } from '../adapters/node/processes/children.ts';
 import type { CrowdResult, CrowdStats, FromCrowd, ToCrowd } from '../crowd/messages.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { restartDelayMs } from './node-process.ts';

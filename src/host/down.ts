@@ -2,8 +2,8 @@
 //
 // The supervisor ends it as at Ctrl-C. Nodes without one are ended here in the same order: region nodes
 // first, so that no player's call finds its group gone.
-import { signalProcess } from '../adapters/node/children.ts';
-import { supervisorOf } from '../adapters/node/control.ts';
+import { signalProcess } from '../adapters/node/processes/children.ts';
+import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';

@@ -9,7 +9,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { EXIT_NOT_DONE } from './ask.ts';
 import { Stops } from './stops.ts';
-import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
+import { keepOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
 
 const ENGINES: readonly Engine[] = [postgres, kafka, redis, etcd];
 

@@ -1,9 +1,9 @@
 // Has the audit logs of a node forget erased players, in a thread, so that its loop never waits for old files.
 //
-// `cli/node` starts it. `adapters/node/audit-log-erasures.ts` knows the files.
-import { forgetErased, hasErasures } from '../adapters/node/audit-log-erasures.ts';
+// `cli/node` starts it. `adapters/node/audit/audit-log-erasures.ts` knows the files.
+import { forgetErased, hasErasures } from '../adapters/node/audit/audit-log-erasures.ts';
 import { systemClock } from '../adapters/node/clock.ts';
-import { startThread, workInThread } from '../adapters/node/thread.ts';
+import { startThread, workInThread } from '../adapters/node/processes/thread.ts';
 import type { Clock, Logger } from '../runtime/ports.ts';
 import { waitFor } from './waits.ts';
 
@@ -13,7 +13,10 @@ const LOOK_MS = 3_600_000;
 const REST_MS = 500;
 
 /** Until the process ends. */
-export function startForgetting(folder: string, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }): void {
+export function startForgetting(
+  folder: string,
+  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+): void {
   let isBusy = false;
   const failed = (cause: unknown): void => logger.log('error', 'audit-log-not-erased', { cause });
   const lookLater = (): void => void clock.wakeAt(clock.monotonicMs() + LOOK_MS, look);

@@ -5,7 +5,7 @@
 // not, since nothing would change; one that an operator killed stays down until they restart it. The delay
 // is forgotten once it ran well. What keeps a node from running is its `cause`, for as long as it lasts.
 // Invariant: at most one process at a time; nothing is started after `stop` or `abort`.
-import type { Child, ChildListener, Ended } from '../adapters/node/children.ts';
+import type { Child, ChildListener, Ended } from '../adapters/node/processes/children.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodeCondition, NodeFacts } from './status/view.ts';
 

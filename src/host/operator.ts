@@ -6,7 +6,7 @@ import { NAMED_API_LEVEL, NEWEST_API_LEVEL } from '../base/api-level.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { type LinkFault, linkFault } from '../wire/link-faults.ts';
+import { type LinkFault, linkFault } from '../wire/peers/link-faults.ts';
 import { type LockedName, locks as lockKeeper } from '../stock/locks.ts';
 import { callOf } from '../world/named-calls.ts';
 import { findSaga, type NamedSaga, type SagaSources, sagasIn, type ShardView, shardsIn } from './status/audits.ts';

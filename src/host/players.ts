@@ -4,16 +4,16 @@
 // one report at the end; alone it shows its own lines and judges what it saw itself.
 import { cellOf, loadCoasts } from '../adapters/earth/land.ts';
 import { loadTowns } from '../adapters/earth/towns.ts';
-import type { ParentLink } from '../adapters/node/children.ts';
-import { type ControlServer, serveControl, supervisorOf } from '../adapters/node/control.ts';
-import { publishJson, readJson } from '../adapters/node/process-files.ts';
+import type { ParentLink } from '../adapters/node/processes/children.ts';
+import { type ControlServer, serveControl, supervisorOf } from '../adapters/node/processes/control.ts';
+import { publishJson, readJson } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { largestCities } from '../crowd/birth.ts';
 import { Crowd } from '../crowd/crowd.ts';
 import { pause } from '../crowd/insist.ts';
 import type { CrowdResult, FromCrowd } from '../crowd/messages.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { createLand } from '../world/space/land.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';

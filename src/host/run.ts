@@ -3,15 +3,15 @@
 // `up.ts` makes it once the folder is claimed. The end comes by the clock or by a signal, and takes the same
 // way: the crowd settles and counts, the replicas are compared, then region nodes end, then global ones.
 // Invariant: whatever happens in between, every child has ended when `toItsEnd` does.
-import { type Child, type ChildListener, startChild } from '../adapters/node/children.ts';
+import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import type { Entropy } from '../runtime/ports.ts';
-import { isDrained } from '../services/map/unfinished-changes.ts';
+import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
 import { hasMap } from '../services/topology/growth.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
-import type { HappeningKind } from '../wire/watch.ts';
+import type { HappeningKind } from '../wire/page/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
 import type { CommandPorts } from './ask.ts';
 import { type BotsOptions, startBots } from './bots.ts';
@@ -46,11 +46,11 @@ import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
 import { drainOwnGateway } from './growth/own-gateway.ts';
 import { PlayersPorts } from './growth/players-ports.ts';
-import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/wish-desk.ts';
-import { loadWorldKey } from '../adapters/node/world-key.ts';
+import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/change-desk.ts';
+import { loadWorldKey } from '../adapters/node/keys/world-key.ts';
 import { withMovedRevoked } from '../services/topology/revocations.ts';
 import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
-import type { Hang } from '../wire/hangs.ts';
+import type { Hang } from '../wire/status/hangs.ts';
 import { HangWatch } from './hangs/hang-watch.ts';
 import { MachineSkips } from './hangs/machine-skips.ts';
 import { SkipDesk } from './hangs/skip-desk.ts';

@@ -1,5 +1,5 @@
 // Adds up stacks and puts them into words, for the commands of staff. It's pure.
-import type { Stacks } from '../wire/goods.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
 import { grouped, plainText } from './lines.ts';
 
 /** Returns `3 × flask` for each stack. */

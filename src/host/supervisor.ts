@@ -3,11 +3,11 @@
 // `up.ts` owns it. Region nodes end before global ones, so that no player's call finds its group gone;
 // leadership is handed over by the nodes themselves. Before the first one ends all know that the world
 // does: the witnesses call nobody failed then, and each region has its primary again at the next start.
-import type { Child, ChildListener } from '../adapters/node/children.ts';
+import type { Child, ChildListener } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { REPLAY_ADVICE } from '../runtime/outcomes/checked-log.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { isDrained, isSpare } from '../services/map/unfinished-changes.ts';
+import { isDrained, isSpare } from '../services/changes/unfinished-changes.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { NodeProcess, type ProcessEvent } from './node-process.ts';
 import type { NodeFacts } from './status/view.ts';

@@ -1,7 +1,7 @@
 // Starts and ends the test players of `bluemarble up --players`, and tells the operator what they do.
 //
 // `run.ts` calls it. A world doesn't end with its test players.
-import type { Child, ChildListener } from '../adapters/node/children.ts';
+import type { Child, ChildListener } from '../adapters/node/processes/children.ts';
 import type { CrowdResult } from '../crowd/messages.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { CrowdProcess, describeCrowdEnd } from './crowd-process.ts';

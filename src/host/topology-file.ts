@@ -2,9 +2,9 @@
 //
 // `cli/node` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
 // the default world to start from.
-import { keptMapIn } from '../adapters/node/data-folder.ts';
+import { keptMapIn } from '../adapters/node/files/data-folder.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { readTopologyFile } from '../adapters/node/process-files.ts';
+import { readTopologyFile } from '../adapters/node/files/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
 import { predatesRestore, withHistory } from '../services/topology/lineage.ts';
@@ -19,7 +19,7 @@ import {
   seedTopology,
   type Topology,
 } from '../services/topology/topology.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import type { Feature } from '../world/feature.ts';
 import { orRefuse } from './refusals.ts';
 import { type NamedFeatures, refuseLost } from './code/world-change.ts';

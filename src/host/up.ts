@@ -3,8 +3,8 @@
 // The CLI calls `runUp`. In order: wait for what a booting machine lacks (`booting.ts`), claim the folder (`claim.ts`),
 // try what changes in the world (`change-trial.ts`), start the nodes, let the crowd in, watch, and end everything the
 // other way round (`run.ts`).
-import { supervisorOf } from '../adapters/node/control.ts';
-import { hasFile } from '../adapters/node/process-files.ts';
+import { supervisorOf } from '../adapters/node/processes/control.ts';
+import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NAMED_API_LEVEL } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
@@ -39,7 +39,7 @@ import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
-import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptMaps } from './mapped-world.ts';
+import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptMaps } from './logged-topology.ts';
 import { printResult } from './lines.ts';
 import { formerFeaturesOf } from './publish/publishing.ts';
 import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';

@@ -4,19 +4,19 @@
 // world is, and where its studio's features come from), `topology.json` (the same topology, as every node
 // reads it), `world.key`, the control socket, and one folder for each node.
 // A folder that is not ours is never written to; one that a newer BlueMarble made is left alone.
-import { holderOf, ownerOf } from '../adapters/node/data-folder.ts';
-import { keepOutOfGit } from '../adapters/node/keep-out-of-git.ts';
-import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapters/node/process-files.ts';
+import { holderOf, ownerOf } from '../adapters/node/files/data-folder.ts';
+import { keepOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
+import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
 import { hasMap } from '../services/topology/growth.ts';
-import { editedOffline } from './mapped-world.ts';
+import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
-import { worldFeatures } from '../presets/catalogue.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import { asGrown, asNew, movedBy, type OwnTopology } from './topology-file.ts';
 import {
   codeFolder,

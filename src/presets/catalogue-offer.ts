@@ -6,9 +6,9 @@ import type { catalogueMail } from '../stock/mail.ts';
 import type { WithProps } from '../system/carried-goods.ts';
 import type { CatalogueTrade } from '../system/catalogue-trade.ts';
 import type { catalogueGifts } from '../system/gifts.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import type { ItemShapes } from '../wire/goods.ts';
-import type { Call, FeatureOffer, OfferOf, Rejection } from '../wire/offer.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import type { ItemShapes } from '../wire/economy/goods.ts';
+import type { Call, FeatureOffer, OfferOf, Rejection } from '../wire/calls/offer.ts';
 import type { StockWorld } from './stock-offer.ts';
 
 type Refused<Reason> = Reason extends string ? Rejection<Reason> : never;

@@ -10,7 +10,7 @@ import { catalogueGifts } from '../system/gifts.ts';
 import { itemHoldingsFeature } from '../system/item-holdings.ts';
 import { itemHoldingsStaff } from '../system/item-holdings-staff.ts';
 import { itemUndo } from '../system/item-undo.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { itemShards } from '../world/shards/item-feature.ts';
 

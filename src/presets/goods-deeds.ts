@@ -4,12 +4,12 @@
 // in their bags. That may be outdated, so some calls are refused.
 import type { Random } from '../base/random.ts';
 import { LOT_MS_MIN } from '../stock/auctions.ts';
-import type { ItemsView, Stacks } from '../wire/goods.ts';
+import type { ItemsView, Stacks } from '../wire/economy/goods.ts';
 import type { Deed, DrawDeed, KnownGoods } from '../world/deed.ts';
 import type { Feature } from '../world/feature.ts';
 import { includesStock } from '../world/stock-mark.ts';
 import { catalogueOf } from '../world/world-setup.ts';
-import { worldFeatures } from './catalogue.ts';
+import { worldFeatures } from './registry.ts';
 
 /** Small amounts keep players from giving all away at once. */
 const COUNT_MAX = 3;

@@ -2,7 +2,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { featureFaults } from '../services/topology/feature-faults.ts';
 import type { Feature } from '../world/feature.ts';
-import { worldFeatures } from './catalogue.ts';
+import { worldFeatures } from './registry.ts';
 
 /** Throws `InvalidInputError` with all faults. */
 export function refuseUnsound(given: readonly unknown[]): asserts given is readonly Feature[] {

@@ -5,8 +5,8 @@
 import type { Random } from '../base/random.ts';
 import type { Lock } from '../stock/locks.ts';
 import type { OfferNumber } from '../system/trade.ts';
-import type { ItemsView } from '../wire/goods.ts';
-import type { Job } from '../wire/regional-calls.ts';
+import type { ItemsView } from '../wire/economy/goods.ts';
+import type { Job } from '../wire/calls/regional-calls.ts';
 import type { Deed, Known, KnownGoods } from '../world/deed.ts';
 
 const OFFERS_MAX = 64;

@@ -3,12 +3,12 @@
 // `client/stock-world.ts` uses them. Features written with the studio API supply their own types. For the others, the
 // types come from the shapes of their calls.
 import type * as listable from './stock.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import type { myHoldings, openHoldings } from '../wire/calls.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import type { myHoldings, openHoldings } from '../wire/calls/calls.ts';
 import type { Shown } from '../wire/columns.ts';
-import type { Call, FeatureOffer, OfferOf, Rejection } from '../wire/offer.ts';
-import type { chatHistory, ChatMessage, say } from '../wire/regional-calls.ts';
-import type { underWay } from '../wire/shard-calls.ts';
+import type { Call, FeatureOffer, OfferOf, Rejection } from '../wire/calls/offer.ts';
+import type { chatHistory, ChatMessage, say } from '../wire/calls/regional-calls.ts';
+import type { underWay } from '../wire/economy/shard-calls.ts';
 import type { avatars } from '../stock/avatars.ts';
 import type { auctions } from '../stock/auctions.ts';
 import type { cases } from '../system/cases.ts';

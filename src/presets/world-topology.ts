@@ -6,7 +6,7 @@ import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topol
 import type { Feature } from '../world/feature.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import { SETUP, setupOf } from '../world/world-setup.ts';
-import { findFeature, worldFeatures } from './catalogue.ts';
+import { findFeature, worldFeatures } from './registry.ts';
 
 /**
  * Returns the topology with the features of a world whose file exports `own`. If that file has options, the topology

@@ -5,9 +5,9 @@
 // 2. Players, services with a session, and the world's own commands each have a share. None can use up another's.
 // 3. A repeat of a waiting command gets that command's answer, and no entry of its own.
 // Invariants: a refused command is in no log. A repeat of a waiting command is never refused.
-import { type Sender, sessionOfCommand } from '../wire/senders.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import { type GroupAnswer, overloaded } from '../wire/peer.ts';
+import { type Sender, sessionOfCommand } from '../wire/calls/senders.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
 import { ApplyCost } from './apply-cost.ts';
 import type { Clock } from './ports.ts';
 

@@ -11,8 +11,8 @@ import type { NodeId } from '../base/id.ts';
 import { DIGEST_EVERY } from '../protocols/raft/digests.ts';
 import type { Snapshot, SnapshotMark } from '../protocols/raft/messages.ts';
 import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
-import { type AuditLine, COVERED, markOf, RESUMED } from '../wire/audit-log.ts';
-import type { TappedQuery } from '../wire/tap.ts';
+import { type AuditLine, COVERED, markOf, RESUMED } from '../wire/staff/audit-log.ts';
+import type { TappedQuery } from '../wire/status/tap.ts';
 import {
   HASH_PLACES,
   hashInPieces,
@@ -30,7 +30,7 @@ import { inPieces, PIECE_MS } from './in-pieces.ts';
 import type { Journal } from './journal.ts';
 import type { Clock } from './ports.ts';
 import type { StateLog } from './state-log.ts';
-import { encodeCommand, OF_A_SERVICE } from '../wire/command.ts';
+import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 
 /** About what an entry weighs besides its command. */
 export const ENTRY_OVERHEAD_BYTES = 64;

@@ -18,7 +18,7 @@ import type { Clock, Disk } from './ports.ts';
 import type { StateLog } from './state-log.ts';
 import { understood } from '../base/errors.ts';
 import { crc32c } from '../base/crc32c.ts';
-import type { LostRange } from '../wire/status.ts';
+import type { LostRange } from '../wire/status/status.ts';
 
 const NAME = /^lost-(\d+)-(\d+)-(\d+)-(\d+)\.bin$/;
 /** In a region node's data folder, with one folder in it for each region of which it holds a copy. */

@@ -4,7 +4,7 @@
 import type { NodeId } from '../base/id.ts';
 import type { RegionCopyStatus } from '../protocols/primary/copy.ts';
 import type { CopyLag } from '../protocols/primary/lag.ts';
-import type { CopyPlace, CopyStatus } from '../wire/status.ts';
+import type { CopyPlace, CopyStatus } from '../wire/status/status.ts';
 
 /** The driver adds these facts to the core's status. */
 type Driven = Pick<CopyStatus, 'region' | 'waiting' | 'stateHash' | 'hashedSequence' | 'oldestMs' | 'lostTails'>;

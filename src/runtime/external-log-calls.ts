@@ -3,7 +3,7 @@
 //
 // `external-log-group` owns one. Everybody is answered once.
 import type { Entry } from '../protocols/raft/messages.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { Clock, EngineAnswer } from './ports.ts';
 import type { Troubles } from './troubles.ts';
 

@@ -9,7 +9,7 @@ import { crc32c } from '../base/crc32c.ts';
 import { CorruptionError, InvalidInputError } from '../base/errors.ts';
 import { type NodeId, nodeId } from '../base/id.ts';
 import type { Entry } from '../protocols/state-machine.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { WaitingAnswers, WaitingCalls } from './external-log-calls.ts';
 import { pauseFor } from './in-pieces.ts';
 import type { Clock, CommandLog, EngineAnswer, LogHead } from './ports.ts';
@@ -168,7 +168,10 @@ const NO_COMMAND: Uint8Array = new Uint8Array(0);
  */
 export function encodeBatch(entries: readonly Entry[]): Uint8Array {
   const [first] = entries;
-  const writer = new ByteWriter(1_024).varint((first?.index ?? 1) - 1).varint(first?.term ?? 0).varint(entries.length);
+  const writer = new ByteWriter(1_024)
+    .varint((first?.index ?? 1) - 1)
+    .varint(first?.term ?? 0)
+    .varint(entries.length);
   for (const { kind, timeMs, data } of entries) writer.varint(timeMs).bytes(kind === 'command' ? data : NO_COMMAND);
   const bytes = writer.finish();
   return new ByteWriter(bytes.length + SUM_BYTES).raw(bytes).u32(crc32c(bytes)).finish();
@@ -244,7 +247,7 @@ export class ExternalLogAppends {
   /** The head that stands then; `undefined` where surely nothing was written, or this member ends. */
   async #written(next: LogHead, batch: Uint8Array): Promise<LogHead | undefined> {
     const { answers, calls, clock, head, isStopped } = this.#o;
-    for (let mayBeThere = false; !isStopped(); ) {
+    for (let mayBeThere = false; !isStopped();) {
       const answer = await head.write(next, batch);
       if (answer.kind === 'done') return answer.value;
       mayBeThere ||= answer.kind === 'uncertain';

@@ -14,7 +14,7 @@ import type { Envelope, Message, Recovered } from '../protocols/raft/messages.ts
 import { RaftNode } from '../protocols/raft/node.ts';
 import { RAFT_DEFAULTS, type RaftTuning } from '../protocols/raft/state.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
-import { encodePeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage } from '../wire/peers/peer.ts';
 import { AfterFlush, type Journal } from './journal.ts';
 import { type AppliedStateOptions, GROUP_LIMITS, type StateLimits } from './applied-state.ts';
 import { type Checkpoints, startingPoint } from './checkpoints.ts';

@@ -6,9 +6,9 @@ import type { NodeId } from '../base/id.ts';
 import type { Reconfigured } from '../protocols/raft/reconfiguration.ts';
 import type { TakenOver } from '../protocols/raft/rescue.ts';
 import type { Transferred } from '../protocols/raft/transfer.ts';
-import type { AckLevel, ReadBound } from '../wire/levels.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
-import type { CopyStatus, GroupStatus, StoreStatus } from '../wire/status.ts';
+import type { AckLevel, ReadBound } from '../wire/calls/levels.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
+import type { CopyStatus, GroupStatus, StoreStatus } from '../wire/status/status.ts';
 
 /** One copy's state as it stands here and now: for comparing copies, never for serving players. */
 export interface Inspection {

@@ -5,11 +5,11 @@
 import type { Outcome } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Pace } from '../base/pace.ts';
-import type { AuditLine, Fact } from '../wire/audit-log.ts';
-import type { EventBatch } from '../wire/events.ts';
-import type { IssuerLogIn } from '../wire/log-ins.ts';
-import type { Tapped, TappedQuery } from '../wire/tap.ts';
-import type { AuditExtent, Span } from '../wire/audit-spans.ts';
+import type { AuditLine, Fact } from '../wire/staff/audit-log.ts';
+import type { EventBatch } from '../wire/events/events.ts';
+import type { IssuerLogIn } from '../wire/accounts/log-ins.ts';
+import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
+import type { AuditExtent, Span } from '../wire/staff/audit-spans.ts';
 
 /** The port through which a node reads the time and sets timers. */
 export interface Clock {

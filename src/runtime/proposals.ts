@@ -4,8 +4,8 @@
 // outcome is uncertain, since the command is in the log and may still reach its level.
 // Invariant: a caller is answered once.
 import type { Position } from '../protocols/primary/messages.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 
 /** Longer than any asker waits: whoever asked has given up by then. */
 const WAIT_MS_MAX = 10_000;

@@ -5,7 +5,7 @@
 // then they are in no log, so nothing is decided twice. Everything else goes on.
 import { isEqual } from '../base/bytes.ts';
 import type { StateMachine } from '../protocols/state-machine.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 
 /** Calls that wait; more are refused, since their answers would be late. */
 const WAITING_MAX = 65_536;

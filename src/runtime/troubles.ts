@@ -2,7 +2,7 @@
 //
 // `services/node` makes one and hands it to whatever runs there; `/v1/status` lists it, and the screen
 // shows it. A trouble is a sentence that says what is wrong and, where it does not mend itself, what to do.
-import type { TroubleStatus } from '../wire/status.ts';
+import type { TroubleStatus } from '../wire/status/status.ts';
 import type { Clock } from './ports.ts';
 
 /** Enough for every log and every other node of a large world; one more trouble counts the rest. */

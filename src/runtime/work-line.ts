@@ -3,8 +3,8 @@
 // Without it a node would do all that has arrived before it reads its links again, and others would take it for dead.
 // Work runs at once while the turn has time left. The rest waits in a `WaitingLine`.
 // Invariant: each piece of work either runs or is refused, once.
-import { type GroupAnswer, overloaded } from '../wire/peer.ts';
-import { isFromPlayer } from '../wire/senders.ts';
+import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
+import { isFromPlayer } from '../wire/calls/senders.ts';
 import type { Clock } from './ports.ts';
 import { type WaitingCall, WaitingLine } from './waiting-line.ts';
 

@@ -4,7 +4,7 @@
 // only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with the world.
 import { InvalidInputError } from '../base/errors.ts';
 import { sameCallsAs } from '../system/released-features.ts';
-import { STORE } from '../wire/levels.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import {
   areSameVersions,
   type FeatureVersions,
@@ -13,7 +13,7 @@ import {
   versionOfFeature,
 } from '../world/feature-versions.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
-import { storeFeatures } from './store/store-plan.ts';
+import { storeFeatures } from './topology/store-plan.ts';
 import { isSparse } from './topology/growth.ts';
 import { featuresNow, logRules, type WorldCode } from './topology/log-rules.ts';
 import type { GroupPlan, Topology } from './topology/topology.ts';

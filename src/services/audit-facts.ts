@@ -2,7 +2,7 @@
 //
 // `auditor.ts` counts the public ones for `/v1/audit`, which needs no key. `host/code/log-trial` tries all of them before new rules are published.
 import type { Group } from '../runtime/group.ts';
-import { decodeReply, encodeQuery } from '../wire/command.ts';
+import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
 import { decodeWith, encodeWith, nothing } from '../wire/schema.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import { type Counting, isCounted } from '../world/counting.ts';

@@ -7,7 +7,7 @@
 import type { Group, Inspection } from '../runtime/group.ts';
 import { inPieces, pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock } from '../runtime/ports.ts';
-import type { GroupAudit } from '../wire/status.ts';
+import type { GroupAudit } from '../wire/status/status.ts';
 import { type AuditedPart, countFacts } from './audit-facts.ts';
 import { heldGoodsFact } from './held-goods-fact.ts';
 import { SlowQueries } from './slow-queries.ts';

@@ -5,7 +5,7 @@
 // part at once. It asks again for each group that it gets later. A node answers only if `asks` says so, so two nodes never answer each other for ever.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
-import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import type { NodeDoors, NodeSetting } from './node-role.ts';
 import type { BatchedSender } from './calls/batched-sender.ts';
 import { hasMap } from './topology/growth.ts';

@@ -7,7 +7,7 @@ import type { NodeId } from '../base/id.ts';
 import { CommonTime } from '../protocols/common-time.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 
 /** A jump of the own clock shows without asking; this is how late one of another node may be noticed. */
 const ASK_EVERY_MS = 5_000;

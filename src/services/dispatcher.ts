@@ -10,9 +10,9 @@
 import { invariant } from '../base/errors.ts';
 import type { OperatedGroup } from '../runtime/group.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { decodeReply } from '../wire/command.ts';
-import type { AckLevel } from '../wire/levels.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import { decodeReply } from '../wire/calls/command.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 import { Timers } from './timers.ts';
 
 /** An election or a promotion is over by then, and players wait for it. */

@@ -7,7 +7,7 @@ import type { StateMachine } from '../protocols/state-machine.ts';
 import type { AppliedStateOptions } from '../runtime/applied-state.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
 import { ExternalLogGroup } from '../runtime/external-log-group.ts';
-import { encodePeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage } from '../wire/peers/peer.ts';
 import type { GroupRequestServer } from './group-request-server.ts';
 import type { NodeSetting } from './node-role.ts';
 import type { GroupPlan } from './topology/topology.ts';
@@ -24,7 +24,11 @@ export class ExternalLogGroups {
     this.#requestServer = requestServer;
   }
 
-  add({ name, number, members }: GroupPlan, machine: StateMachine, auditLog: AppliedStateOptions['auditLog']): ExternalLogGroup {
+  add(
+    { name, number, members }: GroupPlan,
+    machine: StateMachine,
+    auditLog: AppliedStateOptions['auditLog'],
+  ): ExternalLogGroup {
     const setting = this.#setting;
     const { node: self, doors, troubles } = setting;
     const { clock, logger, peers, tap } = doors;

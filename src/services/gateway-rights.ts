@@ -4,15 +4,15 @@
 // With a key from before 0.3.0, gateways still make staff calls themselves, so only the map is closed to them.
 import type { NodeId } from '../base/id.ts';
 import { JUMP_NUMBERS } from '../system/accounts.ts';
-import { REPORT_PLAYERS } from '../wire/attendance-calls.ts';
-import { CHARACTERS } from '../wire/character-calls.ts';
-import { decodeCommand } from '../wire/command.ts';
-import type { LinkNews } from '../wire/link-news.ts';
-import type { PeerMessage } from '../wire/peer.ts';
-import { NOTE_SESSION } from '../wire/restriction-calls.ts';
-import { TELL_VISITS } from '../wire/visit-calls.ts';
-import { MAP } from '../wire/world-map.ts';
-import { GATHER } from '../wire/zones.ts';
+import { REPORT_PLAYERS } from '../wire/accounts/attendance-calls.ts';
+import { CHARACTERS } from '../wire/accounts/character-calls.ts';
+import { decodeCommand } from '../wire/calls/command.ts';
+import type { LinkNews } from '../wire/peers/link-news.ts';
+import type { PeerMessage } from '../wire/peers/peer.ts';
+import { NOTE_SESSION } from '../wire/economy/restriction-calls.ts';
+import { TELL_VISITS } from '../wire/accounts/visit-calls.ts';
+import { MAP } from '../wire/topology/topology-calls.ts';
+import { GATHER } from '../wire/zones/zones.ts';
 import type { NodeSetting } from './node-role.ts';
 import { isWorldRevised } from './releases.ts';
 import { findNode } from './topology/topology.ts';

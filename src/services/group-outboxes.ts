@@ -4,7 +4,7 @@
 import type { OperatedGroup } from '../runtime/group.ts';
 import type { Events } from '../runtime/ports.ts';
 import { erasures } from '../system/erasures.ts';
-import { STORE } from '../wire/levels.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import type { Feature } from '../world/feature.ts';
 import { isSagaFeature } from '../world/sagas/feature.ts';
 import type { Route } from './calls/route.ts';

@@ -2,10 +2,10 @@
 //
 // `auditor.ts` adds the answers to the copy's facts for `status`, and `host/code/log-trial` asks after a change that it tries.
 import type { Group } from '../runtime/group.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import { serviceQuery, serviceValue } from '../wire/command.ts';
-import { HELD_GOODS, type HeldByFeature, heldGoods } from '../wire/held-goods.ts';
-import { SKIPPED_EVENTS, skippedEvents } from '../wire/skipped-events.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import { serviceQuery, serviceValue } from '../wire/calls/command.ts';
+import { HELD_GOODS, type HeldByFeature, heldGoods } from '../wire/economy/held-goods.ts';
+import { SKIPPED_EVENTS, skippedEvents } from '../wire/events/skipped-events.ts';
 
 type Copy = Pick<Group, 'read'>;
 

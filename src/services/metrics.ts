@@ -4,7 +4,7 @@
 // name itself but in `bluemarble_node_info`, since a scraper adds where it asked. What is not known has
 // no sample. Names never change: `npm run reference` lists them in docs/reference/monitoring.md.
 import type { NodeId } from '../base/id.ts';
-import { expositionText, type MetricFamily, type MetricSample } from '../wire/exposition.ts';
+import { expositionText, type MetricFamily, type MetricSample } from '../wire/status/exposition.ts';
 import {
   type AnswerCounts,
   type ArchivedStatus,
@@ -21,8 +21,8 @@ import {
   type SpaceStatus,
   storeRoles,
   type StoreStatus,
-} from '../wire/status.ts';
-import type { NodeStanding, PlacedRegion } from '../wire/placement.ts';
+} from '../wire/status/status.ts';
+import type { NodeStanding, PlacedRegion } from '../wire/topology/placement.ts';
 import { EDGES_MS } from './gateway/answer-times.ts';
 import { lossesOf, lostEntries } from './placement/placed-copy.ts';
 import { findRegion } from './topology/growth.ts';

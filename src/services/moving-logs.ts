@@ -13,7 +13,7 @@ import { pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock, CommandLog, EngineAnswer, LogHead } from '../runtime/ports.ts';
 import type { RaftGroup } from '../runtime/raft-group.ts';
 import type { GroupLoop } from '../runtime/group-loop.ts';
-import type { GroupAnswer } from '../wire/peer.ts';
+import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { LogHome, LogStep, LogStepDone } from './calls/operation.ts';
 import type { ExternalLogGroups } from './external-log-groups.ts';
 import type { Storage } from './node-role.ts';

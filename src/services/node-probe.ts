@@ -7,7 +7,7 @@ import type { StateMachine } from '../protocols/state-machine.ts';
 import type { GroupLoop, GroupLoopOptions } from '../runtime/group-loop.ts';
 import type { OperatedGroup } from '../runtime/group.ts';
 import type { Clock } from '../runtime/ports.ts';
-import type { PeerMessage } from '../wire/peer.ts';
+import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { Route, RouteAnswer } from './calls/route.ts';
 import type { Gateway } from './gateway/gateway.ts';

@@ -25,13 +25,13 @@ import type {
   Streams,
   Tap,
 } from '../runtime/ports.ts';
-import type { AuditLogWriter } from '../wire/audit-log.ts';
-import type { Place } from '../wire/calls.ts';
-import type { BrowserAnswer, BrowserRequest } from '../wire/log-ins.ts';
-import type { OutsideCall, StaffAnswer } from '../wire/outside-call.ts';
-import type { PeerMessage } from '../wire/peer.ts';
-import type { MapsQuestion, MapViews } from '../wire/map-views.ts';
-import type { Share, ShareQuestion } from '../wire/share.ts';
+import type { AuditLogWriter } from '../wire/staff/audit-log.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { BrowserAnswer, BrowserRequest } from '../wire/accounts/log-ins.ts';
+import type { OutsideCall, StaffAnswer } from '../wire/staff/outside-call.ts';
+import type { PeerMessage } from '../wire/peers/peer.ts';
+import type { MapsQuestion, MapViews } from '../wire/page/map-views.ts';
+import type { Share, ShareQuestion } from '../wire/page/share.ts';
 import type {
   ArchivedStatus,
   CopyStatus,
@@ -42,11 +42,11 @@ import type {
   PlacementStatus,
   SpaceStatus,
   StoreStatus,
-} from '../wire/status.ts';
+} from '../wire/status/status.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
 import type { NodeLinks } from './links/node-links.ts';
-import type { WorldMap } from './map/world-map.ts';
+import type { WorldMap } from './changes/topology-log.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';

@@ -1,5 +1,5 @@
 // Measures what grows with the number of players on this node, for `player-room.ts`.
-import { decodeReply, encodeQuery } from '../wire/command.ts';
+import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { Feature } from '../world/feature.ts';
 import { accounts } from '../system/accounts.ts';

@@ -10,8 +10,8 @@ import { CheckedLog, type Difference, RECENT_OUTCOMES } from '../runtime/outcome
 import { CHECKSUM_FORMAT } from '../runtime/outcomes/checksum.ts';
 import type { Clock, Disk, Logger, Peers } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import type { OutcomeRun } from '../wire/outcomes.ts';
-import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
+import type { OutcomeRun } from '../wire/peers/outcomes.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 
 export const COMPARE_EVERY_MS = 500;
 /** So many runs of each copy wait until this copy has applied their entries. Later ones are dropped. */

@@ -3,10 +3,10 @@
 // `node.ts` calls it once. Invariant: nothing that another node sends can break this one. Bytes that make no sense are
 // logged and dropped, and the link goes on.
 import { InvalidInputError } from '../base/errors.ts';
-import { decodePeerMessage } from '../wire/peer.ts';
+import { decodePeerMessage } from '../wire/peers/peer.ts';
 import type { CommonClock } from './common-clock.ts';
 import type { NodeLinks } from './links/node-links.ts';
-import type { WorldMap } from './map/world-map.ts';
+import type { WorldMap } from './changes/topology-log.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import { nodeName } from './topology/topology.ts';

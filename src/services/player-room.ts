@@ -5,7 +5,7 @@
 import { SNAPSHOT_BYTES_MAX } from '../protocols/raft/messages.ts';
 import type { Clock, HeapUse } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import { encodePeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage } from '../wire/peers/peer.ts';
 
 export const LOOK_EVERY_MS = 2_000;
 /** A gateway that has heard nothing for this long takes new players again. */

@@ -8,7 +8,7 @@
 import type { NodeId } from '../base/id.ts';
 import { inPieces, PIECE_MS } from '../runtime/in-pieces.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
-import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import type { VersionedMachine } from '../world/group-machine.ts';
 import type { Releases } from './releases.ts';
 

@@ -4,8 +4,8 @@
 // resume at another one with their token, and repeat calls without an answer under the same command ids.
 import type { PlayerId } from '../base/id.ts';
 import type { Cache } from '../runtime/ports.ts';
-import { PLACEMENT_PUSH } from '../wire/placement.ts';
-import { STORE } from '../wire/levels.ts';
+import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
@@ -49,7 +49,7 @@ import {
   withLogFeatures,
 } from './topology/topology.ts';
 import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
-import type { ZoneRouting } from './zones/zone-routing.ts';
+import type { ZoneRouting } from './calls/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { logInSecrets } from './topology/salts.ts';

@@ -5,8 +5,8 @@
 // Invariant: an answer counts only while it's fresh, and only for the rules that the surveyor has last announced.
 import type { NodeId } from '../base/id.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
-import type { LinkNews } from '../wire/link-news.ts';
-import { linkFrame } from '../wire/peer.ts';
+import type { LinkNews } from '../wire/peers/link-news.ts';
+import { linkFrame } from '../wire/peers/peer.ts';
 import { mapGroupOf } from './topology/sites.ts';
 import { Timers } from './timers.ts';
 import type { Topology } from './topology/topology.ts';

@@ -7,10 +7,10 @@
 // each node says so as soon as it has taken it. In a sparse world, `release-survey.ts` speaks for the unlinked nodes.
 import type { NodeId } from '../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';
-import { decodeCommand, decodeQuery } from '../wire/command.ts';
-import type { LinkNews } from '../wire/link-news.ts';
-import { encodePeerMessage, type PeerMessage } from '../wire/peer.ts';
-import { STORE } from '../wire/levels.ts';
+import { decodeCommand, decodeQuery } from '../wire/calls/command.ts';
+import type { LinkNews } from '../wire/peers/link-news.ts';
+import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import { sameCallsAs } from '../system/released-features.ts';
 import { type FeatureRegistry, type FeatureVersions, isAskedAlike } from '../world/feature-versions.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';

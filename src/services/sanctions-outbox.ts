@@ -6,8 +6,8 @@
 // 2. Logs are asked again now and then, since one may have been put back to an older checkpoint.
 import type { Clock } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
-import { serviceRequest, serviceValue, type ServiceCall } from '../wire/command.ts';
-import { decidedSanctions, learnSanctions, type Sanction, sanctionsKnown } from '../wire/sanction-calls.ts';
+import { serviceRequest, serviceValue, type ServiceCall } from '../wire/calls/command.ts';
+import { decidedSanctions, learnSanctions, type Sanction, sanctionsKnown } from '../wire/staff/sanction-calls.ts';
 import { ASK_DEADLINE_MS, type Route } from './calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from './dispatcher.ts';
 

@@ -4,9 +4,9 @@
 // ago, and then a bounded number of notices: who asks too seldom misses the oldest.
 import { type PlayerId, playerId } from '../base/id.ts';
 import type { Clock } from '../runtime/ports.ts';
-import type { PeerMessage } from '../wire/peer.ts';
-import { NOTICES_MAX, type PlayerNotice, type Share, type ShareQuestion } from '../wire/share.ts';
-import { DOT_REGIONS_MAX, dotOf } from '../wire/watch.ts';
+import type { PeerMessage } from '../wire/peers/peer.ts';
+import { NOTICES_MAX, type PlayerNotice, type Share, type ShareQuestion } from '../wire/page/share.ts';
+import { DOT_REGIONS_MAX, dotOf } from '../wire/page/watch.ts';
 import type { Spaces } from './space/spaces.ts';
 
 /** Whoever watches asks four times a second. */

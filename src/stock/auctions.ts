@@ -25,10 +25,10 @@ import {
   type PlainFeature,
   type WithoutCatalogue,
 } from '../system/carried-goods.ts';
-import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
-import { NO_STACKS, stackCounts, type Stacks } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
-import { turnOf } from '../wire/journeys.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
+import { NO_STACKS, stackCounts, type Stacks } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
+import { turnOf } from '../wire/economy/journeys.ts';
 import type { Schema } from '../wire/schema.ts';
 import { tableNamed } from '../world/counting.ts';
 import type { NeededStates } from '../world/feature.ts';

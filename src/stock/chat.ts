@@ -14,7 +14,7 @@ import { CorruptionError, type Decision, done, rejected } from '../base/errors.t
 import type { Pace } from '../base/pace.ts';
 import { lastWithin } from '../base/reached-limits.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { PersonalRow, RowEdit } from '../wire/personal.ts';
 import {
   CHAT_HISTORY_MAX,
@@ -23,7 +23,7 @@ import {
   chatMessage,
   say,
   type SentMessage,
-} from '../wire/regional-calls.ts';
+} from '../wire/calls/regional-calls.ts';
 import { type Infer, integer, list, object } from '../wire/schema.ts';
 import { RowChanges } from '../world/row-changes.ts';
 import {

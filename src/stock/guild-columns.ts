@@ -1,5 +1,5 @@
 // Defines the columns that the tables, calls and pushes of `guilds` share.
-import { GOLD_MAX } from '../wire/calls.ts';
+import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { column, keptSchema, t } from '../wire/columns.ts';
 import { type Schema, text } from '../wire/schema.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';

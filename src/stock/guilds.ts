@@ -20,10 +20,10 @@ import {
 } from '../authoring/index.ts';
 import { invariant } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
-import { GOLD_MAX } from '../wire/calls.ts';
+import { GOLD_MAX } from '../wire/calls/calls.ts';
 import { type ObjectOf, t } from '../wire/columns.ts';
-import type { Rejection } from '../wire/offer.ts';
-import { STORE } from '../wire/levels.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import { withCountedAudit } from '../world/counting.ts';
 import { formsOf, namesAlike } from '../world/names/name-forms.ts';
 import { countGuilds, guildTotals, sumOf, treasury, type Treasury } from './guild-treasury.ts';

@@ -21,8 +21,8 @@ import {
   PLAIN_GOODS,
   type PlainFeature,
 } from '../system/carried-goods.ts';
-import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import { tableNamed } from '../world/counting.ts';
 import { stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';

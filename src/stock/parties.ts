@@ -12,7 +12,7 @@ import { mirroredTable } from '../authoring/mirrors/mirrored-table.ts';
 import type { FeaturePlan, SomeFeature } from '../authoring/plan.ts';
 import type { Event } from '../authoring/push.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Call, FeatureOffer } from '../wire/offer.ts';
+import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
 import type { DrawDeed } from '../world/deed.ts';
 import { partyDeeds } from './party-deeds.ts';
 import { isOpen, memberCommands, noteAbsence, RECEIVED_MAX, SENT_MAX } from './party-members.ts';

@@ -15,7 +15,7 @@ import {
   table,
 } from '../authoring/index.ts';
 import type { Capability } from '../authoring/capability.ts';
-import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/regional-calls.ts';
+import { CHAT_TEXT_MAX, type ChatMessage } from '../wire/calls/regional-calls.ts';
 import { playerReported, reasons, REPORT_TEXT_MAX } from '../system/cases.ts';
 import { type Chat, messagesIn } from './chat.ts';
 

@@ -19,11 +19,11 @@ import {
 } from '../authoring/index.ts';
 import { type CarriedGoods, catalogueGoods, PLAIN_GOODS } from '../system/carried-goods.ts';
 import { mintGoods } from '../system/new-goods.ts';
-import { GOLD_MAX } from '../wire/calls.ts';
-import type { EventShape } from '../wire/events.ts';
-import { NO_STACKS } from '../wire/goods.ts';
+import { GOLD_MAX } from '../wire/calls/calls.ts';
+import type { EventShape } from '../wire/events/events.ts';
+import { NO_STACKS } from '../wire/economy/goods.ts';
 import type { Schema } from '../wire/schema.ts';
-import { STORE } from '../wire/levels.ts';
+import { STORE } from '../wire/calls/levels.ts';
 import type { ErrandCall } from '../world/convergent/feature.ts';
 
 /** This limit applies to one player. */

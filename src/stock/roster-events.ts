@@ -3,7 +3,7 @@
 // `guilds` and `registrar` report memberships to the roster. The roster asks `registrar` to decide the requests
 // ("wishes") that players made while the log was unreachable.
 import { type ObjectOf, schemaOf, t } from '../wire/columns.ts';
-import type { EventShape } from '../wire/events.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { ErrandCall } from '../world/convergent/feature.ts';
 import { NAME_BYTES_MAX } from '../world/names/world-name.ts';
 

@@ -25,7 +25,7 @@ import {
 } from '../authoring/index.ts';
 import { type Kind, mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { MVRegister } from '../protocols/crdt/registers.ts';
-import type { Rejection } from '../wire/offer.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import { NAME_BYTES_MAX } from '../world/names/world-name.ts';
 import {
   type Counted,

@@ -7,7 +7,7 @@ import { feature, stockFeature } from '../authoring/index.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { bannedForLong } from '../system/events/succession-events.ts';
-import { SANCTIONS } from '../wire/sanction-calls.ts';
+import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import type { Feature, NeededStates } from '../world/feature.ts';
 import { inForce, type SanctionList } from '../world/sanctions.ts';
 import { type Guilds, guildsDefinition, memberOf, rules } from './guilds.ts';

@@ -4,8 +4,8 @@
 // account, so those features decide as they always have.
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { reject } from '../authoring/index.ts';
-import { CHARACTERS } from '../wire/character-calls.ts';
-import type { Rejection } from '../wire/offer.ts';
+import { CHARACTERS } from '../wire/accounts/character-calls.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { partsOf } from '../world/log-parts.ts';
 

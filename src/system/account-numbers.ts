@@ -5,7 +5,7 @@
 // restore turns back. A second restore of the same backup happens later, and so gets higher numbers than the first.
 // Source: `docs/decisions/0071`.
 import { type ContextOf, feature, t, table } from '../authoring/index.ts';
-import { MOTION_PLAYER_MAX } from '../wire/motion.ts';
+import { MOTION_PLAYER_MAX } from '../wire/space/motion.ts';
 
 /** Further accounts are rejected with `world-full`. */
 export const ACCOUNTS_MAX = 10_000_000;

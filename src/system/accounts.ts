@@ -20,8 +20,8 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
-import { loginName, type OpenedSession } from '../wire/calls.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { loginName, type OpenedSession } from '../wire/calls/calls.ts';
 import { NAMED_MAX } from '../wire/player-sets.ts';
 import { integer, nothing, octets, type Schema } from '../wire/schema.ts';
 import type { Feature } from '../world/feature.ts';

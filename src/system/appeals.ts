@@ -5,9 +5,9 @@
 // 2. Nobody decides an appeal against a ban or mute that they imposed.
 import { lastWithin } from '../base/reached-limits.ts';
 import { call, type ContextOf, feature, type ObjectOf, push, reject, t, table } from '../authoring/index.ts';
-import type { Rejection } from '../wire/offer.ts';
-import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../wire/sanction-calls.ts';
-import { staffName } from '../wire/staff-calls.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import { isInForce, SANCTION_REASON_MAX, type SanctionKind } from '../wire/staff/sanction-calls.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
 import { refusalOfCharacter } from './account-characters.ts';
 import { rewinds } from './rewinds.ts';
 

@@ -4,7 +4,7 @@
 // to everybody who was online yesterday. Guarantee: linearizable. A repeated report changes nothing.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import { toBase64Url } from '../base/base64url.ts';
-import { dayOf, reported } from '../wire/attendance-calls.ts';
+import { dayOf, reported } from '../wire/accounts/attendance-calls.ts';
 import { bothSets, PARTS_MAX, playerBits } from '../wire/player-sets.ts';
 
 export const DAYS_KEPT = 30;

@@ -6,9 +6,9 @@ import type { OfferedBy } from '../authoring/feature.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { column, holdings, itemHoldings } from '../authoring/index.ts';
 import type { Column } from '../wire/columns.ts';
-import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
-import type { Offering, Rejection } from '../wire/offer.ts';
+import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
+import type { Offering, Rejection } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/feature.ts';
 
 /** The types are those of a world with a catalogue. Without one, `stacks` is `undefined` in rows and arguments. */

@@ -18,11 +18,11 @@ import {
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import type { ObjectOf } from '../wire/columns.ts';
-import type { EventShape, PersonalEvent } from '../wire/events.ts';
+import type { EventShape, PersonalEvent } from '../wire/events/events.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';
-import { CHAT_TEXT_MAX } from '../wire/regional-calls.ts';
+import { CHAT_TEXT_MAX } from '../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
-import { staffName } from '../wire/staff-calls.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { rewinds } from './rewinds.ts';
 

@@ -4,11 +4,11 @@
 // 1. The accepting player repeats the stacks that they pay. So an old client can't give away what it doesn't show.
 // 2. Wanted items aren't locked, so their properties could change. The offer then can't be accepted any more.
 import { type Decision, rejected } from '../base/errors.ts';
-import { shape } from '../wire/call-shape.ts';
-import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, type Columns, type ObjectOf, type SaidOf, saidSchema, schemaOf, t } from '../wire/columns.ts';
-import { NO_STACKS, type Stacks } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import { NO_STACKS, type Stacks } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import { list, nothing, type Schema } from '../wire/schema.ts';
 import {
   type Command,

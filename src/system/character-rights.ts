@@ -4,7 +4,7 @@
 import type { Capability } from '../authoring/capability.ts';
 import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
-import { isInForce, MODERATION, type Sanction } from '../wire/sanction-calls.ts';
+import { isInForce, MODERATION, type Sanction } from '../wire/staff/sanction-calls.ts';
 import type { AccountBook } from './accounts.ts';
 import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER } from './moderation.ts';
 import { sessionOf } from './proofs.ts';

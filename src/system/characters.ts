@@ -19,8 +19,8 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
-import { characterCalls, CHARACTERS, CHARACTERS_EVER_MAX, CHARACTERS_MAX } from '../wire/character-calls.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { characterCalls, CHARACTERS, CHARACTERS_EVER_MAX, CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
 import { nothing } from '../wire/schema.ts';
 import { partsOf } from '../world/log-parts.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';

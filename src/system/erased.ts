@@ -3,7 +3,7 @@
 // `services/erasures` reads and writes it. The number is part of the region's state. If an operator restores the
 // region, the number goes back too, and later erasures run again. Guarantee: regional.
 import { call, feature, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
+import { shape } from '../wire/calls/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
 
 const upTo = { upTo: t.int };

@@ -20,10 +20,10 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
+import { shape } from '../wire/calls/call-shape.ts';
 import { schemaOf } from '../wire/columns.ts';
-import { staffName } from '../wire/staff-calls.ts';
-import { LOGS_MAX } from '../wire/world-map.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
+import { LOGS_MAX } from '../wire/topology/topology-calls.ts';
 import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 
 const DAY_MS = 86_400_000;

@@ -15,9 +15,9 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { GOLD_MAX } from '../wire/calls.ts';
-import type { Stacks } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import { GOLD_MAX } from '../wire/calls/calls.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import {
   countPlayers,
   hasPlayer,

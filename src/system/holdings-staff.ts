@@ -3,7 +3,7 @@
 // Guarantee: linearizable, in the log of `holdings`. Everything goes through the ledger, so the audit log records each
 // piece. It also works for players in other shards. The player gets a push that lists what came or went.
 import { actingFeature, call, feature, holdings, push, reject, type StockFeature, t } from '../authoring/index.ts';
-import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 
 /** One call creates at most this many items. */

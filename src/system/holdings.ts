@@ -15,8 +15,8 @@ import {
   holdingsOf,
   myHoldings,
   openHoldings,
-} from '../wire/calls.ts';
-import type { EventShape } from '../wire/events.ts';
+} from '../wire/calls/calls.ts';
+import type { EventShape } from '../wire/events/events.ts';
 import type { CountedQuery } from '../world/counting.ts';
 import {
   command,

@@ -6,7 +6,7 @@
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { call, feature, type StockFeature, stockFeature, t } from '../authoring/index.ts';
-import { guestNumbers } from '../wire/played.ts';
+import { guestNumbers } from '../wire/accounts/played.ts';
 import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, isKept } from './accounts.ts';
 import { erasureList, type ErasureList } from './erasures.ts';

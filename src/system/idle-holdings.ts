@@ -9,8 +9,8 @@
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { call, feature, ledger, type StockFeature, stockFeature } from '../authoring/index.ts';
-import { SHARDS } from '../wire/journeys.ts';
-import { guestNumbers } from '../wire/played.ts';
+import { SHARDS } from '../wire/economy/journeys.ts';
+import { guestNumbers } from '../wire/accounts/played.ts';
 import type { Shards } from '../world/shards/state.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { partsOf } from '../world/log-parts.ts';

@@ -4,10 +4,10 @@
 // loot would protect it. Gateways count stacks against the daily limits (`services/outside/amounts.ts`).
 import { actingFeature, call, feature, itemLedger, push, reject, t } from '../authoring/index.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { GOLD_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column } from '../wire/columns.ts';
-import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/goods.ts';
-import type { Catalogue, CatalogueIndex } from '../wire/item-catalogue.ts';
+import { type Props, propsSchema, type Stacks, stacksColumn } from '../wire/economy/goods.ts';
+import type { Catalogue, CatalogueIndex } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from '../world/feature.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';

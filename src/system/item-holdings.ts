@@ -3,9 +3,9 @@
 // `presets/catalogue-versions.ts` puts it in place of version 3, whose rules it shares. It loads that version's state.
 import { type Decision, done, rejected } from '../base/errors.ts';
 import { firstWithin } from '../base/reached-limits.ts';
-import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
-import { itemShapes, type ItemsView, NO_STACKS, STACK_KINDS_MAX } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
+import { itemShapes, type ItemsView, NO_STACKS, STACK_KINDS_MAX } from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { CountedQuery } from '../world/counting.ts';
 import { command, type Feature, query, travelling } from '../world/feature.ts';
 import { vouched } from '../world/idle-promise.ts';

@@ -5,10 +5,17 @@
 // 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
 // 3. Stacks that a player paid to the exploit are refunded like gold, even into a full bag.
 import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
-import { HELD_ITEMS_MAX } from '../wire/calls.ts';
+import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, saidSchema } from '../wire/columns.ts';
-import { type Props, propsSchema, STACK_MAX, type Stacks, stacksColumn, STAKE_KINDS_MAX } from '../wire/goods.ts';
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import {
+  type Props,
+  propsSchema,
+  STACK_MAX,
+  type Stacks,
+  stacksColumn,
+  STAKE_KINDS_MAX,
+} from '../wire/economy/goods.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { Feature, Travel } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';

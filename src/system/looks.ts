@@ -4,9 +4,9 @@
 // the records that expire here.
 import { noteLimit } from '../base/reached-limits.ts';
 import { call, feature, schemaOf, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { shape } from '../wire/call-shape.ts';
+import { shape } from '../wire/calls/call-shape.ts';
 import { nothing } from '../wire/schema.ts';
-import { staffName, WHY_MAX } from '../wire/staff-calls.ts';
+import { staffName, WHY_MAX } from '../wire/staff/staff-calls.ts';
 
 const FORGOTTEN_MS = 90 * 86_400_000;
 /** At this limit, the oldest record is deleted early. */

@@ -21,7 +21,7 @@ import {
 import type { Capability } from '../authoring/capability.ts';
 import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
-import { sessionPlace } from '../wire/command.ts';
+import { sessionPlace } from '../wire/calls/command.ts';
 import {
   ABOUT_MAX,
   aboutOf,
@@ -33,8 +33,8 @@ import {
   SANCTION_REASON_MAX,
   sanctionsAfter,
   sanctionsPage,
-} from '../wire/sanction-calls.ts';
-import { staffName } from '../wire/staff-calls.ts';
+} from '../wire/staff/sanction-calls.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import { isRevised } from '../world/revision.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';

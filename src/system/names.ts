@@ -19,7 +19,7 @@ import {
 } from '../authoring/index.ts';
 import { SegmentedMap } from '../base/segmented-map.ts';
 import { atOnce } from '../base/slices.ts';
-import { shape } from '../wire/call-shape.ts';
+import { shape } from '../wire/calls/call-shape.ts';
 import { text } from '../wire/schema.ts';
 import { FOUND_MAX } from './accounts.ts';
 import { NAMED_MAX } from '../wire/player-sets.ts';

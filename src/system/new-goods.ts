@@ -3,9 +3,9 @@
 // Callers name kinds that may be older than the catalogue. So a kind among `items` that stacks today adds one to its
 // stack, and a kind that the catalogue lacks is a refusal.
 import type { itemHoldings } from '../authoring/index.ts';
-import { STACK_MAX, type Stacks, STAKE_KINDS_MAX } from '../wire/goods.ts';
+import { STACK_MAX, type Stacks, STAKE_KINDS_MAX } from '../wire/economy/goods.ts';
 import { reject } from '../authoring/reject.ts';
-import type { Rejection } from '../wire/offer.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import type { CarriedGoods } from './carried-goods.ts';
 
 type Holdings = ReturnType<typeof itemHoldings.open>;

@@ -8,7 +8,7 @@
 import { type Decision, done, rejected } from '../base/errors.ts';
 import { type NodeId, playerId } from '../base/id.ts';
 import { majority } from '../base/quorum.ts';
-import type { Shape } from '../wire/call-shape.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
 import {
   changeCopies,
   COPIES_MAX,
@@ -31,7 +31,7 @@ import {
   returnHome,
   type SoughtRegion,
   type Statement,
-} from '../wire/placement.ts';
+} from '../wire/topology/placement.ts';
 import {
   dismissPanels,
   enlist,
@@ -42,15 +42,15 @@ import {
   recallRegion,
   takeRegion,
   testify,
-} from '../wire/placement-groups.ts';
+} from '../wire/topology/placement-groups.ts';
 import { type Caller, type Command, command, type CommandContext, type Feature, query } from '../world/feature.ts';
 import { isCopyStep, promisersOf, stepBetween } from '../world/placement/copy-steps.ts';
 import { dismissFormerPanels, enlistWitness } from '../world/placement/panels.ts';
 import { recalled } from '../world/placement/recall.ts';
 import { placedRegion, Placement } from '../world/placement/state.ts';
 import { promised, search, succeeded } from '../world/placement/succession.ts';
-import type { Fact } from '../wire/audit-log.ts';
-import { TOPOLOGY_CHANGES } from '../wire/world-map.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
+import { TOPOLOGY_CHANGES } from '../wire/topology/topology-calls.ts';
 import { isRevised } from '../world/revision.ts';
 
 /** Pushes to player 0 go to the nodes themselves. */

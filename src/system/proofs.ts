@@ -29,15 +29,15 @@ import {
   table,
 } from '../authoring/index.ts';
 import { without } from '../authoring/stock-feature.ts';
-import type { Rejection } from '../wire/offer.ts';
-import { loginName } from '../wire/calls.ts';
-import { shape } from '../wire/call-shape.ts';
-import { BOUND_SESSIONS } from '../wire/command.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
+import { loginName } from '../wire/calls/calls.ts';
+import { shape } from '../wire/calls/call-shape.ts';
+import { BOUND_SESSIONS } from '../wire/calls/command.ts';
 import { nothing, octets } from '../wire/schema.ts';
 import { isRevised } from '../world/revision.ts';
 import { accountOf, refusalUnlessAccount } from './account-characters.ts';
 import { type Account, accountBook, SESSION_OPEN_MS } from './accounts.ts';
-import { staffName } from '../wire/staff-calls.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
 import { bannedOwnerOf, barIfBanned, barParts, type Bars, checkBar, type Identity, unbar } from './identity-bans.ts';
 import { sessionEnder } from './moderation.ts';
 import { vouched } from '../world/idle-promise.ts';

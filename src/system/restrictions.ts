@@ -7,8 +7,8 @@
 // 2. A command of this log opens the holdings. So a guest is recorded before they own anything.
 // It's a separate feature so that earlier entries replay as they were decided.
 import { call, feature, holdings, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
-import { isBoundSession, sessionPlace } from '../wire/command.ts';
-import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../wire/restriction-calls.ts';
+import { isBoundSession, sessionPlace } from '../wire/calls/command.ts';
+import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../wire/economy/restriction-calls.ts';
 import { SESSION_OPEN_MS } from './accounts.ts';
 import { vouched } from '../world/idle-promise.ts';
 

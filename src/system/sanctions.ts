@@ -15,7 +15,7 @@ import {
   sanctionsAfter,
   sanctionsPage,
   sanctionsUpTo,
-} from '../wire/sanction-calls.ts';
+} from '../wire/staff/sanction-calls.ts';
 import type { SanctionList } from '../world/sanctions.ts';
 
 /** Pushes to player 0 go to the gateways themselves. */

@@ -4,7 +4,7 @@
 // stay known, because a guest has no other way back in.
 // It's a separate feature so that no log sees such a sanction before every node can read it.
 import { call, feature, type StockFeature, stockFeature } from '../authoring/index.ts';
-import { staffName } from '../wire/staff-calls.ts';
+import { staffName } from '../wire/staff/staff-calls.ts';
 import { EVERYBODY } from '../world/sanctions.ts';
 import { sessionEnder } from './moderation.ts';
 

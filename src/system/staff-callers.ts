@@ -9,7 +9,7 @@
 import { call, column, type ContextOf, feature, type ObjectOf, reject, t, table } from '../authoring/index.ts';
 import { earlyMs, paidAfter } from '../base/pace.ts';
 import { firstWithin } from '../base/reached-limits.ts';
-import type { Rejection } from '../wire/offer.ts';
+import type { Rejection } from '../wire/calls/offer.ts';
 import { text } from '../wire/schema.ts';
 import {
   type CallerOf,
@@ -18,7 +18,7 @@ import {
   type StaffRole,
   staffRoles,
   type WantedCall,
-} from '../wire/staff-calls.ts';
+} from '../wire/staff/staff-calls.ts';
 import { charactersOf, type InLog } from './account-characters.ts';
 import { rewinds, type Rewinds } from './rewinds.ts';
 

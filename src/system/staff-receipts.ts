@@ -10,7 +10,7 @@ import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
 import { octets } from '../wire/schema.ts';
-import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff-calls.ts';
+import { REFUSED_BEFORE, type StaffOutcome, type WantedCall } from '../wire/staff/staff-calls.ts';
 
 const DAY_MS = 86_400_000;
 const BUCKETS = 65_536;

@@ -21,8 +21,8 @@ import {
 } from '../authoring/index.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { noteLimit, textWithin } from '../base/reached-limits.ts';
-import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/command.ts';
-import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/saga-calls.ts';
+import { SERVICE_OUTSTANDING_MAX, SERVICE_SESSIONS } from '../wire/calls/command.ts';
+import { REASON_MAX, STEPS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import {
   AUTHOR_REMOVED,
   confirmCall,
@@ -37,7 +37,7 @@ import {
   staffName,
   staffSteps,
   type WantedCall,
-} from '../wire/staff-calls.ts';
+} from '../wire/staff/staff-calls.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import {
   actsOnOwn,

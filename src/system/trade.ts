@@ -11,10 +11,10 @@ import type { ByteReader } from '../base/bytes.ts';
 import { CorruptionError, type Decision, done, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import type { Loading } from '../base/slices.ts';
-import { type Shape, shape } from '../wire/call-shape.ts';
-import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls.ts';
+import { type Shape, shape } from '../wire/calls/call-shape.ts';
+import { GOLD_MAX, OPEN_OFFERS_MAX, TRADE_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, type Columns, schemaOf, t } from '../wire/columns.ts';
-import type { Stacks } from '../wire/goods.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
 import type { PersonalRow } from '../wire/personal.ts';
 import { type Infer, integer, list, nothing, type Schema } from '../wire/schema.ts';
 import {

@@ -21,9 +21,9 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
-import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls.ts';
-import type { Stacks } from '../wire/goods.ts';
-import { CARRIED_ITEMS_MAX } from '../wire/journeys.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
+import type { Stacks } from '../wire/economy/goods.ts';
+import { CARRIED_ITEMS_MAX } from '../wire/economy/journeys.ts';
 import { verdicts } from './taint/verdicts.ts';
 import type { Holder, Stake } from '../world/ledger/ledger.ts';
 

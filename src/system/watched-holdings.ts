@@ -2,9 +2,9 @@
 //
 // `item-holdings.ts` adds these two queries, which only gateways ask. Each shard answers for the players who live in it.
 import { type Decision, done, rejected } from '../base/errors.ts';
-import type { GroupRefusal } from '../wire/command.ts';
-import { ELSEWHERE } from '../wire/journeys.ts';
-import { LOOK, look, type Looked, playerPart, TOUCHED, touched } from '../wire/live-queries.ts';
+import type { GroupRefusal } from '../wire/calls/command.ts';
+import { ELSEWHERE } from '../wire/economy/journeys.ts';
+import { LOOK, look, type Looked, playerPart, TOUCHED, touched } from '../wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, type Schema } from '../wire/schema.ts';
 import { type Query, query } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';

@@ -4,8 +4,8 @@
 // it. Its traits, such as `key`, stand in its type: `authoring` derives tables from them, `offer.ts` what clients say.
 // Source: the interface of https://standardschema.dev, version 1.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Place } from './calls.ts';
-import { type Parcel, surveyedParcel } from './land-calls.ts';
+import type { Place } from './calls/calls.ts';
+import { type Parcel, surveyedParcel } from './calls/land-calls.ts';
 import { markOfFields, type PersonalMark } from './personal-marks.ts';
 import { boolean, distinct, formOf, integer, list, nullable, object, oneOf, type Schema, text } from './schema.ts';
 import { type Spot, spot } from './spot.ts';

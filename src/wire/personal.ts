@@ -2,10 +2,10 @@
 //
 // Columns have these marks (`columns.ts`): `t.player` says who, and a text belongs to the first player of its row, or of the object in
 // which it stands. `world/personal` finds the rows of a player with them, and blanks what the player wrote.
-import type { AuditLine } from './audit-log.ts';
-import { shape } from './call-shape.ts';
+import type { AuditLine } from './staff/audit-log.ts';
+import { shape } from './calls/call-shape.ts';
 import { column, schemaOf, t } from './columns.ts';
-import { COMMAND_BYTES_MAX } from './command.ts';
+import { COMMAND_BYTES_MAX } from './calls/command.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { checkedFields, checkedKey, isObject } from './json-checks.ts';
 import type { PersonalMarks } from './personal-marks.ts';

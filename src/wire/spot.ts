@@ -6,7 +6,7 @@ import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { latAt, lonAt, type Velocity, VELOCITY_MAX } from '../base/dead-reckoning.ts';
 import { cosine, LAT_MAX, LON_HALF_TURN, MM_PER_UNIT } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import type { Place } from './calls.ts';
+import type { Place } from './calls/calls.ts';
 import { formOf, integer, nullable, object, type Schema } from './schema.ts';
 
 /**

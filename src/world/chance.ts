@@ -5,8 +5,8 @@
 import { type ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { KEY_BYTES, keyedHash } from '../base/keyed-hash.ts';
-import { type Shape, shape } from '../wire/call-shape.ts';
-import { encodeCommand, OF_A_SERVICE } from '../wire/command.ts';
+import { type Shape, shape } from '../wire/calls/call-shape.ts';
+import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 import { encodeWith, nothing, octets } from '../wire/schema.ts';
 
 /** A command that no feature can have: their names have a dot. */
@@ -51,20 +51,28 @@ export class EntryChance implements Chance {
   int(min: number, max: number): number {
     const range = max - min + 1;
     if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || range < 1 || range > RANGE_MAX) {
-      throw new InvalidInputError(`chance between ${min} and ${max}: give two whole numbers, the lower one first, at most 2^40 apart`);
+      throw new InvalidInputError(
+        `chance between ${min} and ${max}: give two whole numbers, the lower one first, at most 2^40 apart`,
+      );
     }
     return min + (this.#draw() % range);
   }
 
   pick<Item>(items: readonly Item[]): Item {
-    if (items.length === 0) throw new InvalidInputError('there is nothing to pick from: look whether the list is empty first');
+    if (items.length === 0)
+      throw new InvalidInputError('there is nothing to pick from: look whether the list is empty first');
     return items[this.int(0, items.length - 1)] as Item;
   }
 
   /** 53 bits. */
   #draw(): number {
     const { index, timeMs, secret = NO_SECRET } = this.#entry;
-    const message = new ByteWriter().varint(index).varint(timeMs).varint(this.drawn++).text(this.#scope).finish();
+    const message = new ByteWriter()
+      .varint(index)
+      .varint(timeMs)
+      .varint(this.drawn++)
+      .text(this.#scope)
+      .finish();
     const { high, low } = keyedHash(secret, message);
     return high * 2 ** LOW_BITS_KEPT + (low >>> (32 - LOW_BITS_KEPT));
   }
@@ -100,9 +108,13 @@ export class SecretOffer {
   commandFor(secret: LogSecret | undefined, nowMs: number): Uint8Array | undefined {
     if (secret !== undefined && nowMs - secret.sinceMs < RENEWED_AFTER_MS) return undefined;
     // One that is in force may be a day old, and must not be offered again.
-    if (secret !== undefined && this.#offered !== undefined && isEqual(secret.bytes, this.#offered)) this.#offered = undefined;
+    if (secret !== undefined && this.#offered !== undefined && isEqual(secret.bytes, this.#offered))
+      this.#offered = undefined;
     this.#offered ??= this.#entropy?.(KEY_BYTES);
-    return this.#offered && encodeCommand({ ...OF_A_SERVICE, call: NEW_SECRET, args: encodeWith(newSecret.args, this.#offered) });
+    return (
+      this.#offered &&
+      encodeCommand({ ...OF_A_SERVICE, call: NEW_SECRET, args: encodeWith(newSecret.args, this.#offered) })
+    );
   }
 }
 

@@ -5,7 +5,7 @@
 import { InvalidInputError } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
 import type { Point } from '../base/tile-grid.ts';
-import type { ItemsView, Stacks } from '../wire/goods.ts';
+import type { ItemsView, Stacks } from '../wire/economy/goods.ts';
 
 /** An action of a simulated player: a call and its arguments. */
 export interface Deed {

@@ -5,7 +5,7 @@
 // state is loaded in the same way.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
-import type { GoodsCount } from '../wire/held-goods.ts';
+import type { GoodsCount } from '../wire/economy/held-goods.ts';
 import type { FeatureRegistry, FeatureVersion } from './feature-versions.ts';
 import type { Feature, NeededStates } from './feature.ts';
 import { countHeld, type GoodsRecord, type HeldRows, type HeldTable, loadHeldTable } from './held-rows.ts';

@@ -4,8 +4,8 @@
 // then forgets it. So the leader answers `unavailable`, and the event stays in the sender's outbox until the rules change.
 // The delivery never enters the log, so replays and older nodes decide as before.
 import { InvalidInputError } from '../base/errors.ts';
-import type { CommandEnvelope } from '../wire/command.ts';
-import { deliverAfter, deliverEvents, type EventBatch } from '../wire/events.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
+import { deliverAfter, deliverEvents, type EventBatch } from '../wire/events/events.ts';
 import type { Schema } from '../wire/schema.ts';
 import { EVENTS, readEvent } from './events.ts';
 import type { FeatureRegistry, FeatureVersions } from './feature-versions.ts';

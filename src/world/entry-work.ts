@@ -8,12 +8,12 @@ import { type Decision, InvalidInputError, invariant, rejected } from '../base/e
 import { playerId } from '../base/id.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import type { Notice } from '../protocols/state-machine.ts';
-import { type CommandEnvelope, encodeReply } from '../wire/command.ts';
-import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events.ts';
-import { LATER, numberOf, SHARDS } from '../wire/journeys.ts';
-import { mustBeNotice } from '../wire/peer.ts';
+import { type CommandEnvelope, encodeReply } from '../wire/calls/command.ts';
+import { encodeEvent, encodeExactEvent, type EventShape } from '../wire/events/events.ts';
+import { LATER, numberOf, SHARDS } from '../wire/economy/journeys.ts';
+import { mustBeNotice } from '../wire/peers/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
-import { AWAITS_REPLY } from '../wire/requests.ts';
+import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import { Blame } from './blame.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { EntryChance } from './chance.ts';

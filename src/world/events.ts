@@ -22,12 +22,12 @@ import {
   pendingEvents,
   trimEvents,
   type UpTo,
-} from '../wire/events.ts';
-import { isMirrorEvent } from '../wire/mirrors.ts';
+} from '../wire/events/events.ts';
+import { isMirrorEvent } from '../wire/events/mirrors.ts';
 import { integer } from '../wire/schema.ts';
-import { isWidePiece, wideFormOf } from '../wire/wide-events.ts';
-import { isLetterPiece } from '../wire/zone-letters.ts';
-import { dropEvents, retryEvents, skippedEvents } from '../wire/skipped-events.ts';
+import { isWidePiece, wideFormOf } from '../wire/events/wide-events.ts';
+import { isLetterPiece } from '../wire/zones/zone-letters.ts';
+import { dropEvents, retryEvents, skippedEvents } from '../wire/events/skipped-events.ts';
 import {
   command,
   type CommandContext,

@@ -5,12 +5,12 @@
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { type StepLimits, useStepLimits, withinBudget } from '../base/step-budget.ts';
-import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/command.ts';
-import { HELD_GOODS, heldGoods } from '../wire/held-goods.ts';
-import { ELSEWHERE, SHARDS } from '../wire/journeys.ts';
+import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
+import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
+import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
-import { FIND_PLAYED } from '../wire/played.ts';
-import { PREVIEW } from '../wire/preview.ts';
+import { FIND_PLAYED } from '../wire/accounts/played.ts';
+import { PREVIEW } from '../wire/calls/preview.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import { type EntryWork, type Fault, needsBudget } from './entry-work.ts';

@@ -5,15 +5,15 @@
 // copy alike, whenever it gets there. A node's services ask for it, `parts.ts` carries states over.
 import { ByteWriter } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
-import { type Shape, shape } from '../wire/call-shape.ts';
+import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
-import { HUB_MARK } from '../wire/journeys.ts';
-import { MAP } from '../wire/world-map.ts';
-import { ZONES } from '../wire/zones.ts';
+import { HUB_MARK } from '../wire/economy/journeys.ts';
+import { MAP } from '../wire/topology/topology-calls.ts';
+import { ZONES } from '../wire/zones/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
-import type { Skip } from '../wire/hangs.ts';
-import { ISSUED_KEYS } from '../wire/issued-keys.ts';
+import type { Skip } from '../wire/status/hangs.ts';
+import { ISSUED_KEYS } from '../wire/staff/issued-keys.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;

@@ -23,12 +23,12 @@ import {
   OF_A_SERVICE,
   SERVICE_OUTSTANDING_MAX,
   SERVICE_SESSIONS,
-} from '../wire/command.ts';
-import type { AuditLine, Fact } from '../wire/audit-log.ts';
-import { RELEASE_GOODS } from '../wire/held-goods.ts';
-import { LATE_PUSH } from '../wire/journeys.ts';
+} from '../wire/calls/command.ts';
+import type { AuditLine, Fact } from '../wire/staff/audit-log.ts';
+import { RELEASE_GOODS } from '../wire/economy/held-goods.ts';
+import { LATE_PUSH } from '../wire/economy/journeys.ts';
 import { editRows } from '../wire/personal.ts';
-import { SANCTIONS } from '../wire/sanction-calls.ts';
+import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import { encodeWith, isTextOfJson } from '../wire/schema.ts';
 import {
   changeRules,

@@ -6,7 +6,7 @@
 // A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that earlier releases wrote, use the first
 // way: a table or column is found by its name, then by its `.was`.
 import { InvalidInputError } from '../base/errors.ts';
-import { RELEASE_GOODS } from '../wire/held-goods.ts';
+import { RELEASE_GOODS } from '../wire/economy/held-goods.ts';
 import type { Feature, NeededStates } from './feature.ts';
 import { mustKeepMaps } from './maps/maps-change.ts';
 import { changedColumns } from './tables/changed-columns.ts';

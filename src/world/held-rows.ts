@@ -4,7 +4,7 @@
 // saved first, so that it can be read without the feature's other rows.
 import { ByteReader } from '../base/bytes.ts';
 import { atOnce, type Slices } from '../base/slices.ts';
-import type { GoodsCount } from '../wire/held-goods.ts';
+import type { GoodsCount } from '../wire/economy/held-goods.ts';
 import { integer } from '../wire/schema.ts';
 import { compoundKey } from './tables/compound-key.ts';
 import type { Fields, Plan } from './tables/plan.ts';

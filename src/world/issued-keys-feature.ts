@@ -2,7 +2,7 @@
 //
 // The feature joins the log of the group `world` with the first such key. `services/outside/issued-keys.ts` asks it.
 import { done, rejected } from '../base/errors.ts';
-import { hasKey, ISSUED_KEYS, noteKey } from '../wire/issued-keys.ts';
+import { hasKey, ISSUED_KEYS, noteKey } from '../wire/staff/issued-keys.ts';
 import { command, type Feature, query } from './feature.ts';
 
 /** Expired keys make room. Beyond this many, a key is refused here, and its command says so. */

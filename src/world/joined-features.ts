@@ -3,12 +3,12 @@
 // A service sends `rules.join` once all nodes run this release. No topology and no world file names these features, so
 // worlds that don't need them keep their bytes. An older release refuses a log that has one, and names the feature.
 import { InvalidInputError } from '../base/errors.ts';
-import { type Shape, shape } from '../wire/call-shape.ts';
-import type { CommandEnvelope } from '../wire/command.ts';
+import { type Shape, shape } from '../wire/calls/call-shape.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { boolean, object, text } from '../wire/schema.ts';
 import { changeRules, type FeatureVersions, versionOfFeature } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
-import { mapFeature } from './map-feature.ts';
+import { mapFeature } from './topology-feature.ts';
 import { argsOf } from './replies.ts';
 import { hubMark } from './shards/hub-mark.ts';
 import { zonesFeature } from './zones/zones-feature.ts';

@@ -2,9 +2,9 @@
 //
 // `group-machine` makes a new one after a restore or a change of rules. An entry concerns a scope if it asks or edits one of
 // its features, or if one of them has work. Skipping the others changes no reply, push, state or audit line.
-import type { Fact, Move } from '../wire/audit-log.ts';
+import type { Fact, Move } from '../wire/staff/audit-log.ts';
 import type { RowEdit } from '../wire/personal.ts';
-import { ZONES } from '../wire/zones.ts';
+import { ZONES } from '../wire/zones/zones.ts';
 import { AWAKE, type Duties } from './duties.ts';
 import type { EntryWork } from './entry-work.ts';
 import { EVENTS } from './events.ts';

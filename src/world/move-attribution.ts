@@ -1,8 +1,8 @@
 // Which moves of an entry belong to which cause: time, the entry's command, or a command that came with an event.
 //
 // `entry-work` reports after each of them how many moves there are. `group-machine` writes the audit log with it.
-import type { AttributedMoves, MoveSource } from '../wire/audit-log.ts';
-import type { CommandEnvelope } from '../wire/command.ts';
+import type { AttributedMoves, MoveSource } from '../wire/staff/audit-log.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { NestedCommandHead } from './nested-context.ts';
 
 /** As `runtime/applied-state` calls an entry of its own. */
@@ -52,7 +52,10 @@ export class MoveAttribution {
   }
 
   /** Of the entry of this command, with so many moves in all. */
-  of(command: CommandEnvelope | undefined, moves: number): MoveSource & { readonly shares?: readonly AttributedMoves[] } {
+  of(
+    command: CommandEnvelope | undefined,
+    moves: number,
+  ): MoveSource & { readonly shares?: readonly AttributedMoves[] } {
     const own = this.#event ?? (command === undefined ? EVENT : moveSourceOf(command));
     const all = this.#heads.length === 0 ? own : together(this.#heads, own);
     // As nearly always: one command, and nothing else.

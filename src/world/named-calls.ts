@@ -3,11 +3,11 @@
 // What asks, carries, judges or describes calls reads it; `group-machine` applies them.
 import { invariant } from '../base/errors.ts';
 import type { Pace } from '../base/pace.ts';
-import type { Shape } from '../wire/call-shape.ts';
-import type { AckLevel } from '../wire/levels.ts';
+import type { Shape } from '../wire/calls/call-shape.ts';
+import type { AckLevel } from '../wire/calls/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { Caller, Command, Feature } from './feature.ts';
-import type { OwnCalls } from '../wire/feature-calls.ts';
+import type { OwnCalls } from '../wire/calls/feature-calls.ts';
 
 export interface NamedCall {
   readonly name: string;

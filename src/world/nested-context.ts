@@ -4,9 +4,9 @@
 // features of the stock world that name a command for the audit log.
 import { invariant } from '../base/errors.ts';
 import type { LateAnswer } from '../protocols/state-machine.ts';
-import type { CommandId, EventShape } from '../wire/events.ts';
+import type { CommandId, EventShape } from '../wire/events/events.ts';
 import type { EntryContext, EventContext, Travel } from './feature.ts';
-import type { Restriction } from '../wire/restriction-calls.ts';
+import type { Restriction } from '../wire/economy/restriction-calls.ts';
 
 export interface NestedCommandHead extends CommandId {
   readonly player: number;

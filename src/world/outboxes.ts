@@ -19,7 +19,7 @@ import {
   EVENTS_PER_BATCH_MAX,
   type NumberedEvent,
   type Wanted,
-} from '../wire/events.ts';
+} from '../wire/events/events.ts';
 import type { Keep } from './feature.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import { UndoableMap } from './undoable-map.ts';

@@ -2,8 +2,13 @@
 //
 // `entry-work.ts` has one for its log. Rules ask it through their context. `taken-goods.ts` judges a command by its own session.
 // A log without the feature `restrictions` restricts nobody here, so its entries replay as they were decided.
-import { isBoundSession, sessionPlace } from '../wire/command.ts';
-import { type BoundOwners, type Restriction, RESTRICTIONS, type SessionNote } from '../wire/restriction-calls.ts';
+import { isBoundSession, sessionPlace } from '../wire/calls/command.ts';
+import {
+  type BoundOwners,
+  type Restriction,
+  RESTRICTIONS,
+  type SessionNote,
+} from '../wire/economy/restriction-calls.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { CommandContext } from './feature.ts';
 import type { Part } from './parts.ts';

@@ -7,7 +7,7 @@
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CorruptionError, ForeignDataError, InvalidInputError, invariant } from '../base/errors.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
-import type { Fact } from '../wire/audit-log.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
 import {
   type FeatureRegistry,
   type FeatureVersion,

@@ -3,10 +3,10 @@
 // `group-machine` asks here for the query `$preview`. The states must all have undo logs, so that nothing of it stays. Due work isn't
 // done before it, as an entry would do.
 import { done, rejected } from '../base/errors.ts';
-import { decodeCommand, decodeReply, encodeReply, type QueryEnvelope } from '../wire/command.ts';
-import { FRAME_BYTES_MAX } from '../wire/frame.ts';
-import { isDeferred } from '../wire/journeys.ts';
-import { type Preview, previewCall } from '../wire/preview.ts';
+import { decodeCommand, decodeReply, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
+import { FRAME_BYTES_MAX } from '../wire/peers/frame.ts';
+import { isDeferred } from '../wire/economy/journeys.ts';
+import { type Preview, previewCall } from '../wire/calls/preview.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { EntryWork } from './entry-work.ts';
 import type { Parts } from './parts.ts';

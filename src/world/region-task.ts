@@ -3,8 +3,8 @@
 // A feature declares it in its `stockTraits`, and `services/space/region-tasks.ts` runs it. The task runs outside
 // the log, so it may see all players. It changes the state only through the command that it returns.
 import type { Random } from '../base/random.ts';
-import type { Place } from '../wire/calls.ts';
-import type { Thing } from '../wire/things.ts';
+import type { Place } from '../wire/calls/calls.ts';
+import type { Thing } from '../wire/space/things.ts';
 
 /** Each task runs this often, once its previous command is committed. */
 export const REGION_TASK_MS = 5_000;

@@ -18,9 +18,9 @@ import {
   visitsChanged,
   WHEREABOUTS,
   zoneVisitsChanged,
-} from '../wire/region-visits.ts';
+} from '../wire/accounts/region-visits.ts';
 import { integer, list, nullable, text } from '../wire/schema.ts';
-import { JOINED, LEFT } from '../wire/visit-calls.ts';
+import { JOINED, LEFT } from '../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { partsOf } from './log-parts.ts';

@@ -5,8 +5,8 @@
 // 2. A release deletes the feature's rows. Else they would claim the goods again when the feature returns.
 // 3. One entry looks at a limited number of rows. Rows that stay move to the end, so the next entry doesn't meet them.
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
-import type { CommandEnvelope } from '../wire/command.ts';
-import { type GoodsCount, type HeldByFeature, releaseGoods } from '../wire/held-goods.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
+import { type GoodsCount, type HeldByFeature, releaseGoods } from '../wire/economy/held-goods.ts';
 import type { DisabledFeature } from './disabled-feature.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import { type Command, command, type Feature, type Surroundings } from './feature.ts';

@@ -9,10 +9,10 @@ import {
   encodeReply,
   type GroupRefusal,
   SERVICE_SESSIONS,
-} from '../wire/command.ts';
-import type { SanctionRefusal } from '../wire/sanction-calls.ts';
+} from '../wire/calls/command.ts';
+import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
 import { isExact } from '../wire/exact-schemas.ts';
-import { FRAME_BYTES_MAX } from '../wire/frame.ts';
+import { FRAME_BYTES_MAX } from '../wire/peers/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
 import type { Caller, Surroundings } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';

@@ -6,7 +6,7 @@
 // sentence, and don't take it for damaged.
 import { type ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { ForeignDataError } from '../base/errors.ts';
-import { encodeCommand, OF_A_SERVICE } from '../wire/command.ts';
+import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
 import { encodeWith } from '../wire/schema.ts';
 import { changeRules, type FeatureVersions, RULES_CHANGE, versionOfFeature } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';

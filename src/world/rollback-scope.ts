@@ -9,7 +9,7 @@
 import { ByteReader, ByteWriter, copyOf } from '../base/bytes.ts';
 import { InvariantError } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
-import type { CommandEnvelope } from '../wire/command.ts';
+import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature } from './feature.ts';

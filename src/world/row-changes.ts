@@ -3,7 +3,7 @@
 // Tables report changes of their rows by themselves. This is for everything else that an archive needs. Features keep one
 // beside their state and hand it out by `facts`; `group-machine` asks after each entry. It is no part of the state: what is
 // loaded was written down when it happened.
-import type { Fact } from '../wire/audit-log.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Undoable, UndoLog } from './tables/undo-log.ts';
 
 const NONE: readonly Fact[] = [];

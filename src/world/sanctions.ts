@@ -2,9 +2,9 @@
 //
 // `entry-work.ts`, `convergent/states.ts` and `services/gateway/sanctions.ts` ask here, so that all refuse alike.
 import { type Decision, rejected } from '../base/errors.ts';
-import { sessionPlace } from '../wire/command.ts';
-import { SIGNED_OUT } from '../wire/player.ts';
-import { isInForce, type Sanction, type SanctionKind, type SanctionRefusal } from '../wire/sanction-calls.ts';
+import { sessionPlace } from '../wire/calls/command.ts';
+import { SIGNED_OUT } from '../wire/clients/player.ts';
+import { isInForce, type Sanction, type SanctionKind, type SanctionRefusal } from '../wire/staff/sanction-calls.ts';
 import { formOf, type Schema } from '../wire/schema.ts';
 import { showsText } from '../wire/visible-text.ts';
 import type { Feature } from './feature.ts';

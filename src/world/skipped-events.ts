@@ -7,9 +7,9 @@
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
-import { EVENT_NAME_MAX, EVENTS_PER_BATCH_MAX } from '../wire/events.ts';
+import { EVENT_NAME_MAX, EVENTS_PER_BATCH_MAX } from '../wire/events/events.ts';
 import { integer, octets, text } from '../wire/schema.ts';
-import { type RetriedEvents, SKIPPED_EVENTS_MAX, type SkippedCount } from '../wire/skipped-events.ts';
+import { type RetriedEvents, SKIPPED_EVENTS_MAX, type SkippedCount } from '../wire/events/skipped-events.ts';
 import { createTable } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';

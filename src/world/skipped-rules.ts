@@ -3,7 +3,7 @@
 // `group-machine.ts` asks it at each entry. A skip names one entry. All later effects go through the log's `Faults`, so a
 // copy that begins with a later snapshot decides alike.
 import { skipKey } from '../base/running-rule.ts';
-import type { Skip } from '../wire/hangs.ts';
+import type { Skip } from '../wire/status/hangs.ts';
 import type { Faults } from './faults.ts';
 
 export class SkippedRules {

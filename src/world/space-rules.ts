@@ -3,7 +3,7 @@
 // `group-machine.ts` has one for all features of its log.
 import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
-import { type CommandEnvelope, decodeCommand } from '../wire/command.ts';
+import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';
 import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';

@@ -2,8 +2,8 @@
 //
 // Features set `stockTraits`. The state machine and the services read them with `traitsOf` of `stock-mark.ts`.
 import type { LatLon } from '../base/earth.ts';
-import type { EventShape } from '../wire/events.ts';
-import type { StaffRole } from '../wire/staff-calls.ts';
+import type { EventShape } from '../wire/events/events.ts';
+import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { Lock } from './ledger/stake.ts';
 import type { PersonalRules } from './personal/personal-rules.ts';
 import type { RegionTask } from './region-task.ts';

@@ -3,9 +3,9 @@
 // `entry-work.ts` asks before and after it runs the command, and rolls a refused command back. Staff hold a player's
 // goods while they investigate. Guests can't give theirs away, because anybody can create guests for free.
 import { type Decision, rejected } from '../base/errors.ts';
-import type { Move } from '../wire/audit-log.ts';
-import { isBoundSession } from '../wire/command.ts';
-import type { SanctionRefusal } from '../wire/sanction-calls.ts';
+import type { Move } from '../wire/staff/audit-log.ts';
+import { isBoundSession } from '../wire/calls/command.ts';
+import type { SanctionRefusal } from '../wire/staff/sanction-calls.ts';
 import { isOwnFeature, traitsOf } from './stock-mark.ts';
 import type { Feature } from './feature.ts';
 import { inForce, type SanctionList } from './sanctions.ts';

@@ -3,7 +3,7 @@
 // `$touched` of `holdings` and `parties` asks it. Each copy of a log keeps its own record, and saves nothing of it.
 // 1. It may report a change too late in the log, or one too many. It never leaves one out.
 // 2. It starts with the first question, and stops when the questions stop. So an unwatched log pays nothing.
-import { type Touched, TOUCHED_MAX } from '../wire/live-queries.ts';
+import { type Touched, TOUCHED_MAX } from '../wire/clients/live-queries.ts';
 import type { AnyRow } from './tables/row-form.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 

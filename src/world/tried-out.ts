@@ -2,7 +2,7 @@
 //
 // `entry-work.ts` runs the command, asks here, and takes all of it back.
 import { shortened } from '../base/shortened.ts';
-import type { Fact, Move } from '../wire/audit-log.ts';
+import type { Fact, Move } from '../wire/staff/audit-log.ts';
 import type { Part } from './parts.ts';
 import { refusal } from './replies.ts';
 import type { RollbackScope, Step } from './rollback-scope.ts';

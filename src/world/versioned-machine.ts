@@ -2,7 +2,7 @@
 //
 // `group-machine.ts` implements it.
 import type { StateMachine } from '../protocols/state-machine.ts';
-import type { Fact } from '../wire/audit-log.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
 import type { FeatureVersions } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
 import type { Chore, Part } from './parts.ts';

@@ -1,6 +1,6 @@
 // Runs a feature's `joined` or `left` within the current entry, for the features that track players.
 import { encodeWith } from '../wire/schema.ts';
-import { visitor } from '../wire/visit-calls.ts';
+import { visitor } from '../wire/accounts/visit-calls.ts';
 import type { NestedCommandContext } from './nested-context.ts';
 import type { ZoneGuard } from './zones/zoning.ts';
 

@@ -2,7 +2,7 @@
 //
 // `world()` puts them into the studio's list as the feature `$setup`. So they're part of the kept code and its digest.
 // Every log has this feature. A publish changes the options at one entry, and earlier entries replay with their own.
-import type { Catalogue } from '../wire/item-catalogue.ts';
+import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { UndoLog } from './tables/undo-log.ts';

@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { isFromAsyncCode } from '../../src/adapters/node/counted-source.ts';
-import { tryKept } from '../../src/adapters/node/kept-module.ts';
-import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { isFromAsyncCode } from '../../src/adapters/node/code/counted-source.ts';
+import { tryKept } from '../../src/adapters/node/code/kept-module.ts';
+import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { StepLimitError, useStepLimits, withinBudget } from '../../src/base/step-budget.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

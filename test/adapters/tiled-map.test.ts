@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
-import { keepModule, loadKept } from '../../src/adapters/node/kept-module.ts';
-import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { keepModule, loadKept } from '../../src/adapters/node/code/kept-module.ts';
+import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { readTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import type { MapData } from '../../src/index.ts';
 

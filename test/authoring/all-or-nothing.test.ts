@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, push, t, table, world } from 'bluemarble';
-import { trimEvents } from '../../src/wire/events.ts';
+import { trimEvents } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Fault } from '../../src/world/entry-work.ts';
@@ -39,9 +39,13 @@ const archers = feature('linearizable', {
     }
   },
 });
-const targets = feature('linearizable', { hits: table({ player: t.player.key, count: t.counter }) }).on(archers, 'shot', ({ hits }, { player }) => {
-  hits.add(player, { count: 1 });
-});
+const targets = feature('linearizable', { hits: table({ player: t.player.key, count: t.counter }) }).on(
+  archers,
+  'shot',
+  ({ hits }, { player }) => {
+    hits.add(player, { count: 1 });
+  },
+);
 
 test('a call whose events do not all find room sends none and changes nothing, until there is room', () => {
   const [archery] = world({ archers, targets });
@@ -53,7 +57,9 @@ test('a call whose events do not all find room sends none and changes nothing, u
   assert.equal(reasonOf(group.ask(2, 'archers.volley')), 'too-many-events-wait');
   assert.deepEqual(group.notices, []);
   assert.deepEqual(states(), before);
-  group.apply(serviceCommand('events.trim', encodeWith(trimEvents.args, { to: TARGETS, upTo: Number.MAX_SAFE_INTEGER })));
+  group.apply(
+    serviceCommand('events.trim', encodeWith(trimEvents.args, { to: TARGETS, upTo: Number.MAX_SAFE_INTEGER })),
+  );
   assert.equal(reasonOf(group.ask(2, 'archers.volley')), 'done');
   assert.equal(group.notices.length, 1);
 });
@@ -82,7 +88,10 @@ test('a row whose rule throws at its time rests, and all others are seen to', ()
   group.ask(1, 'kettles.fill');
   group.timeMs += MINUTE_MS;
   group.serve('fragile.serve', { key: 1, how: 'not' });
-  assert.deepEqual(group.notices.map(({ value }) => value), [{ name: 'copper' }, { name: 'tin' }, 1]);
+  assert.deepEqual(
+    group.notices.map(({ value }) => value),
+    [{ name: 'copper' }, { name: 'tin' }, 1],
+  );
   assert.deepEqual(group.query(1, 'kettles.hot'), { kind: 'done', order: group.index, value: ['copper', 'tin'] });
   assert.equal(faults.length, 1);
   assert.match(faults[0] ?? '', /^kettles\.kettles\.boilsAt: InvalidInputError: /);
@@ -91,5 +100,9 @@ test('a row whose rule throws at its time rests, and all others are seen to', ()
   assert.deepEqual(states(), before);
   group.timeMs += MINUTE_MS;
   group.serve('fragile.serve', { key: 3, how: 'not' });
-  assert.equal(faults.filter((each) => each.startsWith('kettles')).length, 3, 'once more as the log did it again, and once later');
+  assert.equal(
+    faults.filter((each) => each.startsWith('kettles')).length,
+    3,
+    'once more as the log did it again, and once later',
+  );
 });

@@ -2,14 +2,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, takes, world } from '../../src/index.ts';
-import { encodeCommand, OF_A_SERVICE } from '../../src/wire/command.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 
 const HERE = { number: 2, name: 'economy', otherRegions: [], homeOf: () => undefined };
 const dice = feature('linearizable', { rolls: table({ roll: t.id, side: t.int, at: t.time }) })
-  .commandsBy('service', { roll: takes({ at: t.time }, ({ rolls, random }, { at }) => rolls.insert({ side: random.int(1, 1_000_000), at })) })
+  .commandsBy('service', {
+    roll: takes({ at: t.time }, ({ rolls, random }, { at }) => rolls.insert({ side: random.int(1, 1_000_000), at })),
+  })
   .at('rolls.at', ({ rolls, random }, { roll }) => rolls.update(roll, { side: random.int(1, 1_000_000) }));
 const features = world({ dice });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, reject, removed, t, table, takes, world } from 'bluemarble';
-import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';

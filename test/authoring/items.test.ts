@@ -4,7 +4,7 @@ import test from 'node:test';
 import { type CatalogueOptions, feature, holdings, reject, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { catalogueLines } from '../../src/host/code/catalogue-change.ts';
-import type { ItemsAudit, ItemsView } from '../../src/wire/goods.ts';
+import type { ItemsAudit, ItemsView } from '../../src/wire/economy/goods.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 
 const [ANN, BOB] = [1, 2];

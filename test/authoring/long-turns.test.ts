@@ -7,7 +7,7 @@ import { MOVED_RETRIES_MAX } from '../../src/authoring/hidden-names.ts';
 import { Random } from '../../src/base/random.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { integer } from '../../src/wire/schema.ts';
-import { findFeature, logBackedFeatures } from '../../src/presets/catalogue.ts';
+import { findFeature, logBackedFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { handedOver } from '../../src/world/handed-over.ts';
 import { isScanned } from '../../src/world/personal/naming-columns.ts';

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, event, feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
-import { addShard } from '../../src/services/map/added-shards.ts';
+import { addShard } from '../../src/services/changes/added-shards.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
 import { reasonOf } from '../support/asked-group.ts';
 import { LinkedShards, SECOND, threeShards } from '../support/linked-shards.ts';
 import { unrevisedMachine } from '../support/unrevised-logs.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 
 const unless = (refused: string | undefined) => (refused === undefined ? undefined : reject(refused));
 const parts = feature('linearizable', {

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { call, event, feature, holdings, type Outcome, reject, t, table, takes, world } from 'bluemarble';
 import { type AnyCalls, simulate } from 'bluemarble/test';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
-import type { Call, OfferOf, Rejection } from '../../src/wire/offer.ts';
+import type { Call, OfferOf, Rejection } from '../../src/wire/calls/offer.ts';
 
 const shop = feature('linearizable', { holdings })
   .requests({

@@ -3,38 +3,42 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
-import { shardOf } from '../../src/wire/journeys.ts';
+import { shardOf } from '../../src/wire/economy/journeys.ts';
 import { AskedGroup } from '../support/asked-group.ts';
 import { HUB, LinkedShards, SECOND, THIRD, threeShards } from '../support/linked-shards.ts';
 
 const finds = world({
-  finds: feature('regional', { finds: table({ find: t.id, player: t.player }) }).commands({ add: ({ finds: all, player }) => all.insert({ player }).find }),
+  finds: feature('regional', { finds: table({ find: t.id, player: t.player }) }).commands({
+    add: ({ finds: all, player }) => all.insert({ player }).find,
+  }),
 });
 
 const stalls = world({
-  stall: feature('linearizable', { holdings, sales: table({ sale: t.id, player: t.player }) }).commands({
-    buy: takes(
-      { gold: t.int },
-      ({ sales, holdings: purses, player }, { gold }) => {
-        const refused = purses.spend(player, gold);
-        return refused ? reject(refused) : sales.insert({ player }).sale;
-      },
-      { spends: ({ gold }) => ({ gold }) },
-    ),
-  }).commandsBy('operator', {
-    grant: takes({ player: t.player, gold: t.int }, ({ holdings: purses }, { player, gold }) => {
-      const refused = purses.earn(player, gold);
-      return refused ? reject(refused) : null;
-    }),
-    fine: takes(
-      { player: t.player, gold: t.int },
-      ({ holdings: purses }, { player, gold }) => {
-        const refused = purses.spend(player, gold);
+  stall: feature('linearizable', { holdings, sales: table({ sale: t.id, player: t.player }) })
+    .commands({
+      buy: takes(
+        { gold: t.int },
+        ({ sales, holdings: purses, player }, { gold }) => {
+          const refused = purses.spend(player, gold);
+          return refused ? reject(refused) : sales.insert({ player }).sale;
+        },
+        { spends: ({ gold }) => ({ gold }) },
+      ),
+    })
+    .commandsBy('operator', {
+      grant: takes({ player: t.player, gold: t.int }, ({ holdings: purses }, { player, gold }) => {
+        const refused = purses.earn(player, gold);
         return refused ? reject(refused) : null;
-      },
-      { spends: ({ player, gold }) => ({ player, gold }) },
-    ),
-  }),
+      }),
+      fine: takes(
+        { player: t.player, gold: t.int },
+        ({ holdings: purses }, { player, gold }) => {
+          const refused = purses.spend(player, gold);
+          return refused ? reject(refused) : null;
+        },
+        { spends: ({ player, gold }) => ({ player, gold }) },
+      ),
+    }),
 });
 
 function addedIn(log: number): readonly unknown[] {
@@ -50,7 +54,10 @@ test('rows that two logs number never have the same number', () => {
   const numbers = [HUB, SECOND, THIRD, ...regions.map(({ number }) => number)].flatMap(addedIn);
   assert.equal(new Set(numbers).size, numbers.length);
   assert.deepEqual(addedIn(HUB), [1, 2]);
-  assert.deepEqual(addedIn(SECOND).map((number) => shardOf(Number(number))), [1, 1]);
+  assert.deepEqual(
+    addedIn(SECOND).map((number) => shardOf(Number(number))),
+    [1, 1],
+  );
 });
 
 test('a player of another shard buys with the gold that the call says it spends', () => {
@@ -63,7 +70,11 @@ test('a player of another shard buys with the gold that the call says it spends'
     const answer = shards.play(player, 'stall.buy', { gold: price });
     return answer.kind === 'done' ? answer.value : answer.reason;
   };
-  for (const [player, home] of [[1, SECOND], [2, HUB]] as const) assert.equal(shards.enter(player, home).kind, 'done');
+  for (const [player, home] of [
+    [1, SECOND],
+    [2, HUB],
+  ] as const)
+    assert.equal(shards.enter(player, home).kind, 'done');
   assert.deepEqual([buy(1, 50), buy(2, 5), buy(1, 2_000)], [1, 2, 'not-enough-gold']);
   assert.deepEqual([gold(1), gold(2)], [950, 995]);
 });

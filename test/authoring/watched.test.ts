@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, t, table, takes, world } from 'bluemarble';
-import { decodeReply, encodeQuery } from '../../src/wire/command.ts';
-import { changes, type Looked, type PartChange } from '../../src/wire/live-queries.ts';
+import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
+import { changes, type Looked, type PartChange } from '../../src/wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, nothing } from '../../src/wire/schema.ts';
 import { versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';

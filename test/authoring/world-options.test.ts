@@ -5,7 +5,7 @@ import { feature, InvalidInputError, world } from 'bluemarble';
 import { type Feature, nothing, saga, sagaFeature } from 'bluemarble/feature';
 import { chat, freight, guilds, mail, quests, reports, rewards, roster, wilds } from 'bluemarble/stock';
 import { refuseUnsound } from '../../src/presets/sound-features.ts';
-import type { StockOf } from '../../src/wire/offer.ts';
+import type { StockOf } from '../../src/wire/calls/offer.ts';
 import { setupOf } from '../../src/world/world-setup.ts';
 
 const empty = () => feature('linearizable', {});

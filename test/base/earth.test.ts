@@ -3,14 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { ahead } from '../../src/crowd/great-circle.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import {
-  cosine,
-  distanceMm,
-  EARTH_RADIUS_MM,
-  normalLon,
-  RADIANS_PER_UNIT,
-} from '../../src/base/earth.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import { cosine, distanceMm, EARTH_RADIUS_MM, normalLon, RADIANS_PER_UNIT } from '../../src/base/earth.ts';
 import { anywhere, degrees, direction, share } from '../world/space/earth.ts';
 
 /** The angle between two places as seen from the middle of the Earth. */

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { type AcknowledgedMessage, ChatHistory } from '../../src/chaos/chat-history.ts';
 import { HistoryReader } from '../../src/verify/history.ts';
 import { type Report, reportOf } from '../../src/verify/report.ts';
-import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/regional-calls.ts';
+import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/calls/regional-calls.ts';
 
 const HERE = { region: 'eu', channel: 'region' };
 const BEGAN_MS = 1_000;

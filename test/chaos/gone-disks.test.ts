@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { openFolder } from '../../src/adapters/node/disk.ts';
+import { openFolder } from '../../src/adapters/node/files/disk.ts';
 import { endsIn } from '../../src/chaos/gone-disks.ts';
 import type { Entry } from '../../src/protocols/raft/messages.ts';
 import { COPIES_FOLDER } from '../../src/runtime/copy-journal.ts';

@@ -5,7 +5,7 @@ import { nodeId } from '../../src/base/id.ts';
 import { apart, kernelRules } from '../../src/chaos/native-faults.ts';
 import { HEALTHY } from '../../src/host/faults/network.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { LinkFault } from '../../src/wire/link-faults.ts';
+import type { LinkFault } from '../../src/wire/peers/link-faults.ts';
 
 const topology = apart(seedTopology({ world: 'w' }));
 

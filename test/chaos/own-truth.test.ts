@@ -7,10 +7,10 @@ import { logRules, type StudioCode } from '../../src/services/topology/log-rules
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';
+import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, text } from '../../src/wire/schema.ts';
-import type { Tapped, TappedQuery } from '../../src/wire/tap.ts';
-import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
+import type { Tapped, TappedQuery } from '../../src/wire/status/tap.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { changeRules, RULES_CHANGE } from '../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
 import { createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Promotions } from '../../src/chaos/promotions.ts';
 import { nodeId } from '../../src/base/id.ts';
-import type { Appointment } from '../../src/wire/placement.ts';
+import type { Appointment } from '../../src/wire/topology/placement.ts';
 import { founded, sampleOf, topology } from '../support/world-views.ts';
 import { nodeName } from '../../src/services/topology/topology.ts';
 

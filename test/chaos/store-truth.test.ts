@@ -9,7 +9,7 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import { CHANGES } from '../../src/verify/changes/changes.ts';
 import { HistoryReader } from '../../src/verify/history.ts';
 import { type Report, reportOf } from '../../src/verify/report.ts';
-import type { AckLevel } from '../../src/wire/levels.ts';
+import type { AckLevel } from '../../src/wire/calls/levels.ts';
 import { bondsFeature } from '../support/bonds-feature.ts';
 import { Stores } from '../support/stores.ts';
 

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { ByteReader } from '../../src/base/bytes.ts';
 import type { NodeId } from '../../src/base/id.ts';
 import { type FinalLog, TappedLog } from '../../src/chaos/tapped-log.ts';
-import type { Tapped } from '../../src/wire/tap.ts';
+import type { Tapped } from '../../src/wire/status/tap.ts';
 import { COPIES, Copies } from '../support/copies.ts';
 
 const [A, B, C] = COPIES as readonly [NodeId, NodeId, NodeId];
@@ -74,7 +74,10 @@ test('what a promotion cut off is not in the final log of a region; a group has 
   assert.deepEqual(placesOf(region), ['1:1', '1:2', '2:3', '2:4']);
   assert.deepEqual(region.differences, []);
   const group = finished(false, ...lives);
-  assert.deepEqual(group.differences.map(({ other }) => other.entry.index), [3, 4]);
+  assert.deepEqual(
+    group.differences.map(({ other }) => other.entry.index),
+    [3, 4],
+  );
 });
 
 test('an epoch that nobody went on from is not in the final log, though it is older than the last', () => {
@@ -106,7 +109,10 @@ test("the copies of a region leave a whole log behind, through a promotion and a
   assert.equal(log.isWhole, true);
   assert.deepEqual(log.differences, []);
   const added = log.entries.flatMap(({ applied }) => applied ?? []).map(({ command }) => command);
-  assert.deepEqual(added.map((command) => new ByteReader(command).varint()), [5, 1]);
+  assert.deepEqual(
+    added.map((command) => new ByteReader(command).varint()),
+    [5, 1],
+  );
   const lost = copies.tapped[0]?.entries.at(-1)?.applied?.command ?? new Uint8Array(1);
   assert.equal(new ByteReader(lost).varint(), 100, 'the first primary had applied what it lost');
 });

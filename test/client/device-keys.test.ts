@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
 import { DeviceKeys } from '../../src/client/device-keys.ts';
 import { memoryStore } from '../../src/client/device-store.ts';
-import type { DeviceProof, NewDevice } from '../../src/wire/calls.ts';
+import type { DeviceProof, NewDevice } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CallError, connect } from '../../src/client/index.ts';
-import type { DescribedCalls } from '../../src/wire/described-calls.ts';
+import type { DescribedCalls } from '../../src/wire/calls/described-calls.ts';
 import type { OfferedWorld } from './offered-world.ts';
 import { TinyGateway } from './tiny-gateway.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
 import { knownCalls } from '../../src/client/known-calls.ts';
-import type { OwnCalls } from '../../src/wire/feature-calls.ts';
+import type { OwnCalls } from '../../src/wire/calls/feature-calls.ts';
 
 test('the stock world’s commands and queries are known, and a studio’s beside them', () => {
   const calls = knownCalls({ 'auction.bid': { kind: 'command', isRegional: false } });

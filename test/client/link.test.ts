@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { formatPush, LONG_ANSWER_PUSH } from '../../src/wire/player.ts';
+import { formatPush, LONG_ANSWER_PUSH } from '../../src/wire/clients/player.ts';
 import { ModelWorld } from './model-world.ts';
 
 /** A client that is logged in over link 1. */

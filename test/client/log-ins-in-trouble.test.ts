@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { memoryStore } from '../../src/client/device-store.ts';
 import { connect } from '../../src/client/index.ts';
-import type { StoreLogIn } from '../../src/wire/log-ins.ts';
+import type { StoreLogIn } from '../../src/wire/accounts/log-ins.ts';
 import { socketTo } from '../support/tiny-socket.ts';
 import { plainSecrets, TinyWorld } from '../support/tiny-world.ts';
 

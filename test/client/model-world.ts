@@ -9,9 +9,9 @@ import type { Request } from '../../src/client/calls.ts';
 import { readFrames } from '../../src/client/gateway-socket.ts';
 import { byPassword } from '../../src/client/proofs.ts';
 import { ClientSession, type ClientState, type SessionEffect } from '../../src/client/session.ts';
-import { formatOutcome, parseCommandId, parsePlayerFrame, type PlayerFrame } from '../../src/wire/player.ts';
+import { formatOutcome, parseCommandId, parsePlayerFrame, type PlayerFrame } from '../../src/wire/clients/player.ts';
 import type { CallName } from '../../src/client/stock-world.ts';
-import { stockCalls } from '../../src/wire/stock-facts.ts';
+import { stockCalls } from '../../src/wire/calls/stock-facts.ts';
 
 export const PASSWORD = 'correct horse';
 const NONE: Outcome<unknown> = { kind: 'uncertain' };

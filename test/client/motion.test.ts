@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { MotionLane, Others } from '../../src/client/motion.ts';
 import { ahead } from '../../src/crowd/great-circle.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import { CLIENT_STRAY_MM, decodeUpdate, HEARTBEAT_MS, type MotionUpdate } from '../../src/wire/motion.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import { CLIENT_STRAY_MM, decodeUpdate, HEARTBEAT_MS, type MotionUpdate } from '../../src/wire/space/motion.ts';
 
 const quito = { lat: -1_807_000, lon: -784_678_000 };
 const north = { lat: -1_806_000, lon: -784_678_000 };
@@ -183,7 +183,14 @@ test('others are seen until nothing was heard of them for three seconds', () => 
     const avatars = seen.map(([player, place]) => ({ player, ...place, ...standing }));
     others.saw({ avatars, stampMs: nowMs }, 3, nowMs);
   };
-  saw([[1, quito], [2, north], [3, north]], 0);
+  saw(
+    [
+      [1, quito],
+      [2, north],
+      [3, north],
+    ],
+    0,
+  );
   saw([[2, further]], 2_000);
   assert.deepEqual([...others.at(2_999).keys()], [1, 2], 'and oneself is not another');
   assert.deepEqual([...others.at(3_000)], [[2, { ...further, ...standing, seenAtMs: 2_000 }]]);

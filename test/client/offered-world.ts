@@ -1,5 +1,5 @@
 // What a world file's type says to clients, without the file: for tests of the client alone.
-import type { Call, FeatureOffer, Offering, Rejection } from '../../src/wire/offer.ts';
+import type { Call, FeatureOffer, Offering, Rejection } from '../../src/wire/calls/offer.ts';
 
 interface Lot {
   readonly lot: number;
@@ -13,10 +13,17 @@ export type OfferedWorld = Offering<{
     'linearizable',
     {
       readonly open: Call<{ title: string; forMs?: number }, Lot>;
-      readonly bid: Call<{ lot: number; gold: number }, Lot | Rejection<'no-such-lot'> | Rejection<'too-low' | 'not-enough-gold'>>;
+      readonly bid: Call<
+        { lot: number; gold: number },
+        Lot | Rejection<'no-such-lot'> | Rejection<'too-low' | 'not-enough-gold'>
+      >;
       readonly close: Call<null, void>;
     },
-    { readonly lots: Call<null, readonly Lot[]>; readonly find: Call<{ lot: number }, Lot | undefined>; readonly page: Call<{ after?: number }, readonly Lot[]> },
+    {
+      readonly lots: Call<null, readonly Lot[]>;
+      readonly find: Call<{ lot: number }, Lot | undefined>;
+      readonly page: Call<{ after?: number }, readonly Lot[]>;
+    },
     { readonly outbid: { readonly lot: number; readonly gold: number } }
   >;
   readonly wall: FeatureOffer<

@@ -1,7 +1,7 @@
 // Refusals that say more than their reason: a session that somebody has ended, and a repeat that only a gateway has seen.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { closings, formatOutcome, parsePlayerFrame } from '../../src/wire/player.ts';
+import { closings, formatOutcome, parsePlayerFrame } from '../../src/wire/clients/player.ts';
 import { loggedIn } from './model-world.ts';
 
 test('a player who is signed out is not logged in again by the password in memory', () => {

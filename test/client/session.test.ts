@@ -4,8 +4,8 @@ import test from 'node:test';
 import type { Outcome } from '../../src/base/errors.ts';
 import type { Request } from '../../src/client/calls.ts';
 import { Random } from '../../src/base/random.ts';
-import type { AckLevel } from '../../src/wire/levels.ts';
-import { closings, formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/player.ts';
+import type { AckLevel } from '../../src/wire/calls/levels.ts';
+import { closings, formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/clients/player.ts';
 import { loggedIn, ModelWorld, type Mood, requestOf } from './model-world.ts';
 
 const MOODS: readonly Mood[] = ['serve', 'serve', 'serve', 'refuse', 'full', 'doubt', 'doubt-applied', 'silent'];

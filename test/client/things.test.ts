@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { connect } from '../../src/client/index.ts';
 import { type ThingChange, ThingsInSight } from '../../src/client/things.ts';
-import { decodeThings, encodeThings, type NumberedThing, type ThingsShown } from '../../src/wire/things.ts';
+import { decodeThings, encodeThings, type NumberedThing, type ThingsShown } from '../../src/wire/space/things.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import type { OfferedWorld } from './offered-world.ts';
 import { TinyGateway } from './tiny-gateway.ts';
@@ -24,14 +24,25 @@ function seen(things: ThingsInSight, shown: ThingsShown): readonly ThingChange[]
   return encodeThings(shown, 0).flatMap((frame) => things.saw(decodeThings(frame, 0)));
 }
 
-const told = (changes: readonly ThingChange[]): readonly string[] => changes.map(({ kind, thing }) => `${kind} ${String(thing.key)} as ${thing.thing}`);
+const told = (changes: readonly ThingChange[]): readonly string[] =>
+  changes.map(({ kind, thing }) => `${kind} ${String(thing.key)} as ${thing.thing}`);
 
 test('a thing comes, changes and goes, and a game hears of each once', () => {
   const things = new ThingsInSight();
   assert.deepEqual(told(seen(things, all(herb(70, 1), herb(71, 2)))), ['came 1 as 1', 'came 2 as 2']);
-  assert.deepEqual(told(seen(things, { isAll: false, put: [herb(71, 2, { kind: 'herb', isRipe: true })], gone: [70] })), ['went 1 as 1', 'changed 2 as 2']);
-  assert.deepEqual(told(seen(things, { isAll: false, put: [herb(71, 2, { kind: 'herb', isRipe: true })], gone: [70] })), [], 'nothing is new');
-  assert.deepEqual([...things.at(0).values()].map(({ thing, row }) => [thing, row]), [[2, { kind: 'herb', isRipe: true }]]);
+  assert.deepEqual(
+    told(seen(things, { isAll: false, put: [herb(71, 2, { kind: 'herb', isRipe: true })], gone: [70] })),
+    ['went 1 as 1', 'changed 2 as 2'],
+  );
+  assert.deepEqual(
+    told(seen(things, { isAll: false, put: [herb(71, 2, { kind: 'herb', isRipe: true })], gone: [70] })),
+    [],
+    'nothing is new',
+  );
+  assert.deepEqual(
+    [...things.at(0).values()].map(({ thing, row }) => [thing, row]),
+    [[2, { kind: 'herb', isRipe: true }]],
+  );
 });
 
 test('another gateway has other numbers, and a game goes on with those that it knows', () => {
@@ -40,7 +51,10 @@ test('another gateway has other numbers, and a game goes on with those that it k
   // What was 2 is 1 now, and 2 is another thing.
   assert.deepEqual(told(seen(things, all(herb(1, 12), herb(2, 13)))), ['went 11 as 1', 'came 13 as 3']);
   assert.deepEqual(told(seen(things, { isAll: false, put: [], gone: [1] })), ['went 12 as 2']);
-  assert.deepEqual([...things.at(0)].map(([number, { key }]) => [number, key]), [[3, 13]]);
+  assert.deepEqual(
+    [...things.at(0)].map(([number, { key }]) => [number, key]),
+    [[3, 13]],
+  );
 });
 
 test('near an edge two regions each have a thing of that key', () => {
@@ -48,7 +62,10 @@ test('near an edge two regions each have a thing of that key', () => {
   const twins = all({ ...herb(1, 7), region: 'eu' }, { ...herb(2, 7), region: 'asia' });
   assert.equal(seen(things, twins).length, 2);
   assert.deepEqual(told(seen(things, twins)), [], 'the next gateway shows the same two');
-  assert.deepEqual([...things.at(0).values()].map(({ region }) => region), ['eu', 'asia']);
+  assert.deepEqual(
+    [...things.at(0).values()].map(({ region }) => region),
+    ['eu', 'asia'],
+  );
 });
 
 test('of many things the last frame shows all at once: nothing goes for a moment because its part is late', () => {
@@ -59,7 +76,10 @@ test('of many things the last frame shows all at once: nothing goes for a moment
   assert.ok(frames.length > 2, 'it takes several frames');
   for (const frame of frames.slice(0, -1)) assert.deepEqual(things.saw(frame), []);
   assert.equal(things.at(0).size, 300);
-  assert.deepEqual(frames.slice(-1).flatMap((frame) => told(things.saw(frame))), Array.from({ length: 10 }, (_, at) => `went ${at} as ${at + 1}`));
+  assert.deepEqual(
+    frames.slice(-1).flatMap((frame) => told(things.saw(frame))),
+    Array.from({ length: 10 }, (_, at) => `went ${at} as ${at + 1}`),
+  );
 });
 
 test('a link that breaks between two parts leaves nothing half done', () => {
@@ -73,14 +93,29 @@ test('a link that breaks between two parts leaves nothing half done', () => {
 
 test('a creature goes on by itself until its way ends', () => {
   const things = new ThingsInSight();
-  const wolf = { number: 1, thing: { of: 'wolves.wolves', key: '1', row: '{}', place: { ...PARIS, way: { north: 900, east: 0, since: 0, until: 2_000 } } } };
+  const wolf = {
+    number: 1,
+    thing: {
+      of: 'wolves.wolves',
+      key: '1',
+      row: '{}',
+      place: { ...PARIS, way: { north: 900, east: 0, since: 0, until: 2_000 } },
+    },
+  };
   seen(things, all(wolf));
-  assert.deepEqual([0, 1_000, 9_000].map((atMs) => (things.at(atMs).get(1)?.place.lat ?? 0) - PARIS.lat), [0, 900, 1_800]);
+  assert.deepEqual(
+    [0, 1_000, 9_000].map((atMs) => (things.at(atMs).get(1)?.place.lat ?? 0) - PARIS.lat),
+    [0, 900, 1_800],
+  );
 });
 
 async function entered(gateway: TinyGateway) {
   gateway.answers.set('position.enter', { kind: 'done', value: ENTERED });
-  const entrance = connect<OfferedWorld>('ws://127.0.0.1:7408', { WebSocket: gateway.Socket, unavailableMs: 50, deadlineMs: 500 });
+  const entrance = connect<OfferedWorld>('ws://127.0.0.1:7408', {
+    WebSocket: gateway.Socket,
+    unavailableMs: 50,
+    deadlineMs: 500,
+  });
   const me = await entrance.enter({ name: 'ann', password: 'correct horse' });
   await me.position.enter(PARIS).orThrow();
   return me;
@@ -140,13 +175,23 @@ test('a gateway that can not answer at first is asked again; one of an earlier r
 
 test('no frame of things is longer than a link takes, however long keys are and however much is gone', () => {
   const put = Array.from({ length: 400 }, (_, at): NumberedThing => {
-    return { number: at + 1, region: 'eu', thing: { of: 'signs.signs', key: JSON.stringify(`${at} ${'路'.repeat(1_000)}`), place: PARIS, row: '{}' } };
+    return {
+      number: at + 1,
+      region: 'eu',
+      thing: { of: 'signs.signs', key: JSON.stringify(`${at} ${'路'.repeat(1_000)}`), place: PARIS, row: '{}' },
+    };
   });
   const gone = Array.from({ length: 20_000 }, (_, at) => 4_000_000_000 + at);
   const frames = encodeThings({ isAll: false, put, gone }, 0);
   assert.ok(frames.every(({ length }) => length < 65_536));
   const read = frames.map((frame) => decodeThings(frame, 0));
   assert.equal(read.flatMap(({ things }) => things).length, put.length);
-  assert.deepEqual(read.flatMap((frame) => frame.gone), gone);
-  assert.deepEqual(read.map(({ isMore }) => isMore), read.map((_, at) => at < read.length - 1));
+  assert.deepEqual(
+    read.flatMap((frame) => frame.gone),
+    gone,
+  );
+  assert.deepEqual(
+    read.map(({ isMore }) => isMore),
+    read.map((_, at) => at < read.length - 1),
+  );
 });

@@ -3,8 +3,14 @@
 // `Socket` is what a client is given as its WebSocket. Everything arrives in the order in which it was sent.
 import type { Outcome } from '../../src/base/errors.ts';
 import type { Socket, SocketConstructor } from '../../src/client/connection.ts';
-import type { DescribedCalls } from '../../src/wire/described-calls.ts';
-import { closings, formatOutcome, formatPush, parsePlayerFrame, type PlayerFrame } from '../../src/wire/player.ts';
+import type { DescribedCalls } from '../../src/wire/calls/described-calls.ts';
+import {
+  closings,
+  formatOutcome,
+  formatPush,
+  parsePlayerFrame,
+  type PlayerFrame,
+} from '../../src/wire/clients/player.ts';
 
 interface Account {
   readonly player: number;
@@ -69,7 +75,9 @@ export class TinyGateway {
     const frame = parsePlayerFrame(text);
     this.asked.push(frame);
     this.notify();
-    const outcome = frame.call.startsWith('account.') ? this.#account(frame) : (this.answers.get(frame.call) ?? { kind: 'done', value: null });
+    const outcome = frame.call.startsWith('account.')
+      ? this.#account(frame)
+      : (this.answers.get(frame.call) ?? { kind: 'done', value: null });
     const isIn = frame.call.startsWith('account.') && outcome.kind === 'done';
     if (isIn && frame.calls !== undefined && this.described !== undefined && frame.calls !== this.described.version) {
       link.notify(formatPush('calls', JSON.stringify(this.described)));
@@ -78,12 +86,17 @@ export class TinyGateway {
   }
 
   #account({ call, args }: PlayerFrame): Outcome<unknown> {
-    const { name = '', password = '', token } = args as { readonly name?: string; readonly password?: string; readonly token?: string };
+    const {
+      name = '',
+      password = '',
+      token,
+    } = args as { readonly name?: string; readonly password?: string; readonly token?: string };
     if (call === 'account.resume') return this.areSessionsOver ? refused('token-expired') : loggedIn(Number(token));
     const waits = this.line.shift();
     if (waits !== undefined) return { kind: 'unavailable', retryAfterMs: 20, ...waits };
     const known = this.accounts.get(name);
-    if (call === 'account.logIn') return known?.password === password ? loggedIn(known.player) : refused('wrong-credentials');
+    if (call === 'account.logIn')
+      return known?.password === password ? loggedIn(known.player) : refused('wrong-credentials');
     if (known !== undefined) return refused('name-taken');
     const player = this.accounts.size + 1;
     this.accounts.set(name, { player, password });
@@ -96,7 +109,10 @@ function refused(reason: string): Outcome<unknown> {
 }
 
 function loggedIn(player: number): Outcome<unknown> {
-  return { kind: 'done', value: { player, session: player * 1_000, expiresAtMs: 86_400_000, token: String(player), region: 'eu' } };
+  return {
+    kind: 'done',
+    value: { player, session: player * 1_000, expiresAtMs: 86_400_000, token: String(player), region: 'eu' },
+  };
 }
 
 type Listener = (event: { readonly code: number; readonly data: unknown }) => void;

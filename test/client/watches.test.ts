@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../src/base/errors.ts';
 import { Watches, type WatchLink } from '../../src/client/watches.ts';
-import type { WatchedFrame } from '../../src/wire/live-queries.ts';
+import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
 
 class ScriptedLink implements WatchLink {
   readonly asked: (readonly [string, unknown])[] = [];

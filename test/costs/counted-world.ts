@@ -6,7 +6,7 @@ import { mock } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { openAuditLog } from '../../src/adapters/node/audit-log-file.ts';
+import { openAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 import type { Socket, SocketConstructor } from '../../src/client/connection.ts';
 import { connect, type Player } from '../../src/client/index.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';

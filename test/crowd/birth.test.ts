@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { Town } from '../../src/adapters/earth/towns.ts';
 import { Random } from '../../src/base/random.ts';
 import { birth, BIRTH_METRES_MAX, type City, largestCities } from '../../src/crowd/birth.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { distanceMm } from '../../src/base/earth.ts';
 import { within } from '../../src/world/space/region-map.ts';
 import { degrees } from '../world/space/earth.ts';
@@ -29,12 +29,19 @@ const towns = [
 test('towns of one cell are one city, called after the largest and as large as all', () => {
   const cities = largestCities({ towns, regions, citiesMax: 10, cellOf: onePerDegree });
   const found = cities.map((city) => [city.town.name, city.population]);
-  assert.deepEqual(found, [['Bigton', 700], ['Otherton', 200], ['Edgeville', 100]]);
+  assert.deepEqual(found, [
+    ['Bigton', 700],
+    ['Otherton', 200],
+    ['Edgeville', 100],
+  ]);
 });
 
 test('only the largest cities are taken, and none outside of all regions', () => {
   const cities = largestCities({ towns, regions, citiesMax: 2, cellOf: onePerDegree });
-  assert.deepEqual(cities.map((city) => city.town.name), ['Bigton', 'Otherton']);
+  assert.deepEqual(
+    cities.map((city) => city.town.name),
+    ['Bigton', 'Otherton'],
+  );
 });
 
 const cities = largestCities({ towns, regions, citiesMax: 10, cellOf: onePerDegree });

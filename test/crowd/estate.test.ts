@@ -5,8 +5,8 @@ import { Random } from '../../src/base/random.ts';
 import { Estate } from '../../src/crowd/estate.ts';
 import { Ledger } from '../../src/crowd/ledger.ts';
 import type { Player } from '../../src/crowd/player.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
-import { CLAIM_GOLD } from '../../src/wire/land-calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
+import { CLAIM_GOLD } from '../../src/wire/calls/land-calls.ts';
 
 const PLAYER = 5;
 const place = { lat: 1, lon: 2 };

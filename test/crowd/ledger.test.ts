@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Ledger, movesOf } from '../../src/crowd/ledger.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 
 const ANNA = 1;
 const BERT = 2;
@@ -29,7 +29,13 @@ function gift(from: number, to: number, gold: number, ...items: number[]) {
 }
 
 function compare(ledger: Ledger, anna: HoldingsView, bert: HoldingsView, cara: HoldingsView) {
-  return ledger.compare(new Map([[ANNA, anna], [BERT, bert], [CARA, cara]]));
+  return ledger.compare(
+    new Map([
+      [ANNA, anna],
+      [BERT, bert],
+      [CARA, cara],
+    ]),
+  );
 }
 
 test('books in which nothing happened agree with the opening holdings', () => {

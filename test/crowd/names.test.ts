@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { accountOf, worldNameOf } from '../../src/crowd/names.ts';
-import { register } from '../../src/wire/calls.ts';
+import { register } from '../../src/wire/calls/calls.ts';
 import { worldName } from '../../src/world/names/world-name.ts';
 
 test('every account and every name is of the form that the world accepts', () => {

@@ -5,13 +5,8 @@ import { loadCoasts } from '../../src/adapters/earth/land.ts';
 import { playerId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
 import { ahead, bearingTo } from '../../src/crowd/great-circle.ts';
-import {
-  ROAM_METRES,
-  SPEED_METRES_PER_SECOND_MAX,
-  STEP_MS_MAX,
-  Walker,
-} from '../../src/crowd/walker.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import { ROAM_METRES, SPEED_METRES_PER_SECOND_MAX, STEP_MS_MAX, Walker } from '../../src/crowd/walker.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { createLand } from '../../src/world/space/land.ts';
 import { distanceMm } from '../../src/base/earth.ts';
 import { within } from '../../src/world/space/region-map.ts';
@@ -106,7 +101,12 @@ test('walkers with a market meet there first, and come again', () => {
   const market = degrees(48, 2);
   let met = 0;
   for (let number = 0; number < 20; number++) {
-    const walker = new Walker({ random: new Random(`market ${number}`), start: ahead(market, number, 100), market, mayStand: () => true });
+    const walker = new Walker({
+      random: new Random(`market ${number}`),
+      start: ahead(market, number, 100),
+      market,
+      mayStand: () => true,
+    });
     for (let step = 0; step < 80; step++) walker.step(1_000);
     if (distanceMm(walker.place, market) < 20_000) met += 1;
     let isAgain = false;

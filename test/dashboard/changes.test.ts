@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { Changes, type Entered, type Proposal, type WishQuestion } from '../../src/dashboard/changes.ts';
-import { parseWish } from '../../src/services/map/wishes.ts';
-import type { WishAnswer } from '../../src/wire/wish-answer.ts';
+import { parseWish } from '../../src/services/changes/changes.ts';
+import type { WishAnswer } from '../../src/wire/topology/change-answer.ts';
 
 const WISHED: WishAnswer = { kind: 'wished', isChanged: true, revision: 4 };
 const progress = (...awaited: string[]): WishAnswer => ({ kind: 'wish-progress', awaited, problems: [] });

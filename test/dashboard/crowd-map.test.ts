@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { CrowdMap, DOT_FLOATS } from '../../src/dashboard/crowd-map.ts';
-import { type Crowd, type Dot, stepsOf } from '../../src/wire/watch.ts';
+import { type Crowd, type Dot, stepsOf } from '../../src/wire/page/watch.ts';
 
 const frame = (isWhole: boolean, ...dots: readonly Dot[]): Crowd => ({ isWhole, dots });
 const at = (player: number, lat: number, lon: number): Dot => {
@@ -14,11 +14,18 @@ const rankOf = (map: CrowdMap, place: number): number | undefined => map.dots()[
 test('players of one town stand around its middle, each in a seed of his own that he keeps', () => {
   const map = new CrowdMap();
   map.take(frame(true, at(1, 30.05, 31.25), at(2, 30.06, 31.26), at(3, 30.04, 31.24)));
-  assert.deepEqual([0, 1, 2].map((place) => rankOf(map, place)), [0, 1, 2]);
+  assert.deepEqual(
+    [0, 1, 2].map((place) => rankOf(map, place)),
+    [0, 1, 2],
+  );
   assert.equal(map.townNear({ lat: 0, lon: 0 })?.players, 3);
   map.take(frame(false, gone(1), at(4, 30.05, 31.25)));
   assert.deepEqual(map.placeOf(4), map.placeOf(2));
-  assert.deepEqual([0, 1, 2].map((place) => rankOf(map, place)), [1, 2, 0], 'the free seed is taken first');
+  assert.deepEqual(
+    [0, 1, 2].map((place) => rankOf(map, place)),
+    [1, 2, 0],
+    'the free seed is taken first',
+  );
 });
 
 test('a town on the antimeridian is one town', () => {

@@ -6,9 +6,9 @@ import { callsToName, fieldsOf, hintOf, valueOf } from '../../src/dashboard/form
 import { factsOf } from '../../src/host/page/page-facts.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { makeOffer } from '../../src/system/trade.ts';
-import { stacksSchema } from '../../src/wire/goods.ts';
+import { stacksSchema } from '../../src/wire/economy/goods.ts';
 import { formOf, type Schema } from '../../src/wire/schema.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { topology } from '../support/world-views.ts';
 
 const form = formOf(makeOffer.args);

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Story } from '../../src/dashboard/story.ts';
 import { underWay } from '../../src/host/page/page-facts.ts';
 import { viewOf } from '../../src/host/status/view.ts';
-import type { Dot, Happening, Look, WorldFacts } from '../../src/wire/watch.ts';
+import type { Dot, Happening, Look, WorldFacts } from '../../src/wire/page/watch.ts';
 import { factsOf, sampleOf, topology } from '../support/world-views.ts';
 
 const facts: WorldFacts = {

@@ -2,15 +2,24 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { countsIn, keyOf, placeAfter, rowsAfter, timeIn } from '../../src/dashboard/tables.ts';
-import type { ShownTable } from '../../src/wire/world-description.ts';
+import type { ShownTable } from '../../src/wire/calls/world-description.ts';
 
 const number = { kind: 'integer', min: 0, max: 9 } as const;
-const counts: ShownTable = { columns: { player: number, count: number }, key: ['player'], indexes: [], unique: [], readBy: 'operator' };
+const counts: ShownTable = {
+  columns: { player: number, count: number },
+  key: ['player'],
+  indexes: [],
+  unique: [],
+  readBy: 'operator',
+};
 const seats: ShownTable = { ...counts, columns: { room: number, seat: number, player: number }, key: ['room', 'seat'] };
 const done = (...value: readonly object[]) => ({ kind: 'done', value }) as const;
 
 test('rows that came or changed are marked once, and none of the first answer', () => {
-  const [ann, ben] = [{ player: 1, count: 4 }, { player: 2, count: 1 }];
+  const [ann, ben] = [
+    { player: 1, count: 4 },
+    { player: 2, count: 1 },
+  ];
   const first = rowsAfter(undefined, done(ann), counts);
   assert.deepEqual([first.rows, [...first.fresh]], [[ann], []]);
   const second = rowsAfter(first, done({ ...ann, count: 5 }, ben), counts);
@@ -22,21 +31,40 @@ test('rows stay while nobody can read them, with a sentence', () => {
   const first = rowsAfter(undefined, done({ player: 1, count: 4 }), counts);
   const later = rowsAfter(first, { kind: 'unavailable', retryAfterMs: 9 }, counts);
   assert.deepEqual([later.rows, later.trouble], [first.rows, 'Nobody can read it at the moment.']);
-  assert.equal(rowsAfter(first, { kind: 'rejected', reason: 'no-such-table', detail: 'there are counts' }, counts).trouble, 'there are counts');
+  assert.equal(
+    rowsAfter(first, { kind: 'rejected', reason: 'no-such-table', detail: 'there are counts' }, counts).trouble,
+    'there are counts',
+  );
 });
 
 test('times are readable, and a time that never comes is a number', () => {
   assert.equal(timeIn('endsAtMs', Date.parse('2026-12-24T10:00Z')), '2026-12-24 10:00');
-  assert.deepEqual([timeIn('endsAtMs', Number.MAX_SAFE_INTEGER), timeIn('endsAtMs', 0), timeIn('gold', 5)], [undefined, undefined, undefined]);
+  assert.deepEqual(
+    [timeIn('endsAtMs', Number.MAX_SAFE_INTEGER), timeIn('endsAtMs', 0), timeIn('gold', 5)],
+    [undefined, undefined, undefined],
+  );
 });
 
 test('the next page begins behind the last row, by all columns of its key', () => {
-  assert.equal(placeAfter([{ player: 3, count: 1 }, { player: 7, count: 1 }], counts), 7);
+  assert.equal(
+    placeAfter(
+      [
+        { player: 3, count: 1 },
+        { player: 7, count: 1 },
+      ],
+      counts,
+    ),
+    7,
+  );
   assert.deepEqual(placeAfter([{ room: 1, seat: 2, player: 9 }], seats), { room: 1, seat: 2 });
 });
 
 test('rows of all regions are counted together', () => {
   const audit = (log: string, call: string, value: unknown) => ({ log, call, value });
-  const found = countsIn([audit('eu', 'inn.row-counts', { seats: 2 }), audit('asia', 'inn.row-counts', { seats: 3 }), audit('world', 'trade.totals', { gold: 1 })]);
+  const found = countsIn([
+    audit('eu', 'inn.row-counts', { seats: 2 }),
+    audit('asia', 'inn.row-counts', { seats: 3 }),
+    audit('world', 'trade.totals', { gold: 1 }),
+  ]);
   assert.deepEqual([...found], [['inn.seats', 5]]);
 });

@@ -5,7 +5,7 @@ import { meanwhile, stateOf } from '../../src/dashboard/words.ts';
 import { WorldModel } from '../../src/dashboard/world-model.ts';
 import { underWay } from '../../src/host/page/page-facts.ts';
 import { viewOf } from '../../src/host/status/view.ts';
-import type { FeatureFacts, LookBody } from '../../src/wire/watch.ts';
+import type { FeatureFacts, LookBody } from '../../src/wire/page/watch.ts';
 import { factsOf, founded, sampleOf, topology } from '../support/world-views.ts';
 
 const features: readonly FeatureFacts[] = [

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import { STORE } from '../../src/wire/levels.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import { playerId } from '../../src/base/id.ts';
 import { type Feats, feats } from '../../src/demo/feats.ts';
 import { hunting, killsCounted } from '../../src/demo/hunting.ts';

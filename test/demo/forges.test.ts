@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
-import type { HoldingsView, Place } from '../../src/wire/calls.ts';
+import type { HoldingsView, Place } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { forges } from '../../src/demo/forges.ts';
 import { holdings } from '../../src/system/holdings.ts';

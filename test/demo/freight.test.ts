@@ -1,7 +1,7 @@
 // Items that go between regions: one owner, one place, whatever is lost, doubled or forgotten on the way.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { StoredItem } from '../../src/demo/freight.ts';
 import type { StashedItem } from '../../src/demo/stash.ts';
 import { type Answer, type AskedGroup, reasonOf } from '../support/asked-group.ts';

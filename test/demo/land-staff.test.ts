@@ -4,7 +4,7 @@ import test from 'node:test';
 import { holdings } from '../../src/system/holdings.ts';
 import { land, type ParcelView, PARCELS_OF_A_PLAYER_MAX, TAX_GOLD } from '../../src/demo/land.ts';
 import { landStaff } from '../../src/demo/land-staff.ts';
-import { DAY_MS, type Parcel } from '../../src/wire/land-calls.ts';
+import { DAY_MS, type Parcel } from '../../src/wire/calls/land-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';

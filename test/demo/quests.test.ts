@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { decodeWith } from '../../src/wire/schema.ts';
-import { GOLD_MAX } from '../../src/wire/calls.ts';
+import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { questRules as rules } from '../../src/demo/quests.ts';
 import { type Quest, quests } from '../../src/demo/quests.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { planUp } from '../../src/host/up.ts';

@@ -11,7 +11,7 @@ import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { kindFault } from '../../src/host/staff/gift/gift-kinds.ts';
 import type { World } from '../../src/host/world-folder.ts';
 import { feature, holdings, t as type, world } from '../../src/index.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { auctions, mail, rewards } from '../../src/presets/stock.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';

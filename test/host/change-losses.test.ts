@@ -6,7 +6,7 @@ import { lossLines } from '../../src/host/publish/change-trial.ts';
 import { hiddenValueLines } from '../../src/host/code/hidden-values.ts';
 import type { LogTrial } from '../../src/host/code/log-trial.ts';
 import { strandedGoods } from '../../src/host/status/removed-goods.ts';
-import type { GroupAudit } from '../../src/wire/status.ts';
+import type { GroupAudit } from '../../src/wire/status/status.ts';
 
 const NOTHING: LogTrial = { log: 'economy', entry: 1, features: [], waitMs: 0, lost: [], held: [], unrecorded: [] };
 const HELD = [{ feature: 'auction', gold: 1_200, items: 1 }];

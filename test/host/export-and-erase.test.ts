@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { rejected } from '../../src/base/errors.ts';
 import { exportPlayer } from '../../src/host/staff/export-player.ts';
-import type { StaffAnswer } from '../../src/wire/outside-call.ts';
+import type { StaffAnswer } from '../../src/wire/staff/outside-call.ts';
 import { FIND_PERSONAL, STORE_AS_LOG } from '../../src/wire/personal.ts';
 import { untilNight } from '../support/nightly.ts';
 import { REGION } from '../support/seed-world.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { AuditLogPage } from '../../src/adapters/node/audit-log-file.ts';
+import type { AuditLogPage } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { LostHistory } from '../../src/host/archive/lost-history.ts';
 import { type Rewind, rewindByLoss, rewindToBackup } from '../../src/services/topology/rewind.ts';
-import { COVERED, markOf } from '../../src/wire/audit-log.ts';
+import { COVERED, markOf } from '../../src/wire/staff/audit-log.ts';
 
 const LOSS = rewindByLoss(undefined, 5_000);
 

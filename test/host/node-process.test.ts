@@ -1,15 +1,9 @@
 // A supervised process: when it is restarted, and when it must not be.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ChildListener, ChildSignal } from '../../src/adapters/node/children.ts';
+import type { ChildListener, ChildSignal } from '../../src/adapters/node/processes/children.ts';
 import { mayPass, StartError } from '../../src/adapters/node/start-error.ts';
-import {
-  GRACE_MS,
-  NodeProcess,
-  RAN_WELL_MS,
-  RESTART_MS_MAX,
-  RESTART_MS_MIN,
-} from '../../src/host/node-process.ts';
+import { GRACE_MS, NodeProcess, RAN_WELL_MS, RESTART_MS_MAX, RESTART_MS_MIN } from '../../src/host/node-process.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 /** A supervised node whose processes are puppets: `end` lets the present one end. */

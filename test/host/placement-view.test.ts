@@ -4,8 +4,8 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { renderScreen } from '../../src/host/status/screen.ts';
 import { viewOf, type WorldView } from '../../src/host/status/view.ts';
-import type { PlacedRegion } from '../../src/wire/placement.ts';
-import type { CopyStatus } from '../../src/wire/status.ts';
+import type { PlacedRegion } from '../../src/wire/topology/placement.ts';
+import type { CopyStatus } from '../../src/wire/status/status.ts';
 import { factsOf, type Placed, sampleOf, topology } from '../support/world-views.ts';
 
 const EU = nodeId(8);

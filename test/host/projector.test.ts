@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { openSqliteArchive } from '../../src/adapters/archive/sqlite.ts';
-import { AuditLogReader } from '../../src/adapters/node/audit-log-file.ts';
+import { AuditLogReader } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { type LogProgress, Projector, type ProjectorOptions } from '../../src/host/archive/projector.ts';
 import type { Archive } from '../../src/runtime/ports.ts';
-import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../src/wire/audit-log.ts';
+import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
 import { ERASED } from '../../src/wire/personal.ts';
 import { valueOf } from '../support/archive-contract.ts';
 

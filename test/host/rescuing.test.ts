@@ -14,7 +14,7 @@ import {
   seedTopology,
   type Topology,
 } from '../../src/services/topology/topology.ts';
-import type { GroupStatus, NodeStatus } from '../../src/wire/status.ts';
+import type { GroupStatus, NodeStatus } from '../../src/wire/status/status.ts';
 import { skippingClock } from '../support/skipping-clock.ts';
 
 /** Five global nodes: `auth` is on the first three, `guild` on the last three, `economy` and `world` on all. */

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import test from 'node:test';
-import { digest } from '../../src/adapters/node/secrets.ts';
+import { digest } from '../../src/adapters/node/keys/secrets.ts';
 import { toBase64Url } from '../../src/base/base64url.ts';
 import { done } from '../../src/base/errors.ts';
 import { showAudit } from '../../src/host/staff/audit.ts';

@@ -1,7 +1,7 @@
 // The start of a world whose members can't all run.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ChildListener } from '../../src/adapters/node/children.ts';
+import type { ChildListener } from '../../src/adapters/node/processes/children.ts';
 import { Supervisor } from '../../src/host/supervisor.ts';
 import { parseTopology, type Topology, withoutLost } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
@@ -10,7 +10,10 @@ import { VirtualClock } from '../support/virtual-clock.ts';
 const founded = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 
 /** A world of which these nodes say that they can't run; all others get ready. */
-async function start(broken: readonly string[], accepted: readonly string[]): Promise<{ fault: string; lost: Topology['lost'] }> {
+async function start(
+  broken: readonly string[],
+  accepted: readonly string[],
+): Promise<{ fault: string; lost: Topology['lost'] }> {
   let topology = founded;
   const supervisor = new Supervisor({
     get topology() {
@@ -33,19 +36,28 @@ async function start(broken: readonly string[], accepted: readonly string[]): Pr
       return true;
     },
   });
-  const fault = await supervisor.start().then(() => '', (cause: unknown) => String(cause));
+  const fault = await supervisor.start().then(
+    () => '',
+    (cause: unknown) => String(cause),
+  );
   return { fault, lost: topology.lost };
 }
 
 test("a start that most members of a group can't take part in says what goes on without them", async () => {
   const { fault, lost } = await start(['global-2', 'global-3'], []);
   assert.match(fault, /can't run: its data is damaged/);
-  assert.match(fault, /`bluemarble up --accept-loss global-2,global-3` continues with the others\. Data that only those had is lost/);
+  assert.match(
+    fault,
+    /`bluemarble up --accept-loss global-2,global-3` continues with the others\. Data that only those had is lost/,
+  );
   assert.equal(lost, undefined);
 });
 
 test('a start goes on without the members whose loss is accepted, and gives up none that can run', async () => {
-  assert.deepEqual(await start(['global-2', 'global-3'], ['global-1', 'global-2', 'global-3']), { fault: '', lost: [2, 3] });
+  assert.deepEqual(await start(['global-2', 'global-3'], ['global-1', 'global-2', 'global-3']), {
+    fault: '',
+    lost: [2, 3],
+  });
   assert.deepEqual(await start(['global-3'], ['global-2', 'global-3']), { fault: '', lost: undefined });
   assert.match((await start(['global-1', 'global-2'], ['global-2'])).fault, /--accept-loss global-1,global-2/);
 });

@@ -21,8 +21,8 @@ import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { Clock } from '../../src/runtime/ports.ts';
 import type { Topology } from '../../src/services/topology/topology.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

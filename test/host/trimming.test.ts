@@ -5,10 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { openSqliteArchive } from '../../src/adapters/archive/sqlite.ts';
-import { AuditLogReader, openAuditLog, readAuditLog, trimAuditLog } from '../../src/adapters/node/audit-log-file.ts';
+import {
+  AuditLogReader,
+  openAuditLog,
+  readAuditLog,
+  trimAuditLog,
+} from '../../src/adapters/node/audit/audit-log-file.ts';
 import { isWorldTrimmed, trimWorld } from '../../src/host/archive/command.ts';
 import type { World } from '../../src/host/world-folder.ts';
-import { type AuditLine, encodeLine, RESUMED } from '../../src/wire/audit-log.ts';
+import { type AuditLine, encodeLine, RESUMED } from '../../src/wire/staff/audit-log.ts';
 import { valueOf } from '../support/archive-contract.ts';
 
 const NODE = 'global-1';
@@ -55,14 +60,22 @@ function nodeWith(t: TestContext, files: readonly (readonly number[])[]) {
 
 test('what the archive has had for a day may go; what it lacks stays, and so does the file that is written', async (t) => {
   const { enter, folder, orders, trim, world } = nodeWith(t, [[1, 2], [5, 6], [7, 9], [12]]);
-  assert.deepEqual((await trim()).map(({ removedBytes }) => removedBytes), [0], 'the archive has nothing');
+  assert.deepEqual(
+    (await trim()).map(({ removedBytes }) => removedBytes),
+    [0],
+    'the archive has nothing',
+  );
   await enter(8);
   assert.equal(isWorldTrimmed(world), false);
   const [trimmed] = await trim();
   assert.ok(trimmed !== undefined && trimmed.removedBytes > 0);
   assert.deepEqual(orders(), [7, 9, 12], 'place 9 is in the file that begins with 7');
   assert.equal(isWorldTrimmed(world), true);
-  assert.deepEqual((await trim()).map(({ removedBytes }) => removedBytes), [0], 'a second time changes nothing');
+  assert.deepEqual(
+    (await trim()).map(({ removedBytes }) => removedBytes),
+    [0],
+    'a second time changes nothing',
+  );
   const write = openAuditLog(folder, 'economy', (cause) => assert.fail(String(cause)));
   write(given(12));
   assert.deepEqual(orders(), [7, 9, 12], 'its own file goes on');

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import { keepCode } from '../../src/host/code/kept-code.ts';

@@ -8,7 +8,7 @@ import { openArchive } from '../../src/adapters/archive/open.ts';
 import { postgres } from '../../src/adapters/servers/postgres.ts';
 import { freePorts } from '../../src/adapters/servers/server-process.ts';
 import type { EngineAnswer } from '../../src/runtime/ports.ts';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { type ArchiveBench, batchOf, LINES, testArchiveContract, valueOf } from '../support/archive-contract.ts';
 import { withEngine } from '../support/engines.ts';
 import { pgbouncer, startPgbouncer } from '../support/pgbouncer.ts';

@@ -9,7 +9,7 @@ import { withEngine } from '../support/engines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';
 import { end, order, traded, until, upSmall } from '../support/real-world.ts';
-import { readAuditLog } from '../../src/adapters/node/audit-log-file.ts';
+import { readAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 
 function bluemarble(...words: readonly string[]): string {
   const { stdout, stderr, status } = spawnSync(process.execPath, [...PROGRAM, ...words], { encoding: 'utf8' });

@@ -9,7 +9,7 @@ import test, { type TestContext } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { type OutputChunk, rolldown } from 'rolldown';
 import { WebSocketServer } from 'ws';
-import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/player.ts';
+import { formatOutcome, formatPush, parsePlayerFrame } from '../../src/wire/clients/player.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -35,7 +35,11 @@ async function bundled(t: TestContext): Promise<OutputChunk> {
   const folder = studioFolder(t);
   writeFileSync(join(folder, 'page.ts'), PAGE);
   writeFileSync(join(folder, 'world.ts'), WORLD);
-  const bundle = await rolldown({ input: join(folder, 'page.ts'), platform: 'browser', resolve: { conditionNames: ['bm-source', 'import'] } });
+  const bundle = await rolldown({
+    input: join(folder, 'page.ts'),
+    platform: 'browser',
+    resolve: { conditionNames: ['bm-source', 'import'] },
+  });
   const { output } = await bundle.generate({ format: 'esm', minify: true });
   await bundle.close();
   assert.equal(output.length, 1);
@@ -44,9 +48,12 @@ async function bundled(t: TestContext): Promise<OutputChunk> {
 
 test('a browser loads the client and nothing of the server, in as many bytes as the manual says', async (t) => {
   const { code, moduleIds } = await bundled(t);
-  const rooms = new Set(moduleIds.filter((id) => id.startsWith(ROOT)).map((id) => relative(join(ROOT, 'src'), id).split('/')[0]));
+  const rooms = new Set(
+    moduleIds.filter((id) => id.startsWith(ROOT)).map((id) => relative(join(ROOT, 'src'), id).split('/')[0]),
+  );
   assert.deepEqual([...rooms].sort(), ['base', 'client', 'wire']);
-  for (const word of ['secretCount', 'not-enough-gold', 'node:']) assert.ok(!code.includes(word), `"${word}" is in the bundle`);
+  for (const word of ['secretCount', 'not-enough-gold', 'node:'])
+    assert.ok(!code.includes(word), `"${word}" is in the bundle`);
 
   const size = Math.round(gzipSync(code).length / 1_000);
   t.diagnostic(`${code.length} bytes minified, ${gzipSync(code).length} gzipped`);
@@ -65,7 +72,9 @@ test('a page finds the world at its own host', { skip: withoutBrowser }, async (
   const server = createServer((request, response) => {
     const isScript = request.url === '/page.js';
     response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
-    response.end(isScript ? code : '<!doctype html><link rel="icon" href="data:,"><script type="module" src="/page.js"></script>');
+    response.end(
+      isScript ? code : '<!doctype html><link rel="icon" href="data:,"><script type="module" src="/page.js"></script>',
+    );
   });
   const gateway = new WebSocketServer({ server, path: '/v1/ws' });
   gateway.on('connection', (socket) => {
@@ -79,7 +88,10 @@ test('a page finds the world at its own host', { skip: withoutBrowser }, async (
   t.after(() => server.close());
   const browser = await openBrowser(t);
   // Browsers lead every name under `localhost` here, and the page takes it for a host of the studio's.
-  const { page, errors } = await openWindow(browser, `http://play.localhost:${(server.address() as AddressInfo).port}/`);
+  const { page, errors } = await openWindow(
+    browser,
+    `http://play.localhost:${(server.address() as AddressInfo).port}/`,
+  );
   await page.waitForFunction('document.title === "41"');
   assert.deepEqual(errors, []);
 });

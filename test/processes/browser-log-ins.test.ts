@@ -4,11 +4,11 @@ import { hash } from 'node:crypto';
 import test, { type TestContext } from 'node:test';
 import { openIssuers } from '../../src/adapters/issuers/open-issuers.ts';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
-import { openHttp } from '../../src/adapters/node/http.ts';
-import { openSecrets, systemEntropy as entropy } from '../../src/adapters/node/secrets.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import { openSecrets, systemEntropy as entropy } from '../../src/adapters/node/keys/secrets.ts';
 import { MemoryCache } from '../../src/services/cache/memory-cache.ts';
 import { BrowserLogIns } from '../../src/services/gateway/browser-log-ins.ts';
-import type { IssuerLogIn } from '../../src/wire/log-ins.ts';
+import type { IssuerLogIn } from '../../src/wire/accounts/log-ins.ts';
 import { CLIENT, TestIssuer } from '../support/issuer.ts';
 
 const NONCE = 'a random text of the game';

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, globSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { startThread } from '../../src/adapters/node/thread.ts';
+import { startThread } from '../../src/adapters/node/processes/thread.ts';
 
 const ROOT = new URL('../../', import.meta.url);
 const builtOf = (source: string): URL => new URL(source.replace(/^src/, 'dist').replace(/\.ts$/, '.js'), ROOT);

@@ -5,7 +5,7 @@ import test, { type TestContext } from 'node:test';
 import { AbstractConnector, Redis } from 'ioredis';
 import { openRedisCache } from '../../src/adapters/cache/redis.ts';
 import { RedisTls } from '../../src/adapters/cache/redis-tls.ts';
-import { engineTls } from '../../src/adapters/node/engine-tls.ts';
+import { engineTls } from '../../src/adapters/node/keys/engine-tls.ts';
 import { redis } from '../../src/adapters/servers/redis.ts';
 import { parseEngineAddress } from '../../src/base/engine-address.ts';
 import type { Cache } from '../../src/runtime/ports.ts';
@@ -34,19 +34,26 @@ await withEngine(redis, (started) => {
     assert.ok(files);
     const tls = new RedisTls({ ...files, ca: (await authority()).certificate }, servers);
     const Connector = tls.connector(AbstractConnector);
-    await Promise.all(Array.from({ length: 5 }, () => servers).flat().map(async (server) => {
-      const connector = new Connector(server);
-      const stream = await connector.connect(() => {});
-      const closed = new Promise((resolve) => stream.once('close', resolve));
-      await once(stream, 'connect');
-      connector.disconnect();
-      await closed;
-    }));
+    await Promise.all(
+      Array.from({ length: 5 }, () => servers)
+        .flat()
+        .map(async (server) => {
+          const connector = new Connector(server);
+          const stream = await connector.connect(() => {});
+          const closed = new Promise((resolve) => stream.once('close', resolve));
+          await once(stream, 'connect');
+          connector.disconnect();
+          await closed;
+        }),
+    );
     assert.match(tls.fault ?? '', /not of an authority that is trusted here/);
   });
 
   const openNodes = (t: TestContext): readonly Redis[] => {
-    const nodes = started.address.replace('redis://', '').split(',').map((host) => new Redis(Number(host.split(':')[1])));
+    const nodes = started.address
+      .replace('redis://', '')
+      .split(',')
+      .map((host) => new Redis(Number(host.split(':')[1])));
     t.after(() => nodes.forEach((node) => node.disconnect()));
     return nodes;
   };
@@ -54,10 +61,12 @@ await withEngine(redis, (started) => {
   test('a user who may do what a cache needs and nothing else is served, and one who may not is told of', async (t) => {
     const nodes = openNodes(t);
     const may = ['+get', '+set', '+time', '+eval', '+evalsha', '+cluster|slots'];
-    await Promise.all(nodes.flatMap((node) => [
-      node.acl('SETUSER', 'gateway', 'on', '>right', '~*', ...may),
-      node.acl('SETUSER', 'reader', 'on', '>right', '~*', '+get', '+cluster|slots'),
-    ]));
+    await Promise.all(
+      nodes.flatMap((node) => [
+        node.acl('SETUSER', 'gateway', 'on', '>right', '~*', ...may),
+        node.acl('SETUSER', 'reader', 'on', '>right', '~*', '+get', '+cluster|slots'),
+      ]),
+    );
     const as = async (user: string): Promise<Cache> => {
       const cache = await openRedisCache(started.address.replace('redis://', `redis://${user}:right@`), 'guarded');
       t.after(() => cache.close());
@@ -75,7 +84,9 @@ await withEngine(redis, (started) => {
     t.after(() => cache.close());
     await sure(() => cache.get(['a']));
     await full?.config('SET', 'maxmemory', '1');
-    await waitUntil('it is told', () => cache.trouble?.includes('it is full and evicts nothing: set its maxmemory-policy to volatile-lru'));
+    await waitUntil('it is told', () =>
+      cache.trouble?.includes('it is full and evicts nothing: set its maxmemory-policy to volatile-lru'),
+    );
     await full?.config('SET', 'maxmemory', '0');
     await waitUntil('nothing is wrong', () => cache.trouble === undefined);
   });
@@ -111,24 +122,36 @@ await withEngine(redis, (started) => {
     await cache.close();
   });
 
-  test('players learn at any gateway who others are and where; without the cache, what is known there', { skip: untilNight }, async (t) => {
-    await started.restart();
-    const { world, basePort } = await upSmall(t, '--engine', `cache=${started.address}`);
-    await until(world, (view) => allUp(view) && view.groups.every(({ leader }) => leader !== undefined));
-    const ports = [basePort + 4, basePort + 5];
-    const [ada, bob] = await Promise.all([
-      player(t, { name: 'ada', ports: [ports[0] ?? 0] }),
-      player(t, { name: 'bob', ports: [ports[1] ?? 0] }),
-    ]);
-    const ids = [ada.player, bob.player];
-    valueOf(await ada.call('names.claim', { name: 'Ada' }));
-    valueOf(await ada.enter({ lat: 400_000_000, lon: -1_000_000_000 }));
-    valueOf(await bob.enter({ lat: 480_000_000, lon: 100_000_000 }));
-    const whole = [{ player: ids[0], name: 'Ada', region: 'west' }, { player: ids[1], name: null, region: 'east' }];
-    const reported = async (client: typeof ada): Promise<string> => JSON.stringify(valueOf(await client.whereabouts(ids)));
-    for (const client of [ada, bob]) await waitUntil('both are known there', async () => (await reported(client)) === JSON.stringify(whole));
-    await started.crash();
-    const alone = [whole[0], { player: ids[1], name: null, region: null }];
-    await waitUntil('a gateway says what it knows itself', async () => (await reported(ada)) === JSON.stringify(alone));
-  });
+  test(
+    'players learn at any gateway who others are and where; without the cache, what is known there',
+    { skip: untilNight },
+    async (t) => {
+      await started.restart();
+      const { world, basePort } = await upSmall(t, '--engine', `cache=${started.address}`);
+      await until(world, (view) => allUp(view) && view.groups.every(({ leader }) => leader !== undefined));
+      const ports = [basePort + 4, basePort + 5];
+      const [ada, bob] = await Promise.all([
+        player(t, { name: 'ada', ports: [ports[0] ?? 0] }),
+        player(t, { name: 'bob', ports: [ports[1] ?? 0] }),
+      ]);
+      const ids = [ada.player, bob.player];
+      valueOf(await ada.call('names.claim', { name: 'Ada' }));
+      valueOf(await ada.enter({ lat: 400_000_000, lon: -1_000_000_000 }));
+      valueOf(await bob.enter({ lat: 480_000_000, lon: 100_000_000 }));
+      const whole = [
+        { player: ids[0], name: 'Ada', region: 'west' },
+        { player: ids[1], name: null, region: 'east' },
+      ];
+      const reported = async (client: typeof ada): Promise<string> =>
+        JSON.stringify(valueOf(await client.whereabouts(ids)));
+      for (const client of [ada, bob])
+        await waitUntil('both are known there', async () => (await reported(client)) === JSON.stringify(whole));
+      await started.crash();
+      const alone = [whole[0], { player: ids[1], name: null, region: null }];
+      await waitUntil(
+        'a gateway says what it knows itself',
+        async () => (await reported(ada)) === JSON.stringify(alone),
+      );
+    },
+  );
 });

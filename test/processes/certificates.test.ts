@@ -7,9 +7,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
-import { Certificates, certifiedIn, certifiedName, hasCertificates } from '../../src/adapters/node/certificates.ts';
-import { secureWire } from '../../src/adapters/node/peer-wire.ts';
-import { openPeers } from '../../src/adapters/node/peers.ts';
+import {
+  Certificates,
+  certifiedIn,
+  certifiedName,
+  hasCertificates,
+} from '../../src/adapters/node/keys/certificates.ts';
+import { secureWire } from '../../src/adapters/node/peers/peer-wire.ts';
+import { openPeers } from '../../src/adapters/node/peers/peers.ts';
 import { isArriving, StartError } from '../../src/adapters/node/start-error.ts';
 import type { Issued } from '../../src/adapters/pki/authority.ts';
 import { nodeId } from '../../src/base/id.ts';

@@ -9,7 +9,7 @@ import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Story } from '../../src/dashboard/story.ts';
-import { systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { type Client, connect } from '../../src/client/index.ts';
 import { HEALTHY } from '../../src/host/faults/network.ts';
 import type { WorldView } from '../../src/host/status/view.ts';

@@ -6,10 +6,10 @@ import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { type Child, type Ended, startChild } from '../../src/adapters/node/children.ts';
+import { type Child, type Ended, startChild } from '../../src/adapters/node/processes/children.ts';
 import { untilGone } from '../support/processes.ts';
 
-const CHILDREN = new URL('../../src/adapters/node/children.ts', import.meta.url).href;
+const CHILDREN = new URL('../../src/adapters/node/processes/children.ts', import.meta.url).href;
 
 function scriptIn(t: TestContext, code: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'bm-children-'));
@@ -51,7 +51,10 @@ test('a program that is missing, or being written, ends like any other', async (
   copyFileSync('/bin/sh', busy);
   const writing = openSync(busy, 'r+');
   t.after(() => closeSync(writing));
-  for (const [program, cause] of [[busy, 'ETXTBSY'], [`${busy}.gone`, 'ENOENT']] as const) {
+  for (const [program, cause] of [
+    [busy, 'ETXTBSY'],
+    [`${busy}.gone`, 'ENOENT'],
+  ] as const) {
     process.execPath = program;
     const { child, ended } = start(script);
     child.notify({ kind: 'faults' });

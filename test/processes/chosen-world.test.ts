@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { connect } from '../../src/client/index.ts';
-import type { WorldDescription } from '../../src/wire/world-description.ts';
+import type { WorldDescription } from '../../src/wire/calls/world-description.ts';
 import type chosen from '../manual/stock.ts';
 import { urlOf, valueOf } from '../support/players.ts';
 import { allUp, until, upSmall } from '../support/real-world.ts';

@@ -22,14 +22,14 @@ import { openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { validateTopology } from '../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology } from '../../src/services/topology/topology.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { PROGRAM } from '../support/program.ts';
 import { refusalOf } from '../support/refused-words.ts';
 import { smallTopology } from '../support/small-topology.ts';
 
 const MAIN = fileURLToPath(new URL('../../src/cli/main.ts', import.meta.url));
-const DATA_FOLDER: string = new URL('../../src/adapters/node/data-folder.ts', import.meta.url).href;
+const DATA_FOLDER: string = new URL('../../src/adapters/node/files/data-folder.ts', import.meta.url).href;
 const OWN_WORLD = fileURLToPath(new URL('../support/lobby-world.ts', import.meta.url));
 const WORDS_OF_8791E2F = JSON.parse(
   readFileSync(new URL('../released/programs/words.json', import.meta.url), 'utf8'),

@@ -6,27 +6,21 @@ import test, { type TestContext } from 'node:test';
 import { WebSocket as WsSocket, WebSocketServer } from 'ws';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { InvalidInputError, type Outcome } from '../../src/base/errors.ts';
-import {
-  type Client,
-  type ClientState,
-  connect,
-  type Motion,
-  type OwnCalls,
-} from '../../src/client/index.ts';
+import { type Client, type ClientState, connect, type Motion, type OwnCalls } from '../../src/client/index.ts';
 import {
   decodeUpdate,
   encodeCorrection,
   type MotionUpdate,
   writeAvatar,
   writeTickHead,
-} from '../../src/wire/motion.ts';
+} from '../../src/wire/space/motion.ts';
 import {
   closings,
   formatOutcome,
   formatPush,
   parsePlayerFrame,
   type PlayerFrame,
-} from '../../src/wire/player.ts';
+} from '../../src/wire/clients/player.ts';
 
 const ANN = { name: 'ann', password: 'correct horse' };
 const QUITO = { lat: -1_807_000, lon: -784_678_000 };
@@ -54,8 +48,7 @@ class Gateway {
     this.#server = server;
     this.url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}/v1/ws`;
     server.on('connection', (socket) => {
-      const answer = (id: number, outcome: Outcome<unknown>): void =>
-        socket.send(formatOutcome(id, outcome));
+      const answer = (id: number, outcome: Outcome<unknown>): void => socket.send(formatOutcome(id, outcome));
       const link: Link = { number: this.links.length + 1, socket, answer };
       this.links.push(link);
       socket.on('message', (data, isBinary) => {
@@ -138,14 +131,17 @@ test('what a broken link left unanswered is repeated under the same command id',
   });
   const client = clientOf(context, [gateway]);
   await client.logIn(ANN);
-  const outcomes = await Promise.all([
-    client.call('trade.give', give),
-    client.call('holdings.mine', null),
-  ]);
-  assert.deepEqual(outcomes.map(({ kind }) => kind), ['done', 'done']);
+  const outcomes = await Promise.all([client.call('trade.give', give), client.call('holdings.mine', null)]);
+  assert.deepEqual(
+    outcomes.map(({ kind }) => kind),
+    ['done', 'done'],
+  );
   assert.deepEqual(gateway.commandIds('trade.give'), ['40.1', '40.1', '40.1']);
   const resumes = gateway.frames.filter(({ call }) => call === 'account.resume');
-  assert.deepEqual(resumes.map(({ args }) => args), [{ token: 'token-40' }, { token: 'token-40' }]);
+  assert.deepEqual(
+    resumes.map(({ args }) => args),
+    [{ token: 'token-40' }, { token: 'token-40' }],
+  );
 });
 
 test('calls of a studio’s features are repeated as the stock world’s are', async (context) => {
@@ -183,7 +179,10 @@ test('a call that the client was told nothing of is refused, and never sent', as
     assert.ok(outcome.kind === 'rejected' && outcome.reason === 'unknown-call', name);
   }
   await client.call('holdings.mine', null);
-  assert.deepEqual(gateway.frames.map(({ call }) => call), ['account.logIn', 'holdings.mine']);
+  assert.deepEqual(
+    gateway.frames.map(({ call }) => call),
+    ['account.logIn', 'holdings.mine'],
+  );
 });
 
 test('delayed, doubled and swapped answers each settle their own call', async (context) => {
@@ -201,7 +200,10 @@ test('delayed, doubled and swapped answers each settle their own call', async (c
   await client.logIn(ANN);
   const names = ['Ann', 'Bob', 'Cid'];
   const outcomes = await Promise.all(names.map((name) => client.call('names.claim', { name })));
-  assert.deepEqual(outcomes, names.map((name) => ({ kind: 'done', value: { name } })));
+  assert.deepEqual(
+    outcomes,
+    names.map((name) => ({ kind: 'done', value: { name } })),
+  );
 });
 
 test('a gateway that talks nonsense is left, and the call is decided by another', async (context) => {
@@ -225,9 +227,7 @@ test('a gateway that is not there is passed over', async (context) => {
 });
 
 test('closing settles what nobody answers, and the socket goes', async (context) => {
-  const gateway = await Gateway.open(context, ({ call }) =>
-    call === 'trade.give' ? 'nothing' : undefined,
-  );
+  const gateway = await Gateway.open(context, ({ call }) => (call === 'trade.give' ? 'nothing' : undefined));
   const client = clientOf(context, [gateway]);
   await client.logIn(ANN);
   const call = client.call('trade.give', give);
@@ -311,7 +311,10 @@ test('a player walks, sees others, is put back, and enters again after a break',
   gateway.links[0]?.socket.terminate();
   await again;
   const enters = gateway.frames.filter(({ call }) => call === 'position.enter');
-  assert.deepEqual(enters.map(({ args }) => args), [QUITO, QUITO]);
+  assert.deepEqual(
+    enters.map(({ args }) => args),
+    [QUITO, QUITO],
+  );
   const forgotten = heard('entered', 3);
   gateway.links[1]?.socket.send(encodeCorrection({ ...correction, reason: 'not-in-the-world' }));
   await forgotten;
@@ -338,11 +341,17 @@ test('who waded into the sea is put ashore after a break, and told where he stan
   gateway.links[0]?.socket.terminate();
   await back;
   const [put] = motions;
-  assert.deepEqual(motions.map(({ kind }) => kind), ['correction', 'entered']);
+  assert.deepEqual(
+    motions.map(({ kind }) => kind),
+    ['correction', 'entered'],
+  );
   const place = { sequence: 1, ...QUITO, reason: 'not-in-the-world' };
   assert.deepEqual(put?.kind === 'correction' && put.correction, place);
   const enters = gateway.frames.filter(({ call }) => call === 'position.enter');
-  assert.deepEqual(enters.map(({ args }) => args), [QUITO, NORTH, QUITO]);
+  assert.deepEqual(
+    enters.map(({ args }) => args),
+    [QUITO, NORTH, QUITO],
+  );
 });
 
 test('after a break he asks to be let in until a region decides', async (context) => {

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { parse } from 'yaml';
 
 import { parseTopology } from '../../src/services/topology/topology.ts';
-import type { WorldView } from '../../src/wire/world-view.ts';
+import type { WorldView } from '../../src/wire/status/world-view.ts';
 import { openMachines, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { Pods } from '../support/pods.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { fileURLToPath } from 'node:url';
 import test, { type TestContext } from 'node:test';
 import type { WebSocket } from 'ws';
-import { openSecrets } from '../../src/adapters/node/secrets.ts';
+import { openSecrets } from '../../src/adapters/node/keys/secrets.ts';
 import { issueToken } from '../../src/services/gateway/token.ts';
 import { compilePlayers, garbageOf, operatorOf, play, type Played, serveSockets } from '../support/csharp-players.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

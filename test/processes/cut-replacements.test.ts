@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { claimDataFolder } from '../../src/adapters/node/data-folder.ts';
+import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { claimWorld } from '../../src/host/claim.ts';
 import { adoptReplaced, findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';

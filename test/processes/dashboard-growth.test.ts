@@ -5,7 +5,7 @@ import test from 'node:test';
 import type { Page } from 'playwright-core';
 
 import { CrowdMap } from '../../src/dashboard/crowd-map.ts';
-import { CROWD, decodeCrowd } from '../../src/wire/watch.ts';
+import { CROWD, decodeCrowd } from '../../src/wire/page/watch.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { untilNight } from '../support/nightly.ts';
 import { addressOf } from '../support/page-player.ts';

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { claimDataFolder } from '../../src/adapters/node/data-folder.ts';
+import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 
@@ -31,18 +31,16 @@ function refused(attempt: () => unknown, sentence: RegExp): void {
 
 /** Another process that holds the folder until it is killed. */
 async function holder(folder: string): Promise<{ pid: number; kill(): Promise<void> }> {
-  const module = import.meta.resolve('../../src/adapters/node/data-folder.ts');
+  const module = import.meta.resolve('../../src/adapters/node/files/data-folder.ts');
   const script = `
     import { claimDataFolder } from ${JSON.stringify(module)};
     claimDataFolder({ folder: ${JSON.stringify(folder)}, world: 'earth', node: 3 });
     process.stdout.write('held');
     setInterval(() => undefined, 1000);
   `;
-  const child = spawn(
-    process.execPath,
-    ['--conditions=bm-source', '--input-type=module', '-e', script],
-    { stdio: ['ignore', 'pipe', 'inherit'] },
-  );
+  const child = spawn(process.execPath, ['--conditions=bm-source', '--input-type=module', '-e', script], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const closed = new Promise<void>((resolve) => child.once('close', () => resolve()));
   await new Promise((held) => child.stdout.once('data', held));
   return {

@@ -10,8 +10,8 @@ import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { WorldDescription } from '../../src/wire/world-description.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import type { WorldDescription } from '../../src/wire/calls/world-description.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { clientTypes } from '../support/client-types.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 

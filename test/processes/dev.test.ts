@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { checkTypes, SavedFiles } from '../../src/adapters/node/studio-project.ts';
+import { checkTypes, SavedFiles } from '../../src/adapters/node/code/studio-project.ts';
 import { connect } from '../../src/client/index.ts';
 import type { News } from '../../src/dev/development.ts';
 import { feature, t as type, table, world } from '../../src/index.ts';

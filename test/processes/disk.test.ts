@@ -4,8 +4,8 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { DISK_FAILURE_EXIT, openDisk } from '../../src/adapters/node/disk.ts';
-import { openUnsynced } from '../../src/adapters/node/unsynced-disk.ts';
+import { DISK_FAILURE_EXIT, openDisk } from '../../src/adapters/node/files/disk.ts';
+import { openUnsynced } from '../../src/adapters/node/files/unsynced-disk.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { testDiskContract } from '../support/disk-contract.ts';
 import { entryOf, SEGMENT_BYTES } from '../support/journal-entries.ts';
@@ -51,23 +51,27 @@ test('a failure is told in one sentence with the file and the cause, and nothing
   assert.match(sentences[0] ?? '', /^can't publish .*a\.bin \(EISDIR.*\): the node ends/);
 });
 
-test('a process whose disk is full says so and exits with the code for it', {
-  skip: !fs.existsSync('/dev/full') && 'this machine has no disk that is always full',
-}, () => {
-  const folder = newFolder();
-  fs.symlinkSync('/dev/full', join(folder, 'full.log'));
-  const script = `
-    import { openDisk } from ${JSON.stringify(import.meta.resolve('../../src/adapters/node/disk.ts'))};
+test(
+  'a process whose disk is full says so and exits with the code for it',
+  {
+    skip: !fs.existsSync('/dev/full') && 'this machine has no disk that is always full',
+  },
+  () => {
+    const folder = newFolder();
+    fs.symlinkSync('/dev/full', join(folder, 'full.log'));
+    const script = `
+    import { openDisk } from ${JSON.stringify(import.meta.resolve('../../src/adapters/node/files/disk.ts'))};
     openDisk(${JSON.stringify(folder)}).open('full.log', 1).write(new Uint8Array(9), 0);
     process.stdout.write('still alive');
   `;
-  const child = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
-    encoding: 'utf8',
-  });
-  assert.equal(child.status, DISK_FAILURE_EXIT);
-  assert.equal(child.stdout, '');
-  assert.match(child.stderr, /^can't write .*full\.log \(ENOSPC.*make room on the disk/);
-});
+    const child = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
+      encoding: 'utf8',
+    });
+    assert.equal(child.status, DISK_FAILURE_EXIT);
+    assert.equal(child.stdout, '');
+    assert.match(child.stderr, /^can't write .*full\.log \(ENOSPC.*make room on the disk/);
+  },
+);
 
 /** Runs the writer until it has called `lines` flushes durable, kills it, and gives the last one. */
 async function writeUntilKilled(folder: string, lines: number): Promise<number> {

@@ -4,7 +4,7 @@ import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { distanceMm } from '../../src/base/earth.ts';
 import { ahead } from '../../src/crowd/great-circle.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { type Gateway, GATEWAYS, player } from '../support/players.ts';
@@ -37,13 +37,17 @@ const WALKS: readonly Walk[] = [
   { name: 'Antarctica', from: degrees(-89.9, 60), gateway: 'na-east', regions: ['eu', 'asia'] },
 ];
 
-test('players walk over every edge, the antimeridian and near a pole, each on one link', { skip: untilNight }, async (t) => {
-  const basePort = await freeBasePort();
-  const world = up(t, folderOf(t), '--port', `${basePort}`);
-  await until(world, allUp);
-  await Promise.all(WALKS.map((walk, place) => cross(t, { walk, place, basePort })));
-  assert.equal(await end(world, 'SIGTERM'), 0);
-});
+test(
+  'players walk over every edge, the antimeridian and near a pole, each on one link',
+  { skip: untilNight },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const world = up(t, folderOf(t), '--port', `${basePort}`);
+    await until(world, allUp);
+    await Promise.all(WALKS.map((walk, place) => cross(t, { walk, place, basePort })));
+    assert.equal(await end(world, 'SIGTERM'), 0);
+  },
+);
 
 async function cross(
   t: TestContext,

@@ -9,7 +9,7 @@ import { connect, createServer } from 'node:tls';
 import { openRedisCache } from '../../src/adapters/cache/redis.ts';
 import { Etcd } from '../../src/adapters/log/etcd.ts';
 import { openKafkaStreams } from '../../src/adapters/streams/kafka.ts';
-import { engineTls, watchTlsFiles } from '../../src/adapters/node/engine-tls.ts';
+import { engineTls, watchTlsFiles } from '../../src/adapters/node/keys/engine-tls.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { issue, type Issued } from '../../src/adapters/pki/authority.ts';
 import { enginesOf } from '../../src/cli/engines.ts';
@@ -27,8 +27,11 @@ test('files for TLS that are of no use are refused before a world remembers them
   const [mine, other] = [await authority(), await authority()];
   const [cert, key] = [put('own.crt', mine.certificate), put('own.key', mine.key)];
   const open = put('open.key', mine.key, 0o644);
-  const at = (files: Readonly<Record<string, string>>): string => `cache=rediss://:secret@localhost?${new URLSearchParams(files)}`;
-  assert.deepEqual(enginesOf([at({ ca: cert, cert, key })]), { cache: at({ ca: cert, cert, key }).slice('cache='.length) });
+  const at = (files: Readonly<Record<string, string>>): string =>
+    `cache=rediss://:secret@localhost?${new URLSearchParams(files)}`;
+  assert.deepEqual(enginesOf([at({ ca: cert, cert, key })]), {
+    cache: at({ ca: cert, cert, key }).slice('cache='.length),
+  });
   for (const [word, sentence] of [
     [at({ ca: join(folder, 'none') }), "is missing: an engine's address names it"],
     [at({ ca: folder }), "can't be read (EISDIR)"],
@@ -40,11 +43,14 @@ test('files for TLS that are of no use are refused before a world remembers them
     ['cache=rediss://secret@localhost', 'must have a user and a password'],
     ['redis://:secret@localhost', 'An engine is named as DOOR=ADDRESS'],
   ] as const) {
-    assert.throws(() => enginesOf([word]), (cause) => {
-      assert.ok(cause instanceof StartError);
-      assert.ok(cause.message.includes(sentence), cause.message);
-      return !cause.message.includes('secret');
-    });
+    assert.throws(
+      () => enginesOf([word]),
+      (cause) => {
+        assert.ok(cause instanceof StartError);
+        assert.ok(cause.message.includes(sentence), cause.message);
+        return !cause.message.includes('secret');
+      },
+    );
   }
 });
 
@@ -69,7 +75,10 @@ test('of a faulty renewal the file is named, and the engine is called with the f
   assert.deepEqual({ ...tls }, former);
   assert.match(trouble() ?? '', /own\.crt has a key that is too short for TLS/);
   put(other.certificate, other);
-  assert.deepEqual({ ...tls }, { rejectUnauthorized: true, ca: other.certificate, cert: other.certificate, key: other.key });
+  assert.deepEqual(
+    { ...tls },
+    { rejectUnauthorized: true, ca: other.certificate, cert: other.certificate, key: other.key },
+  );
   assert.match(trouble() ?? '', /own\.crt, which an engine's address names, ends on 20/);
 });
 
@@ -98,7 +107,8 @@ test('a node that starts with faulty files believes no engine, and the right fil
 
 test('a program that opens an engine by files of no use is refused at once, as before', async (t) => {
   const folder = folderOf(t);
-  const address = (scheme: string): string => `${scheme}://localhost:1?${new URLSearchParams({ ca: join(folder, 'none') })}`;
+  const address = (scheme: string): string =>
+    `${scheme}://localhost:1?${new URLSearchParams({ ca: join(folder, 'none') })}`;
   await assert.rejects(openRedisCache(address('rediss'), 'a world'), StartError);
   await assert.rejects(openKafkaStreams(address('kafka+ssl'), 'a world'), StartError);
   assert.throws(() => new Etcd(address('etcds')), StartError);

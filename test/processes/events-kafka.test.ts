@@ -1,15 +1,23 @@
 // Events between regions over real Kafka brokers, one of which is killed.
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { AclOperations, AclPermissionTypes, Admin, Consumer, ResourcePatternTypes, ResourceTypes, stringDeserializers } from '@platformatic/kafka';
+import {
+  AclOperations,
+  AclPermissionTypes,
+  Admin,
+  Consumer,
+  ResourcePatternTypes,
+  ResourceTypes,
+  stringDeserializers,
+} from '@platformatic/kafka';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { kafka } from '../../src/adapters/servers/kafka.ts';
 import { openKafkaStreams } from '../../src/adapters/streams/kafka.ts';
 import type { StateMachine } from '../../src/protocols/state-machine.ts';
 import type { Clock, Events } from '../../src/runtime/ports.ts';
 import { StreamEvents } from '../../src/services/events/stream-events.ts';
-import { deliverEvents } from '../../src/wire/events.ts';
-import { serviceCommand, serviceValue } from '../../src/wire/command.ts';
+import { deliverEvents } from '../../src/wire/events/events.ts';
+import { serviceCommand, serviceValue } from '../../src/wire/calls/command.ts';
 import { withEngine } from '../support/engines.ts';
 import { type EventsBench, testEventsContract } from '../support/events-contract.ts';
 import { type SecuredClient, testTlsContract } from '../support/tls-contract.ts';
@@ -104,34 +112,43 @@ await withEngine(kafka, (started) => {
       const [known, unknown] = [await openClient(right), await openClient(right.replace('studio:', 'studio:not-'))];
       t.after(() => Promise.all([known, unknown].map((each) => each.close())));
       await waitUntil(`it lets in by ${mechanism}`, async () => (await known.why()) === undefined);
-      await waitUntil('the wrong one is told', async () => (await unknown.why())?.includes('does not know this user with this password'));
+      await waitUntil('the wrong one is told', async () =>
+        (await unknown.why())?.includes('does not know this user with this password'),
+      );
     }
   });
 
   test('a user who may write to a topic, and not see how it is set up, is served; one without a topic is told what to do', async (t) => {
-    const admin = new Admin({ clientId: 'an-operator', bootstrapBrokers: started.address.replace('kafka://', '').split(',') });
+    const admin = new Admin({
+      clientId: 'an-operator',
+      bootstrapBrokers: started.address.replace('kafka://', '').split(','),
+    });
     t.after(() => admin.close());
     const streams = await openKafkaStreams(started.secured, 'guarded');
     t.after(() => streams.close());
     const record = { key: 'a', value: { v: 1 }, body: new Uint8Array([7]) };
     const allow = (resourceName: string, operation: keyof typeof AclOperations, who = 'studio'): Promise<void> =>
       admin.createAcls({
-        creations: [{
-          resourceType: resourceName === 'kafka-cluster' ? ResourceTypes.CLUSTER : ResourceTypes.TOPIC,
-          resourceName,
-          resourcePatternType: ResourcePatternTypes.LITERAL,
-          principal: `User:${who}`,
-          host: '*',
-          operation: AclOperations[operation],
-          permissionType: AclPermissionTypes.ALLOW,
-        }],
+        creations: [
+          {
+            resourceType: resourceName === 'kafka-cluster' ? ResourceTypes.CLUSTER : ResourceTypes.TOPIC,
+            resourceName,
+            resourcePatternType: ResourcePatternTypes.LITERAL,
+            principal: `User:${who}`,
+            host: '*',
+            operation: AclOperations[operation],
+            permissionType: AclPermissionTypes.ALLOW,
+          },
+        ],
       });
     // Where somebody may do something, nobody else may.
     await allow('kafka-cluster', 'CREATE', 'an-operator');
     await allow('guarded.eu', 'READ');
     await waitUntil('it is told what to do', async () => {
       const answer = await streams.append('eu', [record]);
-      return answer.kind !== 'done' && answer.why.includes('may not create it: create it with one partition, 3 replicas');
+      return (
+        answer.kind !== 'done' && answer.why.includes('may not create it: create it with one partition, 3 replicas')
+      );
     });
     await admin.createTopics({ topics: ['guarded.eu'], partitions: 1, replicas: 3 });
     await allow('guarded.eu', 'WRITE');
@@ -143,14 +160,23 @@ await withEngine(kafka, (started) => {
     const streams = await openKafkaStreams(started.secured, 'secured');
     t.after(() => streams.close());
     const body = new Uint8Array([7]);
-    await waitUntil('a record is there', async () => (await streams.append('eu', [{ key: 'a', value: { v: 1 }, body }])).kind === 'done' || undefined);
-    await Promise.all(Array.from({ length: 10 }, async (_, moment) => {
-      const reader = streams.follow(`reader-${moment}`, ['eu'], async () => {});
-      for (let asked = 0; asked < moment; asked++) await streams.taken('reader', 'eu');
-      await reader.stop();
-    }));
+    await waitUntil(
+      'a record is there',
+      async () => (await streams.append('eu', [{ key: 'a', value: { v: 1 }, body }])).kind === 'done' || undefined,
+    );
+    await Promise.all(
+      Array.from({ length: 10 }, async (_, moment) => {
+        const reader = streams.follow(`reader-${moment}`, ['eu'], async () => {});
+        for (let asked = 0; asked < moment; asked++) await streams.taken('reader', 'eu');
+        await reader.stop();
+      }),
+    );
     const read: unknown[] = [];
-    const reader = streams.follow('the-last', ['eu'], async (stream, bodies) => void read.push(stream, ...bodies.map((each) => each[0])));
+    const reader = streams.follow(
+      'the-last',
+      ['eu'],
+      async (stream, bodies) => void read.push(stream, ...bodies.map((each) => each[0])),
+    );
     t.after(() => reader.stop());
     await waitUntil('it is read', async () => read.length > 0);
     assert.deepEqual(read.slice(0, 2), ['eu', 7]);
@@ -158,9 +184,16 @@ await withEngine(kafka, (started) => {
 
   test('another program reads the events of a region in order, though a broker was killed', async () => {
     const streams = await openKafkaStreams(started.address, 'world');
-    const record = (number: number) => ({ key: `player/${number}`, value: { v: 1, number }, body: new Uint8Array([number]) });
+    const record = (number: number) => ({
+      key: `player/${number}`,
+      value: { v: 1, number },
+      body: new Uint8Array([number]),
+    });
     const append = (number: number): Promise<true> =>
-      waitUntil(`record ${number} is there`, async () => (await streams.append('eu', [record(number)])).kind === 'done' || undefined);
+      waitUntil(
+        `record ${number} is there`,
+        async () => (await streams.append('eu', [record(number)])).kind === 'done' || undefined,
+      );
     for (const number of [1, 2, 3]) await append(number);
     assert.equal(streams.trouble, undefined);
     await started.crash(0);

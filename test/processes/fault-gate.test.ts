@@ -1,11 +1,11 @@
 // The gate on the links between nodes, over real sockets: what an operator's faults do to frames.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { FaultGate } from '../../src/adapters/node/fault-gate.ts';
-import { openPeers } from '../../src/adapters/node/peers.ts';
+import { FaultGate } from '../../src/adapters/node/peers/fault-gate.ts';
+import { openPeers } from '../../src/adapters/node/peers/peers.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Logger, Peers } from '../../src/runtime/ports.ts';
-import type { LinkFault } from '../../src/wire/link-faults.ts';
+import type { LinkFault } from '../../src/wire/peers/link-faults.ts';
 import { until } from '../support/wait-until.ts';
 
 const HOST = '127.0.0.1';

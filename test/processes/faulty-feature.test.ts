@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { type Client, connect } from '../../src/client/index.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { fragile } from '../support/fragile-feature.ts';

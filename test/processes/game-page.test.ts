@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
-import { openGamePage } from '../../src/adapters/node/game-page.ts';
+import { openGamePage } from '../../src/adapters/node/http/game-page.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 
 const GATEWAY = 'ws://127.0.0.1:7408/v1/ws';
@@ -42,9 +42,15 @@ async function served(t: TestContext, files: Readonly<Record<string, string>>) {
 const INDEX = '<!doctype html><script type="module" src="main.ts"></script>';
 
 test('a page finds the client and the world, and its TypeScript runs as it is saved', async (t) => {
-  const { ask, folder } = await served(t, { 'index.html': INDEX, 'main.ts': "import type a from '../secret.ts';\nlet one: number = 1;" });
+  const { ask, folder } = await served(t, {
+    'index.html': INDEX,
+    'main.ts': "import type a from '../secret.ts';\nlet one: number = 1;",
+  });
   const { body } = await ask('/');
-  assert.match(body, /"bluemarble\/client":"\/bluemarble\/client\/index\.js".*[^]*ws:\/\/127\.0\.0\.1:7408\/v1\/ws[^]*src="main\.ts"/);
+  assert.match(
+    body,
+    /"bluemarble\/client":"\/bluemarble\/client\/index\.js".*[^]*ws:\/\/127\.0\.0\.1:7408\/v1\/ws[^]*src="main\.ts"/,
+  );
   assert.match((await ask('/main.ts')).body, /^\s*let one\s+= 1;$/);
   writeFileSync(join(folder, 'main.ts'), 'let two: number = 2;');
   assert.match((await ask('/main.ts?again')).body, /^let two\s+= 2;$/);
@@ -57,7 +63,14 @@ test('a page finds the client and the world, and its TypeScript runs as it is sa
 test('only the folder of the page is served, and only to browsers on this machine', async (t) => {
   const { ask, folder } = await served(t, { 'index.html': INDEX, '.env': 'KEY=1' });
   symlinkSync(join(folder, '..', 'secret.ts'), join(folder, 'link.ts'));
-  for (const path of ['/../secret.ts', '/%2e%2e/secret.ts', '/link.ts', '/.env', '/gone.ts', '/bluemarble/cli/main.js']) {
+  for (const path of [
+    '/../secret.ts',
+    '/%2e%2e/secret.ts',
+    '/link.ts',
+    '/.env',
+    '/gone.ts',
+    '/bluemarble/cli/main.js',
+  ]) {
     assert.equal((await ask(path)).code, 404, path);
   }
   assert.equal((await ask('/%')).code, 400);
@@ -67,5 +80,8 @@ test('only the folder of the page is served, and only to browsers on this machin
 
 test('a folder without a page is refused before the world starts', async () => {
   const open = openGamePage({ folder: tmpdir(), port: 0, gateways: () => '' });
-  await assert.rejects(open, (cause) => cause instanceof StartError && /There is no index\.html in .*--page/.test(cause.message));
+  await assert.rejects(
+    open,
+    (cause) => cause instanceof StartError && /There is no index\.html in .*--page/.test(cause.message),
+  );
 });

@@ -5,8 +5,8 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { openSecrets, systemEntropy } from '../../src/adapters/node/secrets.ts';
-import { loadWorldKey } from '../../src/adapters/node/world-key.ts';
+import { openSecrets, systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
+import { loadWorldKey } from '../../src/adapters/node/keys/world-key.ts';
 import { connect } from '../../src/client/index.ts';
 import { askRemoteSupervisor } from '../../src/host/machines/far-world.ts';
 import { findWorld } from '../../src/host/world-folder.ts';

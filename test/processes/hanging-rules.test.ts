@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type bossWorld from '../../examples/boss.ts';
 import { connect } from '../../src/client/index.ts';
-import { troublesOf } from '../../src/wire/troubles.ts';
+import { troublesOf } from '../../src/wire/status/troubles.ts';
 import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
 import { loopbackWorld, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -14,7 +14,7 @@ import { allUp, end, folderOf, promote, until, up, type Up, upSmall } from '../s
 import { studioFolder } from '../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 import { isWhole } from '../support/world-on-machines.ts';
-import { holderOf } from '../../src/adapters/node/data-folder.ts';
+import { holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { freeBasePort } from '../support/free-base-port.ts';

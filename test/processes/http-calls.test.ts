@@ -7,11 +7,11 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { openHttp } from '../../src/adapters/node/http.ts';
-import { isPrivate, proxiesAt } from '../../src/adapters/node/http-calls.ts';
-import { PlayersCertificate } from '../../src/adapters/node/players-certificate.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import { isPrivate, proxiesAt } from '../../src/adapters/node/http/http-calls.ts';
+import { PlayersCertificate } from '../../src/adapters/node/keys/players-certificate.ts';
 import { issue } from '../../src/adapters/pki/authority.ts';
-import type { OutsideCall, StaffAnswer } from '../../src/wire/outside-call.ts';
+import type { OutsideCall, StaffAnswer } from '../../src/wire/staff/outside-call.ts';
 import { authority } from '../support/certificates.ts';
 
 const HOST = '127.0.0.1';

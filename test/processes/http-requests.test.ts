@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import test from 'node:test';
 
-import { openHttp } from '../../src/adapters/node/http.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
 
 const HOST = '127.0.0.1';
 const H2C = 'Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABkAAQ\r\n';

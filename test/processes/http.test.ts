@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import { connect } from 'node:net';
 import test, { type TestContext } from 'node:test';
 
-import { type HttpRoutes, openHttp } from '../../src/adapters/node/http.ts';
+import { type HttpRoutes, openHttp } from '../../src/adapters/node/http/http.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import type { Logger } from '../../src/runtime/ports.ts';
 
@@ -56,10 +56,14 @@ test('a port for players alone shows nothing that only operators need', async (t
   const routes = { ...fine, calls: () => '{}' };
   const http = await openHttp({ host: HOST, port: 0, logger: quiet, routes, isPublic: true });
   t.after(() => http.close());
-  for (const path of ['/healthz', '/readyz', '/v1/calls']) assert.equal((await ask(http.port, 'GET', path)).status, 200, path);
+  for (const path of ['/healthz', '/readyz', '/v1/calls'])
+    assert.equal((await ask(http.port, 'GET', path)).status, 200, path);
   for (const path of ['/v1/status', '/v1/audit', '/metrics']) {
     const { status, body } = await ask(http.port, 'GET', path);
-    assert.deepEqual([status, JSON.parse(body)], [404, { error: 'no such path: there are /healthz, /readyz, /v1/calls' }]);
+    assert.deepEqual(
+      [status, JSON.parse(body)],
+      [404, { error: 'no such path: there are /healthz, /readyz, /v1/calls' }],
+    );
   }
 });
 

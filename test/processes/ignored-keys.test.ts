@@ -10,7 +10,7 @@ import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { makeCertificates } from '../../src/host/machines/certs.ts';
 import { publishWorld } from '../../src/host/world-folder.ts';
 import { smallTopology } from '../support/small-topology.ts';
-import { writeText } from '../../src/adapters/node/drill-files.ts';
+import { writeText } from '../../src/adapters/node/files/drill-files.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const needsGit = { skip: spawnSync('git', ['--version']).status !== 0 && 'there is no git here' };

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import test from 'node:test';
-import { openHttp } from '../../src/adapters/node/http.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
 import type { Random } from '../../src/base/random.ts';
 import { forSupervisors, routesOf } from '../../src/host/ask-node.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { askControl } from '../../src/adapters/node/control.ts';
+import { askControl } from '../../src/adapters/node/processes/control.ts';
 import { openTerminal } from '../../src/adapters/node/terminal.ts';
 import { readContents } from '../../src/host/backup/contents.ts';
 import { takeBackup } from '../../src/host/backup/take.ts';

@@ -10,8 +10,8 @@ import {
   packKept,
   renameKeptSources,
   unpackKept,
-} from '../../src/adapters/node/kept-module.ts';
-import { loadModule } from '../../src/adapters/node/module-file.ts';
+} from '../../src/adapters/node/code/kept-module.ts';
+import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { sourcesOf } from '../released/archive.ts';
 
 const FEATURE = new URL('../../src/base/errors.ts', import.meta.url).href;

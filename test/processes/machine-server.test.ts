@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import test, { type TestContext } from 'node:test';
 
-import { Certificates, OPERATOR } from '../../src/adapters/node/certificates.ts';
-import { MachineCaller, openMachineServer } from '../../src/adapters/node/machine-server.ts';
+import { Certificates, OPERATOR } from '../../src/adapters/node/keys/certificates.ts';
+import { MachineCaller, openMachineServer } from '../../src/adapters/node/http/machine-server.ts';
 import type { Issued } from '../../src/adapters/pki/authority.ts';
 import { authority, certify } from '../support/certificates.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

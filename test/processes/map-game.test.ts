@@ -7,7 +7,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Page } from 'playwright-core';
-import { openGamePage } from '../../src/adapters/node/game-page.ts';
+import { openGamePage } from '../../src/adapters/node/http/game-page.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { followMapGame } from '../support/map-game.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -4,7 +4,7 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 
-import { readAuditLog } from '../../src/adapters/node/audit-log-file.ts';
+import { readAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { type Computer, loopbackWorld, whyNoLoopbackMachines as skip } from '../support/loopback-machines.ts';
 import { valueOf } from '../support/players.ts';

@@ -13,7 +13,7 @@ import { StartError } from '../../src/adapters/node/start-error.ts';
 import type { Client, OwnCalls } from '../../src/client/index.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { NodeAudit } from '../../src/wire/status.ts';
+import type { NodeAudit } from '../../src/wire/status/status.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { WebSocket } from 'ws';
-import { loadPage, openPageServer, PAGES_MAX } from '../../src/adapters/node/page-server.ts';
+import { loadPage, openPageServer, PAGES_MAX } from '../../src/adapters/node/http/page-server.ts';
 import type { PlayerListener } from '../../src/runtime/ports.ts';
-import { FROM_PAGE_BYTES_MAX } from '../../src/wire/watch.ts';
+import { FROM_PAGE_BYTES_MAX } from '../../src/wire/page/watch.ts';
 
 const KEY = 'the-key-of-the-operator';
 

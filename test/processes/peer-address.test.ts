@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { networkInterfaces } from 'node:os';
 import test, { type TestContext } from 'node:test';
 
-import { addressTowards, obstacleTo } from '../../src/adapters/node/peer-handshake.ts';
-import { openPeers } from '../../src/adapters/node/peers.ts';
+import { addressTowards, obstacleTo } from '../../src/adapters/node/peers/peer-handshake.ts';
+import { openPeers } from '../../src/adapters/node/peers/peers.ts';
 import { nodeId } from '../../src/base/id.ts';
 import type { Peers } from '../../src/runtime/ports.ts';
 import { waitUntil } from '../support/wait-until.ts';

@@ -5,14 +5,14 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
 
-import { Handshake } from '../../src/adapters/node/peer-handshake.ts';
-import { QUEUE_BYTES_MAX } from '../../src/adapters/node/peer-link.ts';
-import { type OpenedPeers, openPeers, type PeerFolders } from '../../src/adapters/node/peers.ts';
+import { Handshake } from '../../src/adapters/node/peers/peer-handshake.ts';
+import { QUEUE_BYTES_MAX } from '../../src/adapters/node/peers/peer-link.ts';
+import { type OpenedPeers, openPeers, type PeerFolders } from '../../src/adapters/node/peers/peers.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Logger } from '../../src/runtime/ports.ts';
 import { OnDemandLinks, UNUSED_MS } from '../../src/services/links/on-demand-links.ts';
-import { encodeFrames } from '../../src/wire/frame.ts';
+import { encodeFrames } from '../../src/wire/peers/frame.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { until } from '../support/wait-until.ts';
 
@@ -332,7 +332,7 @@ test('frames for a node that takes none are dropped at the limit, and the link s
 
 /** Node 2 in a process of its own, with a link to the given port. */
 function secondNode(t: TestContext, port: number): ReturnType<typeof spawn> {
-  const module = JSON.stringify(import.meta.resolve('../../src/adapters/node/peers.ts'));
+  const module = JSON.stringify(import.meta.resolve('../../src/adapters/node/peers/peers.ts'));
   const program = `
     const { openPeers } = await import(${module});
     const peers = await openPeers({

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import test from 'node:test';
 import { WebSocket } from 'ws';
-import { openHttp } from '../../src/adapters/node/http.ts';
-import { proxiesAt } from '../../src/adapters/node/http-calls.ts';
-import { playerAddress } from '../../src/adapters/node/player-address.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import { proxiesAt } from '../../src/adapters/node/http/http-calls.ts';
+import { playerAddress } from '../../src/adapters/node/http/player-address.ts';
 
 const proxies = proxiesAt(['10.1.0.0/16', '192.0.2.9']);
 const PLAYER = '203.0.113.7';

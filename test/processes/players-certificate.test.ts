@@ -10,8 +10,8 @@ import { connect as connectTls } from 'node:tls';
 
 import { WebSocket } from 'ws';
 
-import { openHttp } from '../../src/adapters/node/http.ts';
-import { PlayersCertificate } from '../../src/adapters/node/players-certificate.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import { PlayersCertificate } from '../../src/adapters/node/keys/players-certificate.ts';
 import { issue, type Issued } from '../../src/adapters/pki/authority.ts';
 import type { PlayerListener } from '../../src/runtime/ports.ts';
 import { authority, weakCertificate } from '../support/certificates.ts';
@@ -19,7 +19,13 @@ import { authority, weakCertificate } from '../support/certificates.ts';
 const NAME = 'play.example.org';
 const HOST = '127.0.0.1';
 const quiet = { log: () => undefined };
-const routes = { health: () => true, ready: () => true, status: () => ({ node: 7 }), metrics: () => '', audit: () => ({}) };
+const routes = {
+  health: () => true,
+  ready: () => true,
+  status: () => ({ node: 7 }),
+  metrics: () => '',
+  audit: () => ({}),
+};
 const echo: PlayerListener = {
   opened: () => undefined,
   text: (link, said) => void link.sendText(`heard ${said}`),
@@ -103,10 +109,18 @@ test('of a faulty renewal the file is named, and the next player is shown the fo
   const cut = upper.slice(0, upper.length / 2);
   const weak = await weakCertificate();
   const faults: readonly (readonly [string, Issued, RegExp])[] = [
-    ['no line end between upper certificates', { ...good, certificate: good.certificate + upper.trimEnd() + upper }, /put a line end before "-----BEGIN CERTIFICATE-----" in line \d+; the previous one stays in use until it ends on 20/],
+    [
+      'no line end between upper certificates',
+      { ...good, certificate: good.certificate + upper.trimEnd() + upper },
+      /put a line end before "-----BEGIN CERTIFICATE-----" in line \d+; the previous one stays in use until it ends on 20/,
+    ],
     ['a chain that is cut off', { ...good, certificate: good.certificate + cut }, /begins in line \d+ is cut off/],
     ['a key of 1024 bits', weak, /has a key that is too short for TLS/],
-    ['a weak upper certificate', { ...good, certificate: good.certificate + weak.certificate }, /upper certificate whose key is too short/],
+    [
+      'a weak upper certificate',
+      { ...good, certificate: good.certificate + weak.certificate },
+      /upper certificate whose key is too short/,
+    ],
     ['another key', { ...good, key: weak.key }, /does not belong to the key in .*players\.key/],
     ['an empty file', { ...good, certificate: '' }, /has no certificate in it/],
     ['one that has ended', await issue(by, { title: NAME, dnsName: NAME, days: 0 }), /ended on 20.*: renew it/],
@@ -130,9 +144,15 @@ test('a node that starts with a faulty certificate serves by ws, and by wss once
   const begun = await begin(t, (folder) => write(folder, weak));
   assert.equal(await say(`ws://${HOST}:${begun.port}/v1/ws`, {}), 'heard hello');
   await assert.rejects(say(`wss://${HOST}:${begun.port}/v1/ws`, { rejectUnauthorized: false }));
-  assert.match(begun.trouble() ?? '', /players\.crt has a key that is too short.*; until then, players can't connect to this node by wss/);
+  assert.match(
+    begun.trouble() ?? '',
+    /players\.crt has a key that is too short.*; until then, players can't connect to this node by wss/,
+  );
   await put(begun.by, begun.folder);
-  assert.equal(await say(`wss://${HOST}:${begun.port}/v1/ws`, { ca: begun.by.certificate, servername: NAME }), 'heard hello');
+  assert.equal(
+    await say(`wss://${HOST}:${begun.port}/v1/ws`, { ca: begun.by.certificate, servername: NAME }),
+    'heard hello',
+  );
   chmodSync(join(begun.folder, 'certs', 'players.key'), 0o644);
   assert.match(begun.trouble() ?? '', /Other users can read .*players\.key/);
 });

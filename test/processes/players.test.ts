@@ -8,8 +8,8 @@ import { runInNewContext } from 'node:vm';
 
 import { WebSocket } from 'ws';
 
-import { openHttp } from '../../src/adapters/node/http.ts';
-import type { PlayerLimits } from '../../src/adapters/node/players.ts';
+import { openHttp } from '../../src/adapters/node/http/http.ts';
+import type { PlayerLimits } from '../../src/adapters/node/http/players.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
 import { until } from '../support/wait-until.ts';
 

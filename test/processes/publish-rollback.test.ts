@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
-import { systemEntropy as entropy } from '../../src/adapters/node/secrets.ts';
+import { systemEntropy as entropy } from '../../src/adapters/node/keys/secrets.ts';
 import { mapChanges } from '../../src/host/code/map-changes.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';

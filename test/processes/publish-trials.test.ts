@@ -4,7 +4,7 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync, symlinkSync, wri
 import { join } from 'node:path';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { checkTypes } from '../../src/adapters/node/studio-project.ts';
+import { checkTypes } from '../../src/adapters/node/code/studio-project.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
 import { tryChange } from '../../src/host/publish/change-trial.ts';
 import { findWorld } from '../../src/host/world-folder.ts';

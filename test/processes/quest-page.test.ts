@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Page } from 'playwright-core';
-import { openGamePage } from '../../src/adapters/node/game-page.ts';
+import { openGamePage } from '../../src/adapters/node/http/game-page.ts';
 import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { Client } from '../../src/client/index.ts';
 import type { GroupView, WorldView } from '../../src/host/status/view.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { player, valueOf } from '../support/players.ts';

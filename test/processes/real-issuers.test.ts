@@ -4,7 +4,7 @@ import { hash } from 'node:crypto';
 import test, { type TestContext } from 'node:test';
 import { openIssuers } from '../../src/adapters/issuers/open-issuers.ts';
 import { done, type Outcome } from '../../src/base/errors.ts';
-import { type IssuerLogIn, readLogIns } from '../../src/wire/log-ins.ts';
+import { type IssuerLogIn, readLogIns } from '../../src/wire/accounts/log-ins.ts';
 import { CLIENT, CONSUMERS, type Like, TestIssuer } from '../support/issuer.ts';
 
 const digest = (text: string): string => hash('sha256', text, 'base64url');

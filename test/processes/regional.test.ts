@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ArgsOf, CallOptions, Client, PlayCall, ValueOf } from '../../src/client/index.ts';
-import type { ChatMessage, Job } from '../../src/wire/regional-calls.ts';
+import type { ChatMessage, Job } from '../../src/wire/calls/regional-calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { GATEWAYS, player, valueOf } from '../support/players.ts';
@@ -25,11 +25,7 @@ class Player {
     this.region = region;
   }
 
-  async ask<Name extends PlayCall>(
-    name: Name,
-    args: ArgsOf<Name>,
-    options: CallOptions = {},
-  ): Promise<ValueOf<Name>> {
+  async ask<Name extends PlayCall>(name: Name, args: ArgsOf<Name>, options: CallOptions = {}): Promise<ValueOf<Name>> {
     return valueOf(await this.client.call(name, args, options));
   }
 
@@ -67,40 +63,50 @@ async function killAndRestart(world: Up, meanwhile: () => Promise<void>): Promis
   await order(world, { kind: 'restart', nodes: [KILLED] });
 }
 
-test('nothing acknowledged is lost or doubled when the primary of a region is killed', { skip: untilNight }, async (t) => {
-  const basePort = await freeBasePort();
-  const world = up(t, folderOf(t), '--json', '--port', `${basePort}`);
-  await until(world, allUp);
-  const ada = new Player(await player(t, { name: 'ada', ports: [basePort + GATEWAYS.eu] }), KILLED);
-  const bob = new Player(await player(t, { name: 'bob', ports: [basePort + GATEWAYS.asia] }), 'asia');
-  await ada.ask('holdings.open', null);
-  await ada.say('ada 1');
-  await bob.say('bob 1');
-  await ada.make('wood', 'plank');
-  await ada.make('stone', 'brick');
-  const { items } = await ada.ask('holdings.mine', null);
-  const item = items.find(({ kind }) => kind === 'compass')?.id ?? assert.fail();
+test(
+  'nothing acknowledged is lost or doubled when the primary of a region is killed',
+  { skip: untilNight },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const world = up(t, folderOf(t), '--json', '--port', `${basePort}`);
+    await until(world, allUp);
+    const ada = new Player(await player(t, { name: 'ada', ports: [basePort + GATEWAYS.eu] }), KILLED);
+    const bob = new Player(await player(t, { name: 'bob', ports: [basePort + GATEWAYS.asia] }), 'asia');
+    await ada.ask('holdings.open', null);
+    await ada.say('ada 1');
+    await bob.say('bob 1');
+    await ada.make('wood', 'plank');
+    await ada.make('stone', 'brick');
+    const { items } = await ada.ask('holdings.mine', null);
+    const item = items.find(({ kind }) => kind === 'compass')?.id ?? assert.fail();
 
-  const started = await ada.ask('crafting.start', { recipe: 'sextant', item }, { region: KILLED });
-  await killAndRestart(world, () => bob.say('bob 2'));
-  await ada.say('ada 2');
-  const { finishesAtMs } = await ada.until(started.job, 'working');
-  await sleep(Math.max(0, finishesAtMs - Date.now()) + SAY_EVERY_MS);
-  await ada.ask('crafting.collect', { job: started.job }, { region: KILLED });
-  await killAndRestart(world, () => bob.say('bob 3'));
-  await ada.say('ada 3');
-  const { made } = await ada.until(started.job, 'made');
+    const started = await ada.ask('crafting.start', { recipe: 'sextant', item }, { region: KILLED });
+    await killAndRestart(world, () => bob.say('bob 2'));
+    await ada.say('ada 2');
+    const { finishesAtMs } = await ada.until(started.job, 'working');
+    await sleep(Math.max(0, finishesAtMs - Date.now()) + SAY_EVERY_MS);
+    await ada.ask('crafting.collect', { job: started.job }, { region: KILLED });
+    await killAndRestart(world, () => bob.say('bob 3'));
+    await ada.say('ada 3');
+    const { made } = await ada.until(started.job, 'made');
 
-  const after = (await ada.ask('holdings.mine', null)).items;
-  assert.deepEqual(after.map(({ kind }) => kind), ['lantern', 'rope', 'sextant']);
-  assert.equal(after.at(-1)?.id, made);
-  await sameHistories(ada, bob);
-  await until(world, allUp);
-  assert.equal(await end(world, 'SIGTERM'), 0);
-  const report = await reportOf(world);
-  assert.deepEqual(report.invariants.filter(({ held }) => !held), []);
-  assert.deepEqual(report.items, { expected: 3, counted: 3, setAside: 0 });
-});
+    const after = (await ada.ask('holdings.mine', null)).items;
+    assert.deepEqual(
+      after.map(({ kind }) => kind),
+      ['lantern', 'rope', 'sextant'],
+    );
+    assert.equal(after.at(-1)?.id, made);
+    await sameHistories(ada, bob);
+    await until(world, allUp);
+    assert.equal(await end(world, 'SIGTERM'), 0);
+    const report = await reportOf(world);
+    assert.deepEqual(
+      report.invariants.filter(({ held }) => !held),
+      [],
+    );
+    assert.deepEqual(report.items, { expected: 3, counted: 3, setAside: 0 });
+  },
+);
 
 /** Both regions show the same in the end: all that was acknowledged, each speaker's in his order. */
 async function sameHistories(ada: Player, bob: Player): Promise<void> {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { rehearseChange } from '../../src/dev/rehearsal.ts';
 import { changeInPlace } from '../../src/host/publish/publishing.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { WorldView } from '../../src/host/status/view.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { NodeAudit } from '../../src/wire/status.ts';
+import type { NodeAudit } from '../../src/wire/status/status.ts';
 import { unpack, WORLDS } from '../released/archive.ts';
 import { fieldsOf } from '../released/fields.ts';
 import { type Asked, PlainPlayer } from '../released/programs/plain-player.ts';

@@ -7,7 +7,7 @@ import test, { type TestContext } from 'node:test';
 import type { Client } from '../../src/client/index.ts';
 import type { RegionView, WorldView } from '../../src/host/status/view.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';

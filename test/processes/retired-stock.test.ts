@@ -11,7 +11,7 @@ import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { ask } from '../../src/host/ask.ts';
 import type { ChangeToTry } from '../../src/host/publish/change-trial.ts';
 import { publishFile } from '../../src/host/publish/publish.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { unpack } from '../released/archive.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
 import { openLogger } from '../../src/adapters/node/log.ts';
-import { openSecrets } from '../../src/adapters/node/secrets.ts';
+import { openSecrets } from '../../src/adapters/node/keys/secrets.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
-import { loadOrCreateWorldKey } from '../../src/adapters/node/world-key.ts';
+import { loadOrCreateWorldKey } from '../../src/adapters/node/keys/world-key.ts';
 
 const key: Uint8Array = new Uint8Array(32).fill(7);
 const secrets = openSecrets(key);

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import test from 'node:test';
 import { text } from 'node:stream/consumers';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { player, valueOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
 import { allUp, ask, order, until, upSmall } from '../support/real-world.ts';

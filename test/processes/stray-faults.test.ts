@@ -22,8 +22,8 @@ export const throws = () => JSON.parse('{');`;
 const source = (path: string): string => JSON.stringify(new URL(`../../src/${path}.ts`, import.meta.url));
 
 const ENGINE = `
-import { catchStrayFaults, trackedLogIns } from ${source('adapters/node/stray-faults')};
-import { loadModule } from ${source('adapters/node/module-file')};
+import { catchStrayFaults, trackedLogIns } from ${source('adapters/node/processes/stray-faults')};
+import { loadModule } from ${source('adapters/node/code/module-file')};
 import { withinBudget } from ${source('base/step-budget')};
 const { exports: studio } = await loadModule(import.meta.dirname + '/studio.ts', '');
 const { fetches, timer, late, fine } = trackedLogIns(studio.logIns);

@@ -4,8 +4,8 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { openTap, readTaps } from '../../src/adapters/node/drill-files.ts';
-import { encodeTapped, type Tapped } from '../../src/wire/tap.ts';
+import { openTap, readTaps } from '../../src/adapters/node/files/drill-files.ts';
+import { encodeTapped, type Tapped } from '../../src/wire/status/tap.ts';
 
 function entry(index: number): Tapped {
   return { epoch: 1, index, timeMs: 7, applied: { command: Uint8Array.of(index), reply: Uint8Array.of(9) } };

@@ -4,10 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { readLines } from '../../src/adapters/node/drill-files.ts';
-import { readJson, readTopologyFile } from '../../src/adapters/node/process-files.ts';
-import { readTextFile } from '../../src/adapters/node/text-files.ts';
-import { readPem } from '../../src/adapters/node/tls-files.ts';
+import { readLines } from '../../src/adapters/node/files/drill-files.ts';
+import { readJson, readTopologyFile } from '../../src/adapters/node/files/process-files.ts';
+import { readTextFile } from '../../src/adapters/node/files/text-files.ts';
+import { readPem } from '../../src/adapters/node/keys/tls-files.ts';
 import { erasedIn } from '../../src/host/staff/erasure-list.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'bluemarble-text-'));

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Client } from '../../src/client/index.ts';
-import type { ItemsView } from '../../src/wire/goods.ts';
+import type { ItemsView } from '../../src/wire/economy/goods.ts';
 import { ExploitedWorld, type Found } from '../support/exploited-world.ts';
 import { untilNight } from '../support/nightly.ts';
 import { valueOf } from '../support/players.ts';

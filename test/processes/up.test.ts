@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
-import { whyNotListen } from '../../src/adapters/node/listen.ts';
+import { whyNotListen } from '../../src/adapters/node/http/listen.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
 import { untilNight } from '../support/nightly.ts';
 import { untilGone } from '../support/processes.ts';

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { readLines } from '../../src/adapters/node/drill-files.ts';
+import { readLines } from '../../src/adapters/node/files/drill-files.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { InvalidInputError } from '../../src/base/errors.ts';
 

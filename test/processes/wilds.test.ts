@@ -9,7 +9,7 @@ import { distanceMm } from '../../src/base/earth.ts';
 import { Random } from '../../src/base/random.ts';
 import { connect, type Player, type SeenThing } from '../../src/client/index.ts';
 import { Walker } from '../../src/crowd/walker.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM } from '../support/program.ts';

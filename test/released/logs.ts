@@ -13,7 +13,7 @@ import { digestWith } from '../../src/runtime/applied-state.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { decodeCommand, encodeCommand } from '../../src/wire/command.ts';
+import { decodeCommand, encodeCommand } from '../../src/wire/calls/command.ts';
 import type { FeatureVersions } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { type Files, filesOf } from './archive.ts';
@@ -118,7 +118,8 @@ function answersToGarbled(machine: StateMachine, entries: readonly Entry[]): Log
     let digest = 0;
     const all = Buffer.from(command.args);
     for (let at = 0; at < Math.min(all.length, GARBLED_BYTES_MAX); at++) {
-      const other = (byte: number): Buffer => Buffer.concat([all.subarray(0, at), Buffer.of(byte), all.subarray(at + 1)]);
+      const other = (byte: number): Buffer =>
+        Buffer.concat([all.subarray(0, at), Buffer.of(byte), all.subarray(at + 1)]);
       for (const args of [all.subarray(0, at), other(0), other(0x7f), other(0xff)]) {
         index += 1;
         // A session of its own: nothing that was answered before is repeated.

@@ -3,9 +3,9 @@
 // A test compares it with what the release itself wrote. As a program it prints that, for the facts of a world: run by a
 // checkout of the release that wrote it. With `unreleased` it prints states of versions that no release has. See README.md.
 import { crc32c } from '../../src/base/crc32c.ts';
-import { storeCopies, storeFeatures } from '../../src/services/store/store-plan.ts';
+import { storeCopies, storeFeatures } from '../../src/services/topology/store-plan.ts';
 import { parseTopology } from '../../src/services/topology/topology.ts';
-import { STORE } from '../../src/wire/levels.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import { decodeRecord, decodeUpdate } from '../../src/world/convergent/records.ts';
 import type { FeatureVersions } from '../../src/world/feature-versions.ts';
@@ -55,7 +55,8 @@ function replay(
   { machine, featureVersions, states }: VersionedMachine,
   each: (states: ReadonlyMap<string, Uint8Array>) => void,
 ): void {
-  const versionIn = (all: FeatureVersions, name: string): number => all.find((ruled) => ruled.name === name)?.version ?? 1;
+  const versionIn = (all: FeatureVersions, name: string): number =>
+    all.find((ruled) => ruled.name === name)?.version ?? 1;
   for (const { index, timeMs, kind, data: command } of entries) {
     if (kind === 'command') machine.apply({ index, timeMs, command });
     const all = featureVersions();

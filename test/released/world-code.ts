@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { keptFeatures } from '../../src/host/code/kept-code.ts';
 import type { WorldCode } from '../../src/services/topology/log-rules.ts';
 import type { GroupPlan, RegionPlan } from '../../src/services/topology/topology.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { asOwn } from '../../src/world/stock-mark.ts';
 import { type FeatureVersions, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { type Files, unpackFiles } from './archive.ts';

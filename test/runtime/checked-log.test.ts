@@ -7,7 +7,7 @@ import { CheckedLog, RECORD_AFTER_MS } from '../../src/runtime/outcomes/checked-
 import { OutcomeFiles } from '../../src/runtime/outcomes/outcome-files.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { playersCommand } from '../sim/steps/group.ts';
-import { COVERED, markOf, RESUMED } from '../../src/wire/audit-log.ts';
+import { COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';

@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import test from 'node:test';
 
 import { systemClock } from '../../src/adapters/node/clock.ts';
-import { openFolder, setAside } from '../../src/adapters/node/disk.ts';
+import { openFolder, setAside } from '../../src/adapters/node/files/disk.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { ReplicaSet } from '../../src/runtime/replica-set.ts';
-import type { GroupAnswer } from '../../src/wire/peer.ts';
+import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { summing } from '../support/copies.ts';
 import { openCopyStorage } from '../support/copy-storage.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';

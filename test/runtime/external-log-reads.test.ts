@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { TURN_MS_MAX } from '../../src/runtime/work-line.ts';
-import { encodeQuery } from '../../src/wire/command.ts';
+import { encodeQuery } from '../../src/wire/calls/command.ts';
 import { ask, ExternalLogCluster } from '../support/external-log-cluster.ts';
 import { MemoryLog } from '../support/memory-log.ts';
 

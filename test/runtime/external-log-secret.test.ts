@@ -7,7 +7,7 @@ import { feature, t, table, world } from '../../src/index.ts';
 import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import { ExternalLogGroup } from '../../src/runtime/external-log-group.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { decodeReply } from '../../src/wire/command.ts';
+import { decodeReply } from '../../src/wire/calls/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

@@ -8,7 +8,7 @@ import { Journal } from '../../src/runtime/journal.ts';
 import { RulesBarrier } from '../../src/runtime/rules-barrier.ts';
 import { GroupLoop } from '../../src/runtime/group-loop.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { GroupAnswer } from '../../src/wire/peer.ts';
+import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { COPIES, Copies } from '../support/copies.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
@@ -75,7 +75,13 @@ test('calls that need new rules are answered as soon as a group has these, and d
     const disk = new VirtualDisk();
     const self = nodeId(1);
     const groupLoop = new GroupLoop({
-      ...{ self, clock, peers: new MemoryNetwork(clock).join(self), checkpoints: new Checkpoints(disk), random: new Random(1) },
+      ...{
+        self,
+        clock,
+        peers: new MemoryNetwork(clock).join(self),
+        checkpoints: new Checkpoints(disk),
+        random: new Random(1),
+      },
       ...Journal.open(disk, { segmentBytes: 65_536 }),
       ...{ logger: { log() {} }, onNotices() {}, onElected() {}, fail: (cause) => assert.fail(String(cause)) },
     });
@@ -90,7 +96,10 @@ test('calls that need new rules are answered as soon as a group has these, and d
     group.query(new Uint8Array(), answer);
     assert.deepEqual(answers, []);
     clock.advance(5);
-    assert.deepEqual(answers.map(({ kind }) => kind), ['answered', 'answered', 'answered']);
+    assert.deepEqual(
+      answers.map(({ kind }) => kind),
+      ['answered', 'answered', 'answered'],
+    );
     assert.deepEqual(machine.decided, [1, 2]);
   }
 });
@@ -106,7 +115,10 @@ test('a call to a region that waited for new rules is answered when a majority h
   assert.deepEqual(answers, []);
   copies.restart(others[0] ?? assert.fail());
   copies.clock.advance(1_000);
-  assert.deepEqual(answers.map(({ kind }) => kind), ['answered']);
+  assert.deepEqual(
+    answers.map(({ kind }) => kind),
+    ['answered'],
+  );
   assert.deepEqual(machines.get(first)?.decided, [5]);
 });
 
@@ -144,7 +156,13 @@ test('calls that would wait for longer than anybody knows, or fill the memory, a
   opening.wait(call, false);
   assert.deepEqual(answers.splice(0), ['unavailable']);
   for (let waiting = 0; waiting < 20; waiting++) opening.wait(call, true);
-  assert.deepEqual(answers.splice(0), Array.from({ length: 4 }, () => 'unavailable'));
+  assert.deepEqual(
+    answers.splice(0),
+    Array.from({ length: 4 }, () => 'unavailable'),
+  );
   opening.refuseAll();
-  assert.deepEqual(answers, Array.from({ length: 16 }, () => 'unavailable'));
+  assert.deepEqual(
+    answers,
+    Array.from({ length: 16 }, () => 'unavailable'),
+  );
 });

@@ -5,7 +5,7 @@ import { CorruptionError, ForeignDataError } from '../../src/base/errors.ts';
 import { nodeId } from '../../src/base/id.ts';
 import type { Notice } from '../../src/protocols/state-machine.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { GroupAnswer } from '../../src/wire/peer.ts';
+import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { Copies, sumIn, summing } from '../support/copies.ts';
 
 const A = nodeId(6);
@@ -37,11 +37,7 @@ test('a command is answered when a majority has it on disk, and all copies becom
 test('one copy, a quorum or all copies: a command is answered at its own level', () => {
   const copies = new Copies();
   copies.kill(C);
-  const [one, quorum, all] = [
-    copies.propose(A, 1, 'one'),
-    copies.propose(A, 1, 'quorum'),
-    copies.propose(A, 1, 'all'),
-  ];
+  const [one, quorum, all] = [copies.propose(A, 1, 'one'), copies.propose(A, 1, 'quorum'), copies.propose(A, 1, 'all')];
   copies.clock.settle();
   assert.equal(sumIn(one), 1);
   assert.deepEqual(quorum, []);
@@ -141,9 +137,7 @@ test('after a promotion nothing acknowledged at a quorum is missing, and the res
   copies.clock.advance(1_000);
   const { lostTails, role } = copies.set(A).status();
   assert.equal(role, 'replica');
-  assert.deepEqual(lostTails, [
-    { fromEpoch: 1, fromSequence: 3, toEpoch: 1, toSequence: 4 },
-  ]);
+  assert.deepEqual(lostTails, [{ fromEpoch: 1, fromSequence: 3, toEpoch: 1, toSequence: 4 }]);
   assert.ok([...(copies.disks.get(A) as VirtualDisk).names()].includes('lost-1-3-1-4.bin'));
   assert.deepEqual(copies.set(A).inspect(), copies.set(B).inspect());
   copies.healthy();
@@ -229,7 +223,7 @@ function catchingUp(): Copies {
     (copies.disks.get(C) as VirtualDisk).names().some((name) => name.startsWith('checkpoint-'));
   for (let ms = 0; ms < 2_000 && !isPublished(); ms++) copies.clock.advance(1);
   assert.ok(isPublished());
-  assert.ok(copies.set(C).inspect().applied < 10, 'the state is durable, and not yet the machine\'s');
+  assert.ok(copies.set(C).inspect().applied < 10, "the state is durable, and not yet the machine's");
   return copies;
 }
 
@@ -290,7 +284,10 @@ test('checkpoints stay, ten of them, and a damaged newest one costs only replay'
   copies.clock.advance(1_000);
   copies.kill(B);
   const disk = copies.disks.get(B) as VirtualDisk;
-  const names = disk.names().filter((name) => name.startsWith('checkpoint-')).sort();
+  const names = disk
+    .names()
+    .filter((name) => name.startsWith('checkpoint-'))
+    .sort();
   assert.equal(names.length, 10);
   disk.flipBit(names.at(-1) as string, 400);
   copies.restart(B);

@@ -6,7 +6,7 @@ import { runInNewContext } from 'node:vm';
 import { nodeId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { AckLevel } from '../../src/wire/levels.ts';
+import type { AckLevel } from '../../src/wire/calls/levels.ts';
 import { bondsFeature } from '../support/bonds-feature.ts';
 import { Stores } from '../support/stores.ts';
 
@@ -51,7 +51,10 @@ test('both sides of a cut play on, and nothing is lost when it heals', () => {
   stores.clock.advance(100);
   for (const id of [NA, WEST, EU, ASIA]) {
     const value = stores.list([id, 3], 'bonds.of', { player: 1 });
-    assert.deepEqual(value, [{ to: 2, note: 'in eu' }, { to: 3, note: 'in asia' }]);
+    assert.deepEqual(value, [
+      { to: 2, note: 'in eu' },
+      { to: 3, note: 'in asia' },
+    ]);
   }
   stores.healthy();
 });
@@ -88,9 +91,15 @@ test('a copy that takes the place of another is filled, and counted on', () => {
   stores.clock.advance(3_000);
   assert.equal(stores.list([fresh, 1], 'bonds.of', { player: 1 }).length, 1);
   // Only with the new one are all four there.
-  assert.deepEqual(stores.now([EU, 1], 'bonds.bind', { to: 3, note: 'after' }, { level: 'all' }), { kind: 'done', value: null });
+  assert.deepEqual(stores.now([EU, 1], 'bonds.bind', { to: 3, note: 'after' }, { level: 'all' }), {
+    kind: 'done',
+    value: null,
+  });
   stores.kill(NA);
-  assert.deepEqual(stores.now([EU, 1], 'bonds.bind', { to: 4, note: 'quorum' }, { level: 'quorum' }), { kind: 'done', value: null });
+  assert.deepEqual(stores.now([EU, 1], 'bonds.bind', { to: 4, note: 'quorum' }, { level: 'quorum' }), {
+    kind: 'done',
+    value: null,
+  });
   assert.equal(stores.list([fresh, 1], 'bonds.of', { player: 1 }, { level: 'quorum' }).length, 3);
   stores.healthy();
 });
@@ -249,12 +258,17 @@ test('a caller who asks at once when he is answered is answered when the disk ha
   const stores = world();
   const disk = stores.disks.get(EU) as VirtualDisk;
   const answers: string[] = [];
-  stores.ask([EU, 1], 'bonds.bind', { to: 2, note: 'first' }, {
-    answered: () => {
-      disk.holdSyncs = true;
-      stores.ask([EU, 1], 'bonds.bind', { to: 3, note: 'second' }, { answered: () => answers.push('second') });
+  stores.ask(
+    [EU, 1],
+    'bonds.bind',
+    { to: 2, note: 'first' },
+    {
+      answered: () => {
+        disk.holdSyncs = true;
+        stores.ask([EU, 1], 'bonds.bind', { to: 3, note: 'second' }, { answered: () => answers.push('second') });
+      },
     },
-  });
+  );
   stores.clock.advance(100);
   assert.deepEqual(answers, []);
   while (disk.release());
@@ -266,7 +280,10 @@ test('what no copy tells honestly is refused with the reason, and changes nothin
   const stores = world();
   stores.copy(EU).receive(ASIA, new Uint8Array([1, 2, 3]));
   stores.copy(EU).receive(ASIA, new Uint8Array(0));
-  assert.deepEqual(stores.logged.map(({ event }) => event), ['store-message-refused', 'store-message-refused']);
+  assert.deepEqual(
+    stores.logged.map(({ event }) => event),
+    ['store-message-refused', 'store-message-refused'],
+  );
   assert.deepEqual(stores.list([EU, 1], 'bonds.of', { player: 1 }), []);
 });
 
@@ -294,7 +311,10 @@ test('two copies that have lost their disks do not take each other for whole', (
   stores.network.mend(NA, WEST);
   for (const id of [NA, WEST]) stores.network.mend(id, ASIA);
   stores.clock.advance(3_000);
-  assert.deepEqual([NA, WEST].map((id) => stores.copy(id).status().role), ['blank', 'blank']);
+  assert.deepEqual(
+    [NA, WEST].map((id) => stores.copy(id).status().role),
+    ['blank', 'blank'],
+  );
   stores.heal();
   stores.clock.advance(500);
   for (const id of stores.copies) assert.equal(stores.list([id, 1], 'bonds.of', { player: 1 }).length, 1);

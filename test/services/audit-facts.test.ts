@@ -6,7 +6,7 @@ import { done } from '../../src/base/errors.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { countFacts, factsOf, publishedQueries } from '../../src/services/audit-facts.ts';
 import { nothing } from '../../src/wire/schema.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { sagaFeature } from '../../src/world/sagas/feature.ts';

@@ -4,7 +4,7 @@ import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Clock } from '../../src/runtime/ports.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { CommonClock } from '../../src/services/common-clock.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { openSecrets, systemEntropy } from '../../src/adapters/node/secrets.ts';
+import { openSecrets, systemEntropy } from '../../src/adapters/node/keys/secrets.ts';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { seal } from '../../src/services/gateway/token.ts';
-import { withoutDrained } from '../../src/services/map/drained-nodes.ts';
-import type { WishFacts } from '../../src/services/map/wish-kind.ts';
-import { withWish } from '../../src/services/map/wishes.ts';
+import { withoutDrained } from '../../src/services/changes/drained-nodes.ts';
+import type { WishFacts } from '../../src/services/changes/change-kind.ts';
+import { withWish } from '../../src/services/changes/changes.ts';
 import { makeCallerKey, ProvenKeys, readCallerKey } from '../../src/services/outside/caller-key.ts';
 import { claimOfKey, issueKey, readKey } from '../../src/services/outside/service-key.ts';
 import { KnownTopology } from '../../src/services/topology/lineage.ts';

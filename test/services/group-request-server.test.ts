@@ -6,13 +6,19 @@ import type { Group } from '../../src/runtime/group.ts';
 import { GroupRequestServer } from '../../src/services/group-request-server.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import { LateAnswers } from '../../src/services/calls/late-answers.ts';
-import { decodeCommand, decodeReply, encodeCommand, encodeReply, serviceCommand } from '../../src/wire/command.ts';
-import { deliverAfter, encodeEvent } from '../../src/wire/events.ts';
-import { FRAME_BYTES_MAX } from '../../src/wire/frame.ts';
-import { CARRY, LATE_PUSH, LATER, SHARDS } from '../../src/wire/journeys.ts';
-import { decodePeerMessage, type GroupAnswer, type PeerMessage } from '../../src/wire/peer.ts';
-import { REPLIES } from '../../src/wire/requests.ts';
-import type { GroupStatus } from '../../src/wire/status.ts';
+import {
+  decodeCommand,
+  decodeReply,
+  encodeCommand,
+  encodeReply,
+  serviceCommand,
+} from '../../src/wire/calls/command.ts';
+import { deliverAfter, encodeEvent } from '../../src/wire/events/events.ts';
+import { FRAME_BYTES_MAX } from '../../src/wire/peers/frame.ts';
+import { CARRY, LATE_PUSH, LATER, SHARDS } from '../../src/wire/economy/journeys.ts';
+import { decodePeerMessage, type GroupAnswer, type PeerMessage } from '../../src/wire/peers/peer.ts';
+import { REPLIES } from '../../src/wire/events/requests.ts';
+import type { GroupStatus } from '../../src/wire/status/status.ts';
 import { answered } from '../../src/world/shards/events.ts';
 import { IDLE_GROUP } from '../support/idle-group.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';

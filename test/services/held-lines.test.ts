@@ -2,9 +2,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HeldLines } from '../../src/services/region-copies.ts';
-import { type AuditLine, markOf, RESUMED } from '../../src/wire/audit-log.ts';
+import { type AuditLine, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
 
-const line = (order: number): AuditLine => ({ order, atMs: order, call: 'chat.say', player: 1, commandId: '', moves: [] });
+const line = (order: number): AuditLine => ({
+  order,
+  atMs: order,
+  call: 'chat.say',
+  player: 1,
+  commandId: '',
+  moves: [],
+});
 
 test("a line is written once its entry can't be undone", () => {
   const written: number[] = [];
@@ -27,5 +34,8 @@ test('lines of entries that the log has lost are never written', () => {
   held.hold(markOf(RESUMED, 5, 5));
   held.hold(line(6));
   held.release(() => ({ role: 'replica', committed: 6 }));
-  assert.deepEqual(written, [[5, RESUMED], [6, 'chat.say']]);
+  assert.deepEqual(written, [
+    [5, RESUMED],
+    [6, 'chat.say'],
+  ]);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { HeldLines } from '../../src/services/region-copies.ts';
-import { type AuditLine, COVERED } from '../../src/wire/audit-log.ts';
+import { type AuditLine, COVERED } from '../../src/wire/staff/audit-log.ts';
 import { Copies } from '../support/copies.ts';
 
 test('an idle copy writes the mark of its checkpoint, so that a restart leaves no gap in its audit log', () => {

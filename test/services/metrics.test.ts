@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { metricsText } from '../../src/services/metrics.ts';
-import type { PlacedRegion } from '../../src/wire/placement.ts';
-import { type CopyStatus, groupRoles, type NodeStatus } from '../../src/wire/status.ts';
+import type { PlacedRegion } from '../../src/wire/topology/placement.ts';
+import { type CopyStatus, groupRoles, type NodeStatus } from '../../src/wire/status/status.ts';
 import { type ReadSample, readExposition } from '../support/exposition-rules.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 import { sampleOf, topology } from '../support/world-views.ts';
@@ -58,7 +58,10 @@ test('a node says once who it is, and how it is in bytes and milliseconds', () =
 
 test('a member of a group tells role, term and places; the leader also how far others trail', () => {
   const labels = { group: 'economy' };
-  for (const [name, role] of [['global-1', 'leader'], ['global-2', 'follower']] as const) {
+  for (const [name, role] of [
+    ['global-1', 'leader'],
+    ['global-2', 'follower'],
+  ] as const) {
     const read = readOf(statusOf(name));
     assert.deepEqual(
       read('group_role'),
@@ -83,7 +86,10 @@ test('a copy tells its epoch and its lag in entries and milliseconds, the primar
   const far = { region: 'eu', copy: 'na-east' };
   assert.deepEqual(read('primary_copy_lag_entries')[1], { labels: far, value: 40 });
   assert.deepEqual(read('primary_copy_lag_milliseconds')[1], { labels: far, value: 120.5 });
-  assert.deepEqual(read('primary_copy_healthy').map(({ value }) => value), [1, 1, 0]);
+  assert.deepEqual(
+    read('primary_copy_healthy').map(({ value }) => value),
+    [1, 1, 0],
+  );
   const replica = readOf(statusOf('eu', { copies: [{ ...copy, role: 'replica' }] }));
   assert.deepEqual(replica('primary_copy_lag_entries'), []);
 });
@@ -92,7 +98,10 @@ test('a lag that is not known has no sample, instead of one that looks well', ()
   const read = readOf(statusOf('eu', { copies: [{ ...copy, lagEntries: undefined, lagMs: undefined }] }));
   assert.deepEqual(read('copy_lag_entries'), []);
   assert.deepEqual(read('copy_lag_milliseconds'), []);
-  assert.deepEqual(read('primary_copy_lag_entries').map(({ labels }) => labels['copy']), ['eu', 'na-east']);
+  assert.deepEqual(
+    read('primary_copy_lag_entries').map(({ labels }) => labels['copy']),
+    ['eu', 'na-east'],
+  );
 });
 
 test('a region node tells its space, its gateway and the outcomes of calls', () => {
@@ -107,15 +116,26 @@ test('a region node tells its space, its gateway and the outcomes of calls', () 
   const answers = read('gateway_answer_milliseconds');
   assert.deepEqual(answers, []);
   assert.deepEqual(read('log_ins_waiting'), [], 'a former release does not tell');
-  const gateway = { connections: 1, players: 1, bytesOut: 0, bytesIn: 0, framesSkipped: 0, answers: { counts, sumMs: 7 }, logInsWaiting: 9 };
+  const gateway = {
+    connections: 1,
+    players: 1,
+    bytesOut: 0,
+    bytesIn: 0,
+    framesSkipped: 0,
+    answers: { counts, sumMs: 7 },
+    logInsWaiting: 9,
+  };
   assert.deepEqual(readOf(statusOf('eu', { gateway }))('log_ins_waiting'), [{ labels: {}, value: 9 }]);
-  assert.deepEqual(readOf(statusOf('eu', { gateway }))('gateway_answer_milliseconds').map(({ labels: { le }, value }) => [le, value]), [
-    ['1', 2],
-    ['1.5', 2],
-    ['2', 5],
-    [undefined, 7],
-    [undefined, 5],
-  ]);
+  assert.deepEqual(
+    readOf(statusOf('eu', { gateway }))('gateway_answer_milliseconds').map(({ labels: { le }, value }) => [le, value]),
+    [
+      ['1', 2],
+      ['1.5', 2],
+      ['2', 5],
+      [undefined, 7],
+      [undefined, 5],
+    ],
+  );
 });
 
 test('a region node tells what placement told it: primaries, losses and whom witnesses doubt', () => {
@@ -146,5 +166,8 @@ test('every node of a running world is measured by the rules of the format', asy
     assert.equal(families.has('bluemarble_copy_epoch'), kind === 'region');
   }
   const serving = readExposition(world.node(REGION).metrics()).get('bluemarble_copy_serving') ?? [];
-  assert.deepEqual(serving.filter(({ value }) => value === 1).map(({ labels }) => labels['region']), ['eu']);
+  assert.deepEqual(
+    serving.filter(({ value }) => value === 1).map(({ labels }) => labels['region']),
+    ['eu'],
+  );
 });

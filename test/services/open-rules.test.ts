@@ -4,7 +4,7 @@ import { Troubles } from '../../src/runtime/troubles.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
 import { openRules } from '../../src/services/open-rules.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 
 test('rules that a log refuses again and again are one line and one trouble', () => {
   const topology = seedTopology({ world: 'mine' });

@@ -5,7 +5,7 @@ import { Troubles } from '../../src/runtime/troubles.ts';
 import { CLOSED_MS, LOOK_EVERY_MS, type NodeSizes, PlayerRoom } from '../../src/services/player-room.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
 import { SeedWorld } from '../support/seed-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { AWAITED_MS_MAX, Preparations } from '../../src/services/preparations.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 const LOG = 2;
@@ -81,7 +81,9 @@ test('copies are prepared for coming rules while the log keeps its own, and say 
   const [busy, idle] = [new Holder(nodeId(1), clock, 3), new Holder(nodeId(2), clock, undefined)];
   for (const { log } of [busy, idle]) log.settled(true);
   const done: string[] = [];
-  const prepared = [busy, idle].map(({ preparations }, place) => preparations.prepare().then(() => done.push(place === 0 ? 'busy' : 'idle')));
+  const prepared = [busy, idle].map(({ preparations }, place) =>
+    preparations.prepare().then(() => done.push(place === 0 ? 'busy' : 'idle')),
+  );
   clock.advance(1);
   await prepared[1];
   assert.deepEqual(done, ['idle']);

@@ -3,7 +3,7 @@ import test from 'node:test';
 
 import { nodeId } from '../../src/base/id.ts';
 import { Readiness } from '../../src/services/global-node.ts';
-import type { GroupStatus } from '../../src/wire/status.ts';
+import type { GroupStatus } from '../../src/wire/status/status.ts';
 import { IDLE_GROUP } from '../support/idle-group.ts';
 
 function status(change: Partial<GroupStatus>): GroupStatus {

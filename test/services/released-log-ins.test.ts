@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
 import { sourcesOf } from '../released/archive.ts';
 
 const SERVICES = ['services/releases', 'services/topology/topology', 'services/topology/own-features'];
@@ -22,7 +22,7 @@ async function gateway(root: string, self: number, lists: readonly string[]) {
 
 test('gateways of both releases go on logging players in, and only the new call waits', async () => {
   const former = await gateway(sourcesOf('418a08b'), 6, ['world/catalogue']);
-  const today = await gateway(join(import.meta.dirname, '../..'), 7, ['presets/catalogue', 'presets/world-topology']);
+  const today = await gateway(join(import.meta.dirname, '../..'), 7, ['presets/registry', 'presets/world-topology']);
   former.releases.received(nodeId(7), today.said);
   today.releases.received(nodeId(6), former.said);
   for (const { releases, auth } of [former, today]) {

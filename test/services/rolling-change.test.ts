@@ -7,7 +7,7 @@ import { featureVersionsOf, type StudioCode } from '../../src/services/topology/
 import { featuresNamed } from '../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { type DrawnPlan, drawPlan } from '../support/changing-plans.ts';
 import { SeedWorld } from '../support/seed-world.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
 import { Random } from '../../src/base/random.ts';
-import { type Audit, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls.ts';
+import { type Audit, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import { auctions, type Lot } from '../../src/stock/auctions.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, reject, t, takes, world } from '../../src/index.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { refuseUnsound } from '../../src/presets/sound-features.ts';
 import { auctions, crafting, mail, rewards, spoils } from '../../src/presets/stock.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { LOT_MS_MIN } from '../../src/stock/auctions.ts';
 import { LETTER_MS } from '../../src/stock/mail.ts';
 import { OFFER_OPEN_MS } from '../../src/system/trade.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import type { ItemsView } from '../../src/wire/goods.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import type { ItemsView } from '../../src/wire/economy/goods.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { command, type Feature } from '../../src/world/feature.ts';

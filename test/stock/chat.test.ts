@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/regional-calls.ts';
+import { CHAT_HISTORY_MAX, type ChatMessage } from '../../src/wire/calls/regional-calls.ts';
 import { chat, SAY_PACE } from '../../src/stock/chat.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { ASIA, EU, LinkedLogs } from '../support/linked-logs.ts';

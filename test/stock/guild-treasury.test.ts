@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import type { Audit, HoldingsView } from '../../src/wire/calls.ts';
+import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { Guild, Treasury } from '../../src/stock/guilds.ts';
 import { FIRST_GOLD } from '../../src/system/holdings.ts';
 import { type Answer, reasonOf } from '../support/asked-group.ts';

@@ -1,7 +1,7 @@
 // Letters by the studio: what is in them is the player's from the start, and claimed once.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { holdingsStaff } from '../../src/system/holdings-staff.ts';
 import { LETTER_MS, mail } from '../../src/stock/mail.ts';

@@ -1,7 +1,7 @@
 // Letters with gold and items, on the ledger that these are in.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { LETTER_MS, mail } from '../../src/stock/mail.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';

@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { Archive, ArchiveBatch, EngineAnswer } from '../../src/runtime/ports.ts';
 import { storyOf } from '../../src/host/audit/audit-lines.ts';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { PROPS_FACT, SLOTS_FACT } from '../../src/wire/goods.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
+import { PROPS_FACT, SLOTS_FACT } from '../../src/wire/economy/goods.ts';
 import { reportedHistory } from './reported-history.ts';
 
 export interface ArchiveBench {

@@ -1,7 +1,7 @@
 // Copies of convergent features without disks and links: asked one by one, and told of each other when a test says so.
 import type { Notice } from '../../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
-import { deliverEvents, encodeEvent, type EventBatch, type EventShape } from '../../src/wire/events.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
+import { deliverEvents, encodeEvent, type EventBatch, type EventShape } from '../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import type { Caller, Feature } from '../../src/world/feature.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
@@ -122,7 +122,12 @@ export class AskedCopies {
 }
 
 /** Of each call that players ask: that it can be done, and each reason for which it may be refused. */
-export function answersOf({ name, commands, queries }: Pick<Feature, 'name' | 'commands' | 'queries'>, caller: Caller = 'player'): ReadonlyMap<string, ReadonlySet<string>> {
-  const asked = Object.entries({ ...commands, ...queries }).filter(([call, { by }]) => by === caller && !call.startsWith('$'));
+export function answersOf(
+  { name, commands, queries }: Pick<Feature, 'name' | 'commands' | 'queries'>,
+  caller: Caller = 'player',
+): ReadonlyMap<string, ReadonlySet<string>> {
+  const asked = Object.entries({ ...commands, ...queries }).filter(
+    ([call, { by }]) => by === caller && !call.startsWith('$'),
+  );
   return new Map(asked.map(([call, { refusals }]) => [callName({ name }, call), new Set(['done', ...refusals])]));
 }

@@ -1,14 +1,14 @@
 // One group as shipped, asked as gateways and services ask, with the answers decoded.
 import { ByteWriter } from '../../src/base/bytes.ts';
 import type { Notice, StateMachine } from '../../src/protocols/state-machine.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import {
   type CommandEnvelope,
   decodeReply,
   encodeCommand,
   encodeQuery,
   type Reply,
-} from '../../src/wire/command.ts';
+} from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import type { Feature, Surroundings } from '../../src/world/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
@@ -35,7 +35,11 @@ export class AskedGroup {
   readonly #calls: ReadonlyMap<string, NamedCall>;
   readonly #newMachine: () => StateMachine;
 
-  constructor(features: readonly Feature[], here?: Surroundings, machineOf: typeof createGroupMachine = createGroupMachine) {
+  constructor(
+    features: readonly Feature[],
+    here?: Surroundings,
+    machineOf: typeof createGroupMachine = createGroupMachine,
+  ) {
     this.features = features;
     this.#calls = new Map(namedCalls(features).map((call) => [call.name, call]));
     this.#newMachine = () => machineOf(features, here);
@@ -59,12 +63,7 @@ export class AskedGroup {
   }
 
   /** The bytes of a player's next command, with everything before it answered unless said. */
-  command(
-    player: number,
-    call: string,
-    args: unknown,
-    session: Partial<CommandEnvelope> = {},
-  ): Uint8Array {
+  command(player: number, call: string, args: unknown, session: Partial<CommandEnvelope> = {}): Uint8Array {
     const number = session.number ?? (this.#numbers.get(player) ?? 0) + 1;
     this.#numbers.set(player, Math.max(number, this.#numbers.get(player) ?? 0));
     return encodeCommand({
@@ -88,7 +87,10 @@ export class AskedGroup {
 
   answer(call: string, reply: Uint8Array): Answer {
     const decoded = decodeReply(reply);
-    this.reasons.set(call, (this.reasons.get(call) ?? new Set()).add(decoded.kind === 'rejected' ? decoded.reason : 'done'));
+    this.reasons.set(
+      call,
+      (this.reasons.get(call) ?? new Set()).add(decoded.kind === 'rejected' ? decoded.reason : 'done'),
+    );
     if (decoded.kind === 'rejected') return decoded;
     const { value } = this.#callOf(call);
     return { ...decoded, value: decodeWith(value, decoded.value) };

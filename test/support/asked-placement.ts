@@ -1,7 +1,7 @@
 // Placement as its witnesses, copies and operators ask it: one copy of its log, calls by name.
 import assert from 'node:assert/strict';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import { type CopyPromise, type PlacedRegion, type Position, readMap } from '../../src/wire/placement.ts';
+import { type CopyPromise, type PlacedRegion, type Position, readMap } from '../../src/wire/topology/placement.ts';
 import { placement } from '../../src/system/placement.ts';
 import { AskedGroup, reasonOf } from './asked-group.ts';
 

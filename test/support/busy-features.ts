@@ -1,10 +1,10 @@
 // Features with every kind of work that a log may skip, and random commands for them.
 import { event, feature, holdings as purses, push, reject, t, table, takes, world } from 'bluemarble';
 import type { Random } from '../../src/base/random.ts';
-import { encodeEvent } from '../../src/wire/events.ts';
+import { encodeEvent } from '../../src/wire/events/events.ts';
 import { nothing } from '../../src/wire/schema.ts';
-import { TELL_VISITS } from '../../src/wire/visit-calls.ts';
-import { findFeature } from '../../src/presets/catalogue.ts';
+import { TELL_VISITS } from '../../src/wire/accounts/visit-calls.ts';
+import { findFeature } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { sagaFeature } from '../../src/world/sagas/feature.ts';
 import { saga } from '../../src/world/sagas/saga.ts';

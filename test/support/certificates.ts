@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { AttributeTypeAndValue, Certificate, Extension, GeneralName, GeneralNames } from 'pkijs';
 import { Integer, Utf8String } from 'asn1js';
 
-import { type CertificatesOf, certifiedName } from '../../src/adapters/node/certificates.ts';
+import { type CertificatesOf, certifiedName } from '../../src/adapters/node/keys/certificates.ts';
 import { createAuthority, issue, type Issued } from '../../src/adapters/pki/authority.ts';
 
 export function authority(days: number = 2): Promise<Issued> {
@@ -14,11 +14,7 @@ export function authority(days: number = 2): Promise<Issued> {
 }
 
 /** Puts the certificate of a node into its folder, and says what to open there. */
-export async function certify(
-  by: Issued,
-  of: CertificatesOf,
-  days: number = 1,
-): Promise<CertificatesOf> {
+export async function certify(by: Issued, of: CertificatesOf, days: number = 1): Promise<CertificatesOf> {
   const dnsName = certifiedName(of.name, of.world);
   const { certificate, key } = await issue(by, { title: of.name, dnsName, days });
   const folder = join(of.folder, 'certs');
@@ -36,7 +32,12 @@ export async function weakCertificate(): Promise<Issued> {
 
 /** An authority with such a key, and what it issues for a name to somebody with a strong one. */
 export async function weakAuthority(): Promise<{ readonly own: Issued; issue(dnsName: string): Promise<Issued> }> {
-  const algorithm = { name: 'RSASSA-PKCS1-v1_5', hash: 'SHA-256', modulusLength: 1024, publicExponent: new Uint8Array([1, 0, 1]) };
+  const algorithm = {
+    name: 'RSASSA-PKCS1-v1_5',
+    hash: 'SHA-256',
+    modulusLength: 1024,
+    publicExponent: new Uint8Array([1, 0, 1]),
+  };
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const sign = async (own: webcrypto.CryptoKeyPair, title: string, extensions: Extension[]): Promise<Issued> => {
     const certificate = new Certificate();
@@ -56,7 +57,10 @@ export async function weakAuthority(): Promise<{ readonly own: Issued; issue(dns
     own: await sign(keys, 'weak', []),
     async issue(dnsName) {
       const names = new GeneralNames({ names: [new GeneralName({ type: 2, value: dnsName })] }).toSchema().toBER();
-      const strong = await webcrypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, ['sign', 'verify']);
+      const strong = await webcrypto.subtle.generateKey({ name: 'ECDSA', namedCurve: 'P-256' }, true, [
+        'sign',
+        'verify',
+      ]);
       return sign(strong, 'strong', [new Extension({ extnID: '2.5.29.17', critical: false, extnValue: names })]);
     },
   };
@@ -67,6 +71,9 @@ function commonName(value: string): AttributeTypeAndValue {
 }
 
 function pem(kind: string, bytes: ArrayBuffer): string {
-  const lines = Buffer.from(bytes).toString('base64').match(/.{1,64}/g) ?? [];
+  const lines =
+    Buffer.from(bytes)
+      .toString('base64')
+      .match(/.{1,64}/g) ?? [];
   return [`-----BEGIN ${kind}-----`, ...lines, `-----END ${kind}-----`, ''].join('\n');
 }

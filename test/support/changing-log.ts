@@ -1,9 +1,9 @@
 // A log that takes one world file after another, with a copy that replays it and one that restarts.
 import assert from 'node:assert/strict';
-import type { Shape } from '../../src/wire/call-shape.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { HELD_GOODS, heldGoods, RELEASE_GOODS, releaseGoods } from '../../src/wire/held-goods.ts';
+import type { Shape } from '../../src/wire/calls/call-shape.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
+import { HELD_GOODS, heldGoods, RELEASE_GOODS, releaseGoods } from '../../src/wire/economy/held-goods.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';

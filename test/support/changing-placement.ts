@@ -5,7 +5,7 @@ import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Appointment } from '../../src/protocols/primary/fencing.ts';
 import type { Promised } from '../../src/protocols/primary/messages.ts';
 import { nextCopyStep } from '../../src/services/placement/copy-changes.ts';
-import type { SoughtRegion } from '../../src/wire/placement.ts';
+import type { SoughtRegion } from '../../src/wire/topology/placement.ts';
 import { promisersOf, stepBetween } from '../../src/world/placement/copy-steps.ts';
 import { promised, search, succeeded } from '../../src/world/placement/succession.ts';
 import type { ClusterPlacement, Member, RegionCluster } from './region-cluster.ts';

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import type { MapEdit } from '../../src/services/map/world-map.ts';
+import type { MapEdit } from '../../src/services/changes/topology-log.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../src/services/topology/topology.ts';
-import type { CopyStatus } from '../../src/wire/status.ts';
+import type { CopyStatus } from '../../src/wire/status/status.ts';
 import { SeedWorld } from './seed-world.ts';
 import { plainSecrets } from './tiny-world.ts';
 

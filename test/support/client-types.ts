@@ -2,7 +2,7 @@
 //
 // It shows that `GET /v1/calls` is enough for a typed client. Studios that write TypeScript need none: they have the types of
 // their world file.
-import type { ShownCall, ShownFeature, ShownForm, WorldDescription } from '../../src/wire/world-description.ts';
+import type { ShownCall, ShownFeature, ShownForm, WorldDescription } from '../../src/wire/calls/world-description.ts';
 
 const ANSWER = `type Answer<Value, Reason extends string> = Promise<
   { kind: 'done'; value: Value } | { kind: 'rejected'; reason: Reason } | { kind: 'unavailable' } | { kind: 'uncertain' }>;
@@ -12,18 +12,27 @@ const ANSWER = `type Answer<Value, Reason extends string> = Promise<
 export function clientTypes({ format, features }: WorldDescription): string {
   if (format !== 1) throw new Error(`a description of format ${format}`);
   const rows = Object.entries(features).flatMap(([feature, { tables = {} }]) =>
-    Object.entries(tables).map(([table, { columns }]) => `export interface ${rowName(feature, table)} ${fieldsOf(feature, columns)}\n`),
+    Object.entries(tables).map(
+      ([table, { columns }]) => `export interface ${rowName(feature, table)} ${fieldsOf(feature, columns)}\n`,
+    ),
   );
-  const faces = Object.entries(features).map(([name, feature]) => `  ${JSON.stringify(name)}: ${faceOf(name, feature)};\n`);
+  const faces = Object.entries(features).map(
+    ([name, feature]) => `  ${JSON.stringify(name)}: ${faceOf(name, feature)};\n`,
+  );
   return `${ANSWER}${rows.join('')}export interface World {\n${faces.join('')}}\n`;
 }
 
 /** One name can be a call and a push, as `guilds.invited` is. */
 function faceOf(feature: string, { calls, pushes = {} }: ShownFeature): string {
-  const made = Object.entries(calls).map(([name, call]) => [name, `((${argsOf(feature, call)}) => ${answerOf(feature, call)})`] as const);
-  const heard = Object.entries(pushes).map(([name, form]) => [name, `{ on(listener: (value: ${typeOf(feature, form)}) => void): void }`] as const);
+  const made = Object.entries(calls).map(
+    ([name, call]) => [name, `((${argsOf(feature, call)}) => ${answerOf(feature, call)})`] as const,
+  );
+  const heard = Object.entries(pushes).map(
+    ([name, form]) => [name, `{ on(listener: (value: ${typeOf(feature, form)}) => void): void }`] as const,
+  );
   const faces = new Map<string, string>();
-  for (const [name, face] of [...made, ...heard]) faces.set(name, faces.has(name) ? `${faces.get(name)} & ${face}` : face);
+  for (const [name, face] of [...made, ...heard])
+    faces.set(name, faces.has(name) ? `${faces.get(name)} & ${face}` : face);
   return `{ ${Array.from(faces, ([name, face]) => `${JSON.stringify(name)}: ${face}`).join('; ')} }`;
 }
 
@@ -70,7 +79,9 @@ function typeOf(feature: string, form: ShownForm): string {
 }
 
 function fieldsOf(feature: string, fields: Readonly<Record<string, ShownForm>>): string {
-  return `{ ${Object.entries(fields).map(([name, form]) => `${JSON.stringify(name)}: ${typeOf(feature, form)}`).join('; ')} }`;
+  return `{ ${Object.entries(fields)
+    .map(([name, form]) => `${JSON.stringify(name)}: ${typeOf(feature, form)}`)
+    .join('; ')} }`;
 }
 
 function wordsOf(words: readonly string[]): string {

@@ -4,9 +4,9 @@
 // old logs are replayed by today's code. If they differ, a rule, a sentence or a saved byte is another than it was:
 // `test/released/README.md`.
 import assert from 'node:assert/strict';
-import type { AuditLine, Fact } from '../../src/wire/audit-log.ts';
+import type { AuditLine, Fact } from '../../src/wire/staff/audit-log.ts';
 import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
-import { stockFeatures as todaysFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures as todaysFeatures } from '../../src/presets/registry.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Surroundings } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

@@ -11,9 +11,9 @@ import { COPY_LIMITS, type StateLimits } from '../../src/runtime/applied-state.t
 import type { Peers } from '../../src/runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../../src/runtime/replica-set.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { AckLevel, ReadBound } from '../../src/wire/levels.ts';
-import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peer.ts';
-import type { Tapped } from '../../src/wire/tap.ts';
+import type { AckLevel, ReadBound } from '../../src/wire/calls/levels.ts';
+import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
+import type { Tapped } from '../../src/wire/status/tap.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { VirtualClock } from './virtual-clock.ts';

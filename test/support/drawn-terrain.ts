@@ -4,8 +4,8 @@
 import { invariant } from '../../src/base/errors.ts';
 import { gridOf, type Point } from '../../src/base/tile-grid.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import type { DoorColumn } from '../../src/wire/map-calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import type { DoorColumn } from '../../src/wire/space/map-calls.ts';
 import type { OpenMap, SavedStay, Stay, Terrain } from '../../src/world/maps/terrain.ts';
 
 /** A tile is one metre wide. */

@@ -1,11 +1,11 @@
 // Players who walk, call and watch on both sides of a zone's edge, as clients do, in a world of shipped nodes.
 import assert from 'node:assert/strict';
 
-import type { WatchedFrame } from '../../src/wire/live-queries.ts';
-import { encodeUpdate } from '../../src/wire/motion.ts';
-import type { SeenThing } from '../../src/wire/things.ts';
+import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
+import { encodeUpdate } from '../../src/wire/space/motion.ts';
+import type { SeenThing } from '../../src/wire/space/things.ts';
 import { EdgeWorld, GATEWAY, northOfEdge } from './edge-world.ts';
-import type { MapWish } from '../../src/services/map/wishes.ts';
+import type { MapWish } from '../../src/services/changes/changes.ts';
 import type { TestLink } from './tiny-world.ts';
 import { thingsShownTo } from './world-walker.ts';
 

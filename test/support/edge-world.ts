@@ -2,10 +2,10 @@
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { tileAt } from '../../src/base/zone-tiles.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import { unfinishedChanges } from '../../src/services/map/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
+import { unfinishedChanges } from '../../src/services/changes/unfinished-changes.ts';
+import { type MapWish, withWish } from '../../src/services/changes/changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingWorld } from './changing-world.ts';
 import type { TestLink } from './tiny-world.ts';

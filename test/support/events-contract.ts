@@ -12,7 +12,7 @@ import {
   type EventBatch,
   EVENT_BYTES_MAX,
   type EventShape,
-} from '../../src/wire/events.ts';
+} from '../../src/wire/events/events.ts';
 import { integer, object, octets } from '../../src/wire/schema.ts';
 import { type Feature, taker } from '../../src/world/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
@@ -95,7 +95,12 @@ export function testEventsContract(
 ): void {
   const begin: Begin = () => {
     const [witness, other] = [new Witness(TO), new Witness(ALSO_TO)];
-    const bench = open(new Map([[TO, witness.machine], [ALSO_TO, other.machine]]));
+    const bench = open(
+      new Map([
+        [TO, witness.machine],
+        [ALSO_TO, other.machine],
+      ]),
+    );
     const publish = (sent: EventBatch): Published[] => {
       const reported: Published[] = [];
       bench.events.publish(sent, (published) => reported.push(published));
@@ -127,7 +132,12 @@ function testOrder(carrier: string, begin: Begin): void {
 
   test(`${carrier}: what is published again is taken once`, async () => {
     const { witness, publishUntilTold } = begin();
-    for (const numbers of [[1, 2], [1, 2], [1, 2, 3], [2, 3]]) {
+    for (const numbers of [
+      [1, 2],
+      [1, 2],
+      [1, 2, 3],
+      [2, 3],
+    ]) {
       assert.equal((await publishUntilTold(batch(1, TO, numbers))).kind, 'taken');
     }
     assert.deepEqual(witness.taken, ['1: 1', '1: 2', '1: 3']);
@@ -164,7 +174,10 @@ function testBounds(carrier: string, begin: Begin): void {
     bench.setAway(ALSO_TO, true);
     const lost = publish(batch(1, ALSO_TO, [1]));
     const reported = await Promise.all([publishUntilTold(batch(1, TO, [4])), publishUntilTold(batch(2, TO, [1]))]);
-    assert.deepEqual(reported, [{ kind: 'taken', upTo: 4 }, { kind: 'taken', upTo: 1 }]);
+    assert.deepEqual(reported, [
+      { kind: 'taken', upTo: 4 },
+      { kind: 'taken', upTo: 1 },
+    ]);
     assert.deepEqual([...witness.taken].sort(), ['1: 4', '2: 1']);
     assert.deepEqual(lost, [{ kind: 'unknown' }]);
     assert.deepEqual(other.taken, []);

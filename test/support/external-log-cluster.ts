@@ -11,7 +11,7 @@ import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import { ExternalLogGroup } from '../../src/runtime/external-log-group.ts';
 import type { CommandLog } from '../../src/runtime/ports.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import type { GroupAnswer } from '../../src/wire/peer.ts';
+import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { waitUntil } from './wait-until.ts';
 
 const MEMBERS = [1, 2, 3] as const;
@@ -121,7 +121,10 @@ export class ExternalLogCluster {
   }
 
   async agree(): Promise<readonly string[]> {
-    await waitUntil('all have the same', () => new Set(Array.from(this.alive.values(), ({ roll }) => roll.said.join(' '))).size === 1);
+    await waitUntil(
+      'all have the same',
+      () => new Set(Array.from(this.alive.values(), ({ roll }) => roll.said.join(' '))).size === 1,
+    );
     return [...this.alive.values()][0]?.roll.said ?? [];
   }
 }

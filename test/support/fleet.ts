@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Topology } from '../../src/services/topology/topology.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
 import { waitUntil } from './wait-until.ts';
 
 /** By release: what Node is to run as the node with this name. */
@@ -20,7 +20,11 @@ export class Fleet<Release extends string> {
   readonly #releases: Releases<Release>;
   readonly #running = new Map<string, ChildProcess>();
 
-  constructor(t: TestContext, { folder, topology }: { readonly folder: string; readonly topology: Topology }, releases: Releases<Release>) {
+  constructor(
+    t: TestContext,
+    { folder, topology }: { readonly folder: string; readonly topology: Topology },
+    releases: Releases<Release>,
+  ) {
     this.#t = t;
     this.folder = folder;
     this.topology = topology;

@@ -1,7 +1,7 @@
 // A feature of a studio's that changes all it can reach and then throws, in every way there is.
 import { done } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
-import type { EventShape } from '../../src/wire/events.ts';
+import type { EventShape } from '../../src/wire/events/events.ts';
 import { boolean, integer, list, nothing, object, oneOf, type Schema } from '../../src/wire/schema.ts';
 import { command, type CommandContext, type Feature, query, taker } from '../../src/world/feature.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';

@@ -1,7 +1,7 @@
 // A stretch of ports for a whole world that nobody uses at the moment.
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { takenPort } from '../../src/adapters/node/listen.ts';
+import { takenPort } from '../../src/adapters/node/http/listen.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 
 const HOST = '127.0.0.1';

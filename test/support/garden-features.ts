@@ -1,7 +1,7 @@
 // Two features of different logs: what is harvested in a region is told there, and counted for the world.
 import type { ByteReader, ByteWriter } from '../../src/base/bytes.ts';
 import type { Loading } from '../../src/base/slices.ts';
-import type { EventShape } from '../../src/wire/events.ts';
+import type { EventShape } from '../../src/wire/events/events.ts';
 import { command, done, type Feature, integer, nothing, object, playerId, query, taker } from 'bluemarble/feature';
 
 interface Count {

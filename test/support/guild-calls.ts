@@ -1,6 +1,6 @@
 // Random calls of guilds, mostly possible, with the economy's answers about their gold.
 import type { Random } from '../../src/base/random.ts';
-import { deliverEvents, encodeEvent } from '../../src/wire/events.ts';
+import { deliverEvents, encodeEvent } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { goldCollected, goldPaid } from '../../src/system/events/treasury-events.ts';
 import type { Answer } from './asked-group.ts';

@@ -4,8 +4,8 @@ import { CowMap } from '../../src/base/cow-map.ts';
 import { done } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import { loadedInSlices, savedMap } from '../../src/base/slices.ts';
-import type { Shape } from '../../src/wire/call-shape.ts';
-import { encodeCommand, encodeQuery } from '../../src/wire/command.ts';
+import type { Shape } from '../../src/wire/calls/call-shape.ts';
+import { encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, type Schema } from '../../src/wire/schema.ts';
 import { command, type Feature, query } from '../../src/world/feature.ts';
 

@@ -1,5 +1,5 @@
 // The status of a group in which nothing has happened, for tests that change a part of it.
-import type { GroupStatus } from '../../src/wire/status.ts';
+import type { GroupStatus } from '../../src/wire/status/status.ts';
 
 export const IDLE_GROUP: Omit<GroupStatus, 'role' | 'term'> = {
   group: 'economy',

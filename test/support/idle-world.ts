@@ -1,9 +1,9 @@
 // The logs of accounts and of the economy, with guests in them, for tests of their removal.
 import assert from 'node:assert/strict';
 import type { AskWorld } from '../../src/host/staff/remove-guests.ts';
-import { serviceQuery, serviceValue } from '../../src/wire/command.ts';
-import { FIND_PLAYED, findPlayed } from '../../src/wire/played.ts';
-import { findFeature } from '../../src/presets/catalogue.ts';
+import { serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
+import { FIND_PLAYED, findPlayed } from '../../src/wire/accounts/played.ts';
+import { findFeature } from '../../src/presets/registry.ts';
 import { type Answer, AskedGroup } from './asked-group.ts';
 
 export const DAY_MS = 86_400_000;

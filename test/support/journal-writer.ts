@@ -2,7 +2,7 @@
 //
 // Arguments: folder. Each line is the highest index of group 1 that was called durable.
 import fs from 'node:fs';
-import { openDisk } from '../../src/adapters/node/disk.ts';
+import { openDisk } from '../../src/adapters/node/files/disk.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { entryOf, SEGMENT_BYTES } from './journal-entries.ts';

@@ -6,7 +6,7 @@ import {
   type Reply,
   SERVICE_SESSION_END_MS,
   SERVICE_SESSIONS,
-} from '../../src/wire/command.ts';
+} from '../../src/wire/calls/command.ts';
 import {
   askedInstead,
   CARRY,
@@ -16,9 +16,9 @@ import {
   isDeferred,
   LATE_PUSH,
   shardOf,
-} from '../../src/wire/journeys.ts';
-import { deliverAfter, type EventBatch, type UpTo } from '../../src/wire/events.ts';
-import { stacksToBring } from '../../src/wire/goods.ts';
+} from '../../src/wire/economy/journeys.ts';
+import { deliverAfter, type EventBatch, type UpTo } from '../../src/wire/events/events.ts';
+import { stacksToBring } from '../../src/wire/economy/goods.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';

@@ -1,13 +1,7 @@
 // Logs of a test, and the events that go between them when the test says so.
-import { decodeReply, encodeQuery } from '../../src/wire/command.ts';
-import {
-  deliverEvents,
-  type EventBatch,
-  pendingEvents,
-  trimEvents,
-  type UpTo,
-} from '../../src/wire/events.ts';
-import type { Shape } from '../../src/wire/call-shape.ts';
+import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
+import { deliverEvents, type EventBatch, pendingEvents, trimEvents, type UpTo } from '../../src/wire/events/events.ts';
+import type { Shape } from '../../src/wire/calls/call-shape.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { type AskedGroup, serviceCommand } from './asked-group.ts';
 

@@ -6,7 +6,7 @@ import { MaelstromNode } from '../../src/services/maelstrom/maelstrom-node.ts';
 import type { Members } from '../../src/services/maelstrom/workload.ts';
 import { workloads } from '../../src/services/maelstrom/workloads.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { readBody } from '../../src/wire/maelstrom.ts';
+import { readBody } from '../../src/wire/peers/maelstrom.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { type Body, MaelstromWires, type Message, type WireOptions } from './maelstrom-wires.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -92,4 +92,3 @@ export class MaelstromNodes extends MaelstromWires {
     }
   }
 }
-

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import { unfinishedChanges } from '../../src/services/map/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../src/services/map/wishes.ts';
+import { unfinishedChanges } from '../../src/services/changes/unfinished-changes.ts';
+import { type MapWish, withWish } from '../../src/services/changes/changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import { MAP_PUSH, type MapNews } from '../../src/wire/map-calls.ts';
-import { decodeServerMotion, encodeUpdate } from '../../src/wire/motion.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import { MAP_PUSH, type MapNews } from '../../src/wire/space/map-calls.ts';
+import { decodeServerMotion, encodeUpdate } from '../../src/wire/space/motion.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingWorld } from './changing-world.ts';
 import type { TestLink } from './tiny-world.ts';

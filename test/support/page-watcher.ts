@@ -5,7 +5,7 @@ import { WebSocket } from 'ws';
 import { connect } from '../../src/client/index.ts';
 import { retryUntilDecided } from '../../src/crowd/insist.ts';
 import { WorldModel } from '../../src/dashboard/world-model.ts';
-import { decodeCrowd, CROWD, type FromWorld } from '../../src/wire/watch.ts';
+import { decodeCrowd, CROWD, type FromWorld } from '../../src/wire/page/watch.ts';
 
 const [page = '', gateway = '', name = '', lat, lon, wanted] = process.argv.slice(2);
 const { signal } = new AbortController();

@@ -1,6 +1,6 @@
 // Reads all pages of `$personal`, as an export does.
 import assert from 'node:assert/strict';
-import { serviceQuery, serviceValue } from '../../src/wire/command.ts';
+import { serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import {
   FIND_PERSONAL,
   findPersonal,

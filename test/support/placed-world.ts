@@ -16,8 +16,8 @@ import {
   type Topology,
 } from '../../src/services/topology/topology.ts';
 import { Witness } from '../../src/services/placement/witness.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
-import { PLACEMENT_PUSH, type PlacedRegion } from '../../src/wire/placement.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
+import { PLACEMENT_PUSH, type PlacedRegion } from '../../src/wire/topology/placement.ts';
 import { placement } from '../../src/system/placement.ts';
 import { AskedGroup } from './asked-group.ts';
 import { MemoryNetwork } from './memory-peers.ts';

@@ -8,10 +8,10 @@ import type { EnterOutcome, Viewer } from '../../src/services/space/presences.ts
 import type { MapLog } from '../../src/services/space/map-space.ts';
 import { Spaces, type SpacesOptions } from '../../src/services/space/spaces.ts';
 import { type RegionPlan, seedTopology } from '../../src/services/topology/topology.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import type { Entered } from '../../src/wire/position-calls.ts';
-import { type Avatar, type Correction, decodeServerMotion, encodeUpdate } from '../../src/wire/motion.ts';
-import { decodePeerMessage } from '../../src/wire/peer.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import type { Entered } from '../../src/wire/space/position-calls.ts';
+import { type Avatar, type Correction, decodeServerMotion, encodeUpdate } from '../../src/wire/space/motion.ts';
+import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { memoryLogger } from './tiny-world.ts';
 import { VirtualClock } from './virtual-clock.ts';

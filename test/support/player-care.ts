@@ -5,7 +5,7 @@ import { sendGift } from '../../src/host/staff/gift/send-gift.ts';
 import { addKey, listKeys } from '../../src/host/staff/keys.ts';
 import { resetPlayer } from '../../src/host/staff/reset.ts';
 import { imposeOn } from '../../src/host/staff/sanctions.ts';
-import { DAY_MS } from '../../src/wire/attendance-calls.ts';
+import { DAY_MS } from '../../src/wire/accounts/attendance-calls.ts';
 import type { FoundCase } from '../../src/system/cases.ts';
 import { StaffedWorld } from './staffed-world.ts';
 

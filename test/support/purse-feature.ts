@@ -1,6 +1,6 @@
 // A small feature of a studio's, sound or with a fault that only a replay or a saved state shows.
 import { done } from '../../src/base/errors.ts';
-import type { AckLevel } from '../../src/wire/levels.ts';
+import type { AckLevel } from '../../src/wire/calls/levels.ts';
 import { integer, nothing, object, type Schema } from '../../src/wire/schema.ts';
 import { acknowledgedAt, command, type Feature, query } from '../../src/world/feature.ts';
 

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { askControl } from '../../src/adapters/node/control.ts';
+import { askControl } from '../../src/adapters/node/processes/control.ts';
 import type { Answer, Question } from '../../src/host/operator.ts';
 import type { Report } from '../../src/host/status/report.ts';
 import type { WorldView } from '../../src/host/status/view.ts';

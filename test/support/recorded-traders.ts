@@ -5,7 +5,7 @@
 import { Recorder } from '../../src/chaos/recorder.ts';
 import { Timeline } from '../../src/chaos/timeline.ts';
 import { Traders } from '../../src/chaos/traders.ts';
-import { readTopologyFile } from '../../src/adapters/node/process-files.ts';
+import { readTopologyFile } from '../../src/adapters/node/files/process-files.ts';
 import { parseTopology } from '../../src/services/topology/topology.ts';
 import { reportOf } from '../../src/verify/report.ts';
 import { PATIENCE_MS } from './wait-until.ts';

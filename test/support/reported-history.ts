@@ -5,7 +5,7 @@ import { holdings } from '../../src/system/holdings.ts';
 import { mail } from '../../src/stock/mail.ts';
 import { trade } from '../../src/system/trade.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { AskedGroup } from './asked-group.ts';
 import { NOWHERE } from './entry-context.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import type { ChatMessage } from '../../src/wire/regional-calls.ts';
+import type { ChatMessage } from '../../src/wire/calls/regional-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { cases } from '../../src/system/cases.ts';

@@ -1,8 +1,8 @@
 // The guilds' log and copies of the roster, with what they say to each other carried when the test says so.
-import { decodeReply, encodeQuery } from '../../src/wire/command.ts';
-import { pendingEvents, trimEvents } from '../../src/wire/events.ts';
+import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
+import { pendingEvents, trimEvents } from '../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import { STORE } from '../../src/wire/levels.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { names } from '../../src/system/names.ts';
 import { registrar } from '../../src/stock/registrar.ts';

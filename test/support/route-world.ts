@@ -4,8 +4,8 @@ import type { Peers } from '../../src/runtime/ports.ts';
 import { BatchedSender } from '../../src/services/calls/batched-sender.ts';
 import { Route, type RouteAnswer } from '../../src/services/calls/route.ts';
 import type { GroupPlan } from '../../src/services/topology/topology.ts';
-import type { ReadBound } from '../../src/wire/levels.ts';
-import { decodePeerMessage, encodePeerMessage, type GroupAnswer } from '../../src/wire/peer.ts';
+import type { ReadBound } from '../../src/wire/calls/levels.ts';
+import { decodePeerMessage, encodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
@@ -147,8 +147,7 @@ export class RouteWorld {
   /** The named member leads; the others know it. */
   lead(leader: NodeId): void {
     for (const member of MEMBERS) {
-      const answer: GroupAnswer =
-        member === leader ? answeredBy(member) : { kind: 'moved', leader, term: 1 };
+      const answer: GroupAnswer = member === leader ? answeredBy(member) : { kind: 'moved', leader, term: 1 };
       this.conduct.set(member, () => answer);
     }
   }

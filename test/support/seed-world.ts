@@ -14,7 +14,7 @@ import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { catalogueOf, setupOf } from '../../src/world/world-setup.ts';
-import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { bornIn, memoryStore } from './incarnations.ts';

@@ -1,8 +1,8 @@
 // The reasons for which calls were refused, as a test has seen them.
 import assert from 'node:assert/strict';
 import { playerId } from '../../src/base/id.ts';
-import { CHANGES, LOOK } from '../../src/wire/live-queries.ts';
-import { logBackedFeatures } from '../../src/presets/catalogue.ts';
+import { CHANGES, LOOK } from '../../src/wire/clients/live-queries.ts';
+import { logBackedFeatures } from '../../src/presets/registry.ts';
 import type { CommandContext, Feature } from '../../src/world/feature.ts';
 import { type Answer, AskedGroup, reasonOf } from './asked-group.ts';
 import { entryContext, NOWHERE } from './entry-context.ts';

@@ -1,5 +1,5 @@
 // Commands and queries as gateways and services send them, for tests that care only who sent them.
-import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';
+import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 
 const NO_ARGS = new Uint8Array(0);
 

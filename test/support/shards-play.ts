@@ -3,8 +3,8 @@
 // `any-order.test.ts` judges where gold and items are in the end, `released-shards.test.ts` that a release came to the same.
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
-import type { Audit } from '../../src/wire/calls.ts';
-import type { ShardsAudit } from '../../src/wire/shard-calls.ts';
+import type { Audit } from '../../src/wire/calls/calls.ts';
+import type { ShardsAudit } from '../../src/wire/economy/shard-calls.ts';
 import { EU, HUB, type LinkedShards, SECOND, THIRD } from './linked-shards.ts';
 
 const HOMES = [SECOND, THIRD, HUB, SECOND, THIRD] as const;
@@ -18,15 +18,24 @@ const shard = fc.constantFrom(HUB, SECOND, THIRD);
 export const anyStep = fc.oneof(
   { weight: 4, arbitrary: fc.record({ kind: fc.constant('give' as const), player, to: player, gold, pick }) },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('offer' as const), player, to: player, gold, pick }) },
-  { weight: 2, arbitrary: fc.record({ kind: fc.constantFrom('accept', 'withdraw', 'bid', 'take', 'return'), player, gold, pick }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom('sell', 'send', 'store'), player, to: player, gold, pick }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ kind: fc.constantFrom('accept', 'withdraw', 'bid', 'take', 'return'), player, gold, pick }),
+  },
+  {
+    weight: 1,
+    arbitrary: fc.record({ kind: fc.constantFrom('sell', 'send', 'store'), player, to: player, gold, pick }),
+  },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('step' as const), player, gold, pick }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('reward' as const), player, gold, pick }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('move' as const), player, shard }) },
   { weight: 8, arbitrary: fc.record({ kind: fc.constantFrom('deliver', 'twice', 'lost'), from: log, to: log }) },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant('flow' as const) }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('restart' as const), log }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constant('wait' as const), ms: fc.constantFrom(1_000, 70_000, 400_000) }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({ kind: fc.constant('wait' as const), ms: fc.constantFrom(1_000, 70_000, 400_000) }),
+  },
 );
 type Step = typeof anyStep extends fc.Arbitrary<infer Value> ? Value : never;
 
@@ -80,7 +89,12 @@ export class ShardsPlay {
     }
   }
 
-  #callOf(step: Exclude<Step, { kind: 'deliver' | 'twice' | 'lost' | 'flow' | 'restart' | 'wait' | 'move' | 'step' | 'reward' }>): [number, string, unknown] {
+  #callOf(
+    step: Exclude<
+      Step,
+      { kind: 'deliver' | 'twice' | 'lost' | 'flow' | 'restart' | 'wait' | 'move' | 'step' | 'reward' }
+    >,
+  ): [number, string, unknown] {
     const { kind, gold, pick, player } = step;
     // Items are numbered from 1, three for each player: mostly he names one that was his.
     const item = pick % 4 === 3 ? 1 + (pick % (3 * HOMES.length)) : 3 * player - (pick % 3);
@@ -92,7 +106,11 @@ export class ShardsPlay {
       case 'give':
         return [player, 'trade.give', { to, gold, items: pick % 3 === 0 ? [item] : [] }];
       case 'offer':
-        return [player, 'trade.offer', { to, give: { gold, items: pick % 2 === 0 ? [item] : [] }, want: { gold: pick, items: [] } }];
+        return [
+          player,
+          'trade.offer',
+          { to, give: { gold, items: pick % 2 === 0 ? [item] : [] }, want: { gold: pick, items: [] } },
+        ];
       case 'accept':
         return [by(one(this.#offers).to), 'trade.accept', { offer: one(this.#offers).number }];
       case 'withdraw':
@@ -167,7 +185,8 @@ export class ShardsPlay {
       const [made] = answer.kind === 'done' ? Object.values(answer.value as Record<string, number>) : [];
       const list = lists[call as keyof typeof lists];
       const { to = 0 } = args as { readonly to?: number };
-      if (made !== undefined && !list.some((each) => each.number === made)) list.push({ number: made, from: player, to });
+      if (made !== undefined && !list.some((each) => each.number === made))
+        list.push({ number: made, from: player, to });
     }
   }
 
@@ -189,7 +208,10 @@ export class ShardsPlay {
       if (shards.answer(player, number, call).kind === 'done') this.done.add(call);
     }
     const [stepped, rewarded] = [this.#stepped(), this.#rewarded];
-    const all = { gold: HOMES.length * 1_000 + stepped.gold + rewarded.gold, items: HOMES.length * 3 + stepped.items + rewarded.items };
+    const all = {
+      gold: HOMES.length * 1_000 + stepped.gold + rewarded.gold,
+      items: HOMES.length * 3 + stepped.items + rewarded.items,
+    };
     let held = 0;
     const owners = new Map<number, number>();
     for (const number of [HUB, SECOND, THIRD]) {
@@ -204,7 +226,9 @@ export class ShardsPlay {
     assert.equal(held, all.gold);
     let seen = 0;
     HOMES.forEach((_, place) => {
-      const { value } = shards.look(place + 1) as { value: { gold: number; goldLocked: number; items: { id: number }[] } };
+      const { value } = shards.look(place + 1) as {
+        value: { gold: number; goldLocked: number; items: { id: number }[] };
+      };
       seen += value.gold + value.goldLocked;
       for (const { id } of value.items) {
         assert.equal(owners.get(id), undefined, `item ${id} is with one player`);

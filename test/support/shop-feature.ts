@@ -1,6 +1,6 @@
 // A studio's feature whose state is one table, by any plan: lots that players put in and take out.
 import { done, rejected } from '../../src/base/errors.ts';
-import { shape } from '../../src/wire/call-shape.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
 import { integer, nothing, object, text } from '../../src/wire/schema.ts';
 import { describedVersion } from '../../src/world/feature-versions.ts';
 import { command, type Feature, query } from '../../src/world/feature.ts';
@@ -45,7 +45,9 @@ export function shopFeature(drawn: DrawnPlan, o: Partial<Feature> = {}): Feature
         if (value % 10 === 9) throw new Error('nobody wants it');
         return done(lots.size);
       }),
-      take: command('player', take, ({ lots }: Shop, { lot }) => (lots.delete(lot) ? done(lots.size) : rejected('no-such-lot'))),
+      take: command('player', take, ({ lots }: Shop, { lot }) =>
+        lots.delete(lot) ? done(lots.size) : rejected('no-such-lot'),
+      ),
     },
     // By these it can be told which rules decide, and that every row has them.
     queries: {

@@ -1,6 +1,6 @@
 // Every refusal of the features for things, creatures and places.
-import type { Place } from '../../src/wire/calls.ts';
-import { TURN, turnsOf } from '../../src/wire/turns.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import { TURN, turnsOf } from '../../src/wire/space/turns.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { avatars } from '../../src/stock/avatars.ts';
 import { forges } from '../../src/demo/forges.ts';

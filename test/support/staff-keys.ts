@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { addPerson } from '../../src/host/staff/staff.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
-import type { StaffRole } from '../../src/wire/staff-calls.ts';
+import type { StaffRole } from '../../src/wire/staff/staff-calls.ts';
 import type { Ran, StaffCommand, StaffedWorld } from './staffed-world.ts';
 
 /** Adds a person. The function that it returns runs a command with their key, and prints for people. */

@@ -1,6 +1,6 @@
 // Random calls of the stock economy, mostly possible: they name what earlier calls have made.
 import type { Random } from '../../src/base/random.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { ParcelView } from '../../src/demo/land.ts';
 import type { Answer, AskedGroup } from './asked-group.ts';
 

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
-import { stockFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import type { AppliedEntry, StateMachine } from '../../src/protocols/state-machine.ts';
 import { logRules, type WorldCode } from '../../src/services/topology/log-rules.ts';
 import { SavedCode } from '../../src/services/topology/saved-code.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { logFeaturesOf, seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { decodeReply } from '../../src/wire/command.ts';
+import { decodeReply } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup } from './asked-group.ts';

@@ -8,11 +8,11 @@ import { COPY_LIMITS, type StateLimits } from '../../src/runtime/applied-state.t
 import type { Clock, Peers } from '../../src/runtime/ports.ts';
 import { StoreCopy } from '../../src/runtime/store-copy.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
-import type { AckLevel } from '../../src/wire/levels.ts';
-import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peer.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
+import type { AckLevel } from '../../src/wire/calls/levels.ts';
+import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import type { Tapped, TappedQuery } from '../../src/wire/tap.ts';
+import type { Tapped, TappedQuery } from '../../src/wire/status/tap.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import type { Fault } from '../../src/world/entry-work.ts';

@@ -1,7 +1,7 @@
 // A convergent feature for tests that hears of a log's events, and has errands for one.
 import { done } from '../../src/base/errors.ts';
 import { mapOf, ORSet, type ORMap } from '../../src/protocols/crdt/index.ts';
-import type { EventShape } from '../../src/wire/events.ts';
+import type { EventShape } from '../../src/wire/events/events.ts';
 import { integer, list, nothing, object } from '../../src/wire/schema.ts';
 import { type ConvergentFeature, convergentFeature, update, updateBy } from '../../src/world/convergent/feature.ts';
 import { query } from '../../src/world/feature.ts';

@@ -1,6 +1,6 @@
 // A feature of the older form for tests in a studio's own runner: tolls that are paid, told of, and due each hour.
 import { done, rejected } from '../../src/base/errors.ts';
-import type { Call, FeatureOffer, Offering, Rejection } from '../../src/wire/offer.ts';
+import type { Call, FeatureOffer, Offering, Rejection } from '../../src/wire/calls/offer.ts';
 import { integer, nothing, object } from '../../src/wire/schema.ts';
 import { command, type Feature, query } from '../../src/world/feature.ts';
 
@@ -16,20 +16,26 @@ const count = integer(0, 1_000_000);
 const counted = object({ paid: count });
 
 /** `rule` runs within the call `tolls.try`, `due` within the work of each hour. */
-function tolls(o: { readonly rule?: (nowMs: number) => unknown; readonly due?: () => void; readonly dueMs?: number } = {}): Feature<Tolls> {
+function tolls(
+  o: { readonly rule?: (nowMs: number) => unknown; readonly due?: () => void; readonly dueMs?: number } = {},
+): Feature<Tolls> {
   return {
     name: 'tolls',
     promise: 'linearizable',
     version: 1,
     needs: [],
     commands: {
-      pay: command('player', { args: object({ gold: count }), value: counted, refusals: ['too-little'] }, (state: Tolls, { gold }, { nowMs, player, tell }) => {
-        if (gold === 0) return rejected('too-little');
-        if (state.paid === 0) state.nextMs = nowMs + (o.dueMs ?? HOUR_MS);
-        state.paid += gold;
-        tell(player, 'tolls.paid', { gold });
-        return done({ paid: state.paid });
-      }),
+      pay: command(
+        'player',
+        { args: object({ gold: count }), value: counted, refusals: ['too-little'] },
+        (state: Tolls, { gold }, { nowMs, player, tell }) => {
+          if (gold === 0) return rejected('too-little');
+          if (state.paid === 0) state.nextMs = nowMs + (o.dueMs ?? HOUR_MS);
+          state.paid += gold;
+          tell(player, 'tolls.paid', { gold });
+          return done({ paid: state.paid });
+        },
+      ),
       try: command('player', { args: nothing, value: nothing, refusals: [] }, (_state: Tolls, _args, { nowMs }) => {
         const answer = o.rule?.(nowMs);
         return answer instanceof Object ? (answer as ReturnType<typeof done<null>>) : done(null);
@@ -63,7 +69,10 @@ function tolls(o: { readonly rule?: (nowMs: number) => unknown; readonly due?: (
 export type TollOffer = Offering<{
   tolls: FeatureOffer<
     'linearizable',
-    { pay: Call<{ readonly gold: number }, { readonly paid: number } | Rejection<'too-little'>>; try: Call<null, null> },
+    {
+      pay: Call<{ readonly gold: number }, { readonly paid: number } | Rejection<'too-little'>>;
+      try: Call<null, null>;
+    },
     { paid: Call<null, { readonly paid: number }>; hours: Call<null, number> },
     { paid: { readonly gold: number } }
   >;

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
-import type { NodeStatus } from '../../src/wire/status.ts';
+import type { NodeStatus } from '../../src/wire/status/status.ts';
 import type { RosterMember } from '../../src/stock/roster.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../src/system/holdings.ts';
 import { questRules as quests } from '../../src/demo/quests.ts';

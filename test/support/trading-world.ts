@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import type { MapEdit } from '../../src/services/map/world-map.ts';
+import type { MapEdit } from '../../src/services/changes/topology-log.ts';
 import { holdersOf } from '../../src/services/topology/growth.ts';
 import type { GroupPlan, Topology } from '../../src/services/topology/topology.ts';
 import { FIRST_GOLD } from '../../src/system/holdings.ts';
-import type { GroupStatus } from '../../src/wire/status.ts';
+import type { GroupStatus } from '../../src/wire/status/status.ts';
 import { ChangingWorld } from './changing-world.ts';
 import { REGION } from './seed-world.ts';
 import type { TestLink } from './tiny-world.ts';

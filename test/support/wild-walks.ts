@@ -1,8 +1,8 @@
 // A player of a world in memory looks for things of the wilds, and walks to them. An operator plants them.
 import assert from 'node:assert/strict';
 import { issueKey } from '../../src/services/outside/service-key.ts';
-import type { Place } from '../../src/wire/calls.ts';
-import type { SeenThing } from '../../src/wire/things.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import type { SeenThing } from '../../src/wire/space/things.ts';
 import { REGION, type SeedWorld } from './seed-world.ts';
 import { plainSecrets } from './tiny-world.ts';
 import { METRE, PARIS, type WorldWalker } from './world-walker.ts';

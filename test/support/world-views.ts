@@ -1,7 +1,7 @@
 // Small worlds to look at, for the tests of what the host shows and answers.
 import type { NodeFacts, Sample } from '../../src/host/status/view.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import type { GroupAudit, GroupStatus, NodeAudit, NodeStatus, PlacementStatus } from '../../src/wire/status.ts';
+import type { GroupAudit, GroupStatus, NodeAudit, NodeStatus, PlacementStatus } from '../../src/wire/status/status.ts';
 import { nodeId } from '../../src/base/id.ts';
 
 export const topology: Topology = seedTopology({ world: 'world-test' });

@@ -1,8 +1,8 @@
 // A player of a `SeedWorld` who walks and sees things, as a client would.
 import assert from 'node:assert/strict';
-import type { Place } from '../../src/wire/calls.ts';
-import { encodeUpdate } from '../../src/wire/motion.ts';
-import { decodeThings, type SeenThing, THINGS } from '../../src/wire/things.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
+import { encodeUpdate } from '../../src/wire/space/motion.ts';
+import { decodeThings, type SeenThing, THINGS } from '../../src/wire/space/things.ts';
 import { REGION, type SeedWorld } from './seed-world.ts';
 import type { TestLink } from './tiny-world.ts';
 

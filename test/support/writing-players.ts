@@ -12,7 +12,7 @@ import { registrar } from '../../src/stock/registrar.ts';
 import { trade } from '../../src/system/trade.ts';
 import type { createGroupMachine } from '../../src/world/group-machine.ts';
 import { AskedGroup, reasonOf } from './asked-group.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 
 const diaries = feature('linearizable', {
   /** Neither column has an index: such rows are found by reading all of them. */

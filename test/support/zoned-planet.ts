@@ -3,7 +3,7 @@ import { type NodeId, playerId } from '../../src/base/id.ts';
 import { tileAt, type TileOwner, TileOwners, type ZoneTile } from '../../src/base/zone-tiles.ts';
 import type { Spaces, SpacesOptions } from '../../src/services/space/spaces.ts';
 import type { RegionPlan } from '../../src/services/topology/topology.ts';
-import type { Place } from '../../src/wire/calls.ts';
+import type { Place } from '../../src/wire/calls/calls.ts';
 import { ownersNotice } from '../../src/world/zones/owner-notices.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet, Traveller } from './planet.ts';
 

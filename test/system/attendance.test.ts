@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fromBase64Url } from '../../src/base/base64url.ts';
-import { dayOf } from '../../src/wire/attendance-calls.ts';
+import { dayOf } from '../../src/wire/accounts/attendance-calls.ts';
 import { PARTS_MAX, playersIn, PlayerSet } from '../../src/wire/player-sets.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { attendance, DAYS_KEPT } from '../../src/system/attendance.ts';

@@ -1,7 +1,7 @@
 // Gifts to many players: nobody has one before it is opened, and everybody takes it once.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GOLD_MAX, type HoldingsView } from '../../src/wire/calls.ts';
+import { GOLD_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import { PlayerSet } from '../../src/wire/player-sets.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ADDRESSED_MS, gifts, GIFTS_MAX, type SentGift } from '../../src/system/gifts.ts';

@@ -1,9 +1,9 @@
 // What staff give to players and take from them: through the ledger, and told to the player.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';
-import { PREVIEW, previewCall } from '../../src/wire/preview.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
+import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
+import { PREVIEW, previewCall } from '../../src/wire/calls/preview.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { holdingsStaff } from '../../src/system/holdings-staff.ts';

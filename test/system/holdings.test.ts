@@ -4,7 +4,7 @@ import { CorruptionError, done, InvariantError, rejected } from '../../src/base/
 import { ByteReader, ByteWriter } from '../../src/base/bytes.ts';
 import { playerId } from '../../src/base/id.ts';
 import { atOnce } from '../../src/base/slices.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
 import { nothing, object, text } from '../../src/wire/schema.ts';
 import { command, type Feature } from '../../src/world/feature.ts';
 import { auctions } from '../../src/stock/auctions.ts';

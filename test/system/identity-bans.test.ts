@@ -1,7 +1,7 @@
 // A ban stays with its identities, staff remove a thief's identity, and no sanction shortens another.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/command.ts';
+import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import { formerFeatures, foundingVersions } from '../../src/system/released-features.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';

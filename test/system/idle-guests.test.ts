@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type AskWorld, sweepGuests } from '../../src/host/staff/remove-guests.ts';
-import { GUESTS_AT_ONCE } from '../../src/wire/played.ts';
+import { GUESTS_AT_ONCE } from '../../src/wire/accounts/played.ts';
 import { idleGuests } from '../../src/system/idle-guests.ts';
 import { answersOf } from '../support/asked-copies.ts';
 import { DAY_MS, digestOf, IdleWorld, valueIn } from '../support/idle-world.ts';

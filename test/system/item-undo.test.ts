@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, world } from 'bluemarble';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
-import type { ItemsView } from '../../src/wire/goods.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
+import type { ItemsView } from '../../src/wire/economy/goods.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 

@@ -1,7 +1,7 @@
 // What staff decide about players, in the log of accounts, and how other logs learn of it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Sanction } from '../../src/wire/sanction-calls.ts';
+import type { Sanction } from '../../src/wire/staff/sanction-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts, SESSION_OPEN_MS } from '../../src/system/accounts.ts';
 import { APPEAL_MS } from '../../src/system/appeals.ts';

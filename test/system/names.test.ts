@@ -3,7 +3,7 @@ import test from 'node:test';
 import { done } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { names } from '../../src/system/names.ts';
 import { Names1 } from '../../src/system/names-1.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

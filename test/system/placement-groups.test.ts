@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { placement } from '../../src/system/placement.ts';
-import type { PlacementChanges } from '../../src/wire/placement-groups.ts';
+import type { PlacementChanges } from '../../src/wire/topology/placement-groups.ts';
 import { type Answer, AskedGroup } from '../support/asked-group.ts';
 
 const REGION = { number: 101, copies: [7, 8, 9] };

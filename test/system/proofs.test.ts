@@ -1,8 +1,8 @@
 // Proofs in their log: identities, devices and codes, and who stays a guest.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { BOUND_SESSIONS, sessionPlace } from '../../src/wire/command.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
+import { BOUND_SESSIONS, sessionPlace } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { accounts, ACCOUNTS_MAX } from '../../src/system/accounts.ts';

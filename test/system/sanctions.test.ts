@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t, table, world } from 'bluemarble';
-import { decodeReply, encodeCommand } from '../../src/wire/command.ts';
+import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, type Schema } from '../../src/wire/schema.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import { aboutOf, type Sanction } from '../../src/wire/sanction-calls.ts';
+import { aboutOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { chat, REGION_CHANNEL } from '../../src/stock/chat.ts';
 import { friends } from '../../src/stock/friends.ts';

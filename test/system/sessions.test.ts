@@ -1,8 +1,8 @@
 // The end of all sessions, as players notice it at a gateway.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { serviceCommand } from '../../src/wire/command.ts';
-import { closings } from '../../src/wire/player.ts';
+import { serviceCommand } from '../../src/wire/calls/command.ts';
+import { closings } from '../../src/wire/clients/player.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { moderation } from '../../src/system/moderation.ts';

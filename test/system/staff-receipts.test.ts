@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
-import { decodeReply } from '../../src/wire/command.ts';
+import { decodeReply } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';

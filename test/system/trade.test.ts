@@ -4,7 +4,7 @@ import { ByteReader, ByteWriter } from '../../src/base/bytes.ts';
 import { CorruptionError, rejected } from '../../src/base/errors.ts';
 import { playerId } from '../../src/base/id.ts';
 import { atOnce } from '../../src/base/slices.ts';
-import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView, OPEN_OFFERS_MAX } from '../../src/wire/calls.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView, OPEN_OFFERS_MAX } from '../../src/wire/calls/calls.ts';
 import type { CommandContext } from '../../src/world/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { Ledger, type Stake } from '../../src/world/ledger/ledger.ts';

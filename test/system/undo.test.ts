@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
-import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls.ts';
+import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
 import { Ledger } from '../../src/world/ledger/ledger.ts';

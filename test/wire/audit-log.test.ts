@@ -1,7 +1,7 @@
 // Lines of the books as bytes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type AuditLine, decodeLines, encodeLine } from '../../src/wire/audit-log.ts';
+import { type AuditLine, decodeLines, encodeLine } from '../../src/wire/staff/audit-log.ts';
 
 const line: AuditLine = {
   order: 5,
@@ -13,7 +13,10 @@ const line: AuditLine = {
     { from: 1, to: 0, isLocked: false, gold: 40 },
     { from: 1, to: 1, isLocked: true, item: 7, kind: 'rope' },
   ],
-  facts: [{ of: 'land', key: 'a-cell', row: { owner: 1 } }, { of: 'names', key: 1, row: null }],
+  facts: [
+    { of: 'land', key: 'a-cell', row: { owner: 1 } },
+    { of: 'names', key: 1, row: null },
+  ],
 };
 
 test('a line is read as it was written, with and without facts', () => {

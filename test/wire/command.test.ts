@@ -13,7 +13,7 @@ import {
   encodeQuery,
   encodeReply,
   type Reply,
-} from '../../src/wire/command.ts';
+} from '../../src/wire/calls/command.ts';
 
 const anyCommand: fc.Arbitrary<CommandEnvelope> = fc.record({
   session: fc.maxSafeNat(),

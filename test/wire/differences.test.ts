@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { differenceOf, patched } from '../../src/wire/differences.ts';
+import { differenceOf, patched } from '../../src/wire/clients/differences.ts';
 
-function sent(before: readonly string[], after: readonly string[]): { readonly list: readonly unknown[]; readonly gone: number; readonly put: number } {
+function sent(
+  before: readonly string[],
+  after: readonly string[],
+): { readonly list: readonly unknown[]; readonly gone: number; readonly put: number } {
   const { gone, put } = differenceOf(before, after);
   const list = patched(before, { gone, put: put.map((place) => [place, after[place]] as const) });
   return { list, gone: gone.length, put: put.length };

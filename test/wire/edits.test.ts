@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { differenceOf } from '../../src/wire/differences.ts';
-import { type Edit, edited, listEdits, valueEdits } from '../../src/wire/edits.ts';
+import { differenceOf } from '../../src/wire/clients/differences.ts';
+import { type Edit, edited, listEdits, valueEdits } from '../../src/wire/clients/edits.ts';
 import { MARK_MAX, shapedRow } from '../support/live/shaped-row.ts';
 
 const textsOf = (rows: readonly unknown[]): string[] => rows.map((row) => JSON.stringify(row));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvariantError } from '../../src/base/errors.ts';
-import { expositionText, type MetricFamily } from '../../src/wire/exposition.ts';
+import { expositionText, type MetricFamily } from '../../src/wire/status/exposition.ts';
 import { readExposition } from '../support/exposition-rules.ts';
 
 const PLAYERS: MetricFamily = {
@@ -45,7 +45,10 @@ test('numbers that are none of the usual ones are written as the format has them
   const values = [Infinity, -Infinity, NaN, -0, 1e21, 1.5e-7, Number.MAX_SAFE_INTEGER];
   const samples = values.map((value, place) => ({ labels: { place: String(place) }, value }));
   const text = expositionText([{ ...PLAYERS, samples }]);
-  const written = text.split('\n').slice(2, -1).map((line) => line.split(' ')[1]);
+  const written = text
+    .split('\n')
+    .slice(2, -1)
+    .map((line) => line.split(' ')[1]);
   assert.deepEqual(written, ['+Inf', '-Inf', 'NaN', '0', '1e+21', '1.5e-7', '9007199254740991']);
   readExposition(text);
 });

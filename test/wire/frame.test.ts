@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { encodeFrames, FRAME_HEADER_BYTES, FrameReader, FrameWriter } from '../../src/wire/frame.ts';
+import { encodeFrames, FRAME_HEADER_BYTES, FrameReader, FrameWriter } from '../../src/wire/peers/frame.ts';
 
 const bodiesOf = (reader: FrameReader, chunk: Uint8Array): readonly Uint8Array[] => {
   const bodies: Uint8Array[] = [];

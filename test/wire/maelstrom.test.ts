@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { fieldOf, idOf, readBody, readEnvelope } from '../../src/wire/maelstrom.ts';
+import { fieldOf, idOf, readBody, readEnvelope } from '../../src/wire/peers/maelstrom.ts';
 
 test("a line without sender and receiver can't be answered and is refused", () => {
   const lines = ['', '{', 'null', '[]', '7', '{}', '{"src":"c1"}', '{"src":1,"dest":"n1","body":{}}'];

@@ -13,7 +13,7 @@ import {
   encodeUpdate,
   writeAvatar,
   writeTickHead,
-} from '../../src/wire/motion.ts';
+} from '../../src/wire/space/motion.ts';
 
 const u32 = fc.integer({ min: 0, max: 0xffff_ffff });
 const lat = fc.integer({ min: -900_000_000, max: 900_000_000 });

@@ -9,7 +9,7 @@ import {
   type PeerMessage,
   type GroupAnswer,
   overloaded,
-} from '../../src/wire/peer.ts';
+} from '../../src/wire/peers/peer.ts';
 
 const body = Uint8Array.of(1, 2, 3);
 const messages: readonly PeerMessage[] = [

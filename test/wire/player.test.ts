@@ -14,7 +14,7 @@ import {
   parsePlayerFrame,
   parseServerFrame,
   PLAYER_FRAME_BYTES_MAX,
-} from '../../src/wire/player.ts';
+} from '../../src/wire/clients/player.ts';
 
 const frame = { id: 7, call: 'trade.give', args: { to: 2 }, commandId: '9.1', answeredBelow: 1 };
 
@@ -42,11 +42,11 @@ test('a frame is read as it was written', () => {
 test('optional fields that a serializer writes as null are absent, and unknown ones are passed over', () => {
   const none = { commandId: null, answeredBelow: null, region: null, ack: null, bound: null, trace: 'ab' };
   const query = { id: 1, call: 'chat.history', args: null };
-  assert.deepEqual(
-    parsePlayerFrame(JSON.stringify({ ...query, ...none })),
-    parsePlayerFrame(JSON.stringify(query)),
-  );
-  const bounds = [{ msOld: 500, epoch: null, order: null }, { msOld: null, epoch: 3, order: 74 }];
+  assert.deepEqual(parsePlayerFrame(JSON.stringify({ ...query, ...none })), parsePlayerFrame(JSON.stringify(query)));
+  const bounds = [
+    { msOld: 500, epoch: null, order: null },
+    { msOld: null, epoch: 3, order: 74 },
+  ];
   assert.deepEqual(
     bounds.map((bound) => parsePlayerFrame(JSON.stringify({ ...query, bound })).bound),
     [{ msOld: 500 }, { epoch: 3, order: 74 }],
@@ -101,7 +101,11 @@ test('each malformed frame is refused with what to mend', () => {
 });
 
 test('any text is either a frame or refused by an InvalidInputError', () => {
-  const texts = fc.oneof(fc.string(), fc.json(), fc.object().map((value) => JSON.stringify(value)));
+  const texts = fc.oneof(
+    fc.string(),
+    fc.json(),
+    fc.object().map((value) => JSON.stringify(value)),
+  );
   fc.assert(
     fc.property(texts, (text) => {
       refusalOf(text);

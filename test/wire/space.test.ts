@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../src/wire/space.ts';
+import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../src/wire/space/space.ts';
 
 const stay = { player: 12, epoch: 1_790_000_000_123 };
 const place = { lat: -900_000_000, lon: 1_800_000_000 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { decodeTapped, encodeTapped, type Tapped } from '../../src/wire/tap.ts';
+import { decodeTapped, encodeTapped, type Tapped } from '../../src/wire/status/tap.ts';
 
 const ENTRIES: readonly Tapped[] = [
   { epoch: 1, index: 1, timeMs: 1_790_000_000_000, applied: undefined },

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, playerId } from '../../src/base/id.ts';
-import { thingsMessages } from '../../src/wire/cell-parts.ts';
-import { FRAME_BYTES_MAX } from '../../src/wire/frame.ts';
-import { decodeSpaceMessage, encodeSpaceMessage } from '../../src/wire/space.ts';
-import { type CellNews, decodeThings, thingId } from '../../src/wire/things.ts';
+import { thingsMessages } from '../../src/wire/space/cell-parts.ts';
+import { FRAME_BYTES_MAX } from '../../src/wire/peers/frame.ts';
+import { decodeSpaceMessage, encodeSpaceMessage } from '../../src/wire/space/space.ts';
+import { type CellNews, decodeThings, thingId } from '../../src/wire/space/things.ts';
 import { Scenes } from '../../src/world/space/scenes.ts';
 import { Things } from '../../src/world/space/things.ts';
 import { degrees } from '../world/space/earth.ts';

@@ -11,9 +11,9 @@ import {
   encodeCorrection,
   writeAvatar,
   writeTickHead,
-} from '../../src/wire/motion.ts';
-import { closings } from '../../src/wire/player.ts';
-import { encodeThings, type NumberedThing } from '../../src/wire/things.ts';
+} from '../../src/wire/space/motion.ts';
+import { closings } from '../../src/wire/clients/player.ts';
+import { encodeThings, type NumberedThing } from '../../src/wire/space/things.ts';
 import { conversations, expanded, type Fields, hexOf, motionFrames, updates } from '../support/vectors/files.ts';
 
 /** What `covers` calls the numbered rules of each section. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done } from '../../src/base/errors.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../src/wire/command.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith, integer, list, nothing } from '../../src/wire/schema.ts';
 import { EntryChance } from '../../src/world/chance.ts';
 import { type FeatureRegistry, onlyThese } from '../../src/world/feature-versions.ts';
@@ -44,13 +44,17 @@ const DRAW = encodeCommand({ ...OF_A_SERVICE, call: 'dice.draw', args: encodeWit
 const ROLL = encodeCommand({ ...OF_A_SERVICE, call: 'cards.draw', args: encodeWith(nothing, null) });
 
 /** A log whose leaders bring secrets that begin with these bytes. */
-function logOf(firstBytes: readonly number[], features: readonly Feature[] = [diceOf('dice', true), diceOf('cards', true)]) {
+function logOf(
+  firstBytes: readonly number[],
+  features: readonly Feature[] = [diceOf('dice', true), diceOf('cards', true)],
+) {
   let taken = 0;
   const entropy = (count: number): Uint8Array => new Uint8Array(count).fill(firstBytes[taken++] ?? 0);
   const rules: FeatureRegistry = { ...onlyThese(features), ...(firstBytes.length === 0 ? {} : { entropy }) };
   const { machine } = createVersionedMachine(rules, ALONE);
   let index = 0;
-  const apply = (bytes: Uint8Array, timeMs = 1_000) => decodeReply(machine.apply({ index: ++index, timeMs, command: bytes }).reply);
+  const apply = (bytes: Uint8Array, timeMs = 1_000) =>
+    decodeReply(machine.apply({ index: ++index, timeMs, command: bytes }).reply);
   /** As whoever leads does with each heartbeat. */
   const lead = (timeMs?: number): void => {
     const opening = machine.opening?.();
@@ -77,7 +81,8 @@ test('two features of one log draw apart, also in a copy that began with a snaps
   log.lead();
   late.machine.restore(log.machine.snapshot());
   // The same place and time for both copies.
-  const reply = (of: typeof log, bytes: Uint8Array) => decodeReply(of.machine.apply({ index: 50, timeMs: 2_000, command: bytes }).reply);
+  const reply = (of: typeof log, bytes: Uint8Array) =>
+    decodeReply(of.machine.apply({ index: 50, timeMs: 2_000, command: bytes }).reply);
   assert.deepEqual(reply(late, DRAW), reply(log, DRAW));
   assert.notDeepEqual(reply(log, ROLL), reply(log, DRAW));
   assert.deepEqual([reply(late, ROLL), reply(late, DRAW)], [reply(log, ROLL), reply(log, DRAW)]);
@@ -130,7 +135,12 @@ test('numbers lie within their bounds and spread evenly', () => {
 
 test('chance between no whole numbers, or of nothing, is refused with a sentence', () => {
   const chance = new EntryChance({ index: 1, timeMs: 1, secret: undefined }, '');
-  for (const [min, max] of [[2, 1], [0.5, 2], [0, Number.NaN], [0, 2 ** 41]] as const) {
+  for (const [min, max] of [
+    [2, 1],
+    [0.5, 2],
+    [0, Number.NaN],
+    [0, 2 ** 41],
+  ] as const) {
     assert.throws(() => chance.int(min, max), /give two whole numbers/);
   }
   assert.throws(() => chance.pick([]), /nothing to pick from/);

@@ -7,8 +7,8 @@ import { encode } from '../../src/protocols/crdt/codec.ts';
 import { mapOf, type ORMap } from '../../src/protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../src/protocols/crdt/registers.ts';
 import { State } from '../../src/protocols/crdt/state.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/command.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith, integer, nothing } from '../../src/wire/schema.ts';
 import { type ConvergentFeature, convergentFeature, update } from '../../src/world/convergent/feature.ts';
 import { encodeUpdate } from '../../src/world/convergent/records.ts';
@@ -30,7 +30,9 @@ const moods: ConvergentFeature<Moods> = convergentFeature({
     }),
   },
   queries: {
-    mine: query('player', shape(nothing, mood, []), (all: Moods, _none, { player }) => done(Number(all.at(player).value ?? 0))),
+    mine: query('player', shape(nothing, mood, []), (all: Moods, _none, { player }) =>
+      done(Number(all.at(player).value ?? 0)),
+    ),
   },
 });
 
@@ -51,7 +53,9 @@ function* changes(count: number): Generator<Uint8Array> {
 }
 
 function moodAt(copy: ConvergentStates, player: number): number {
-  const reply = decodeReply(copy.query(encodeQuery({ player, call: 'moods.mine', args: encodeWith(nothing, null) }), 1, 9_000));
+  const reply = decodeReply(
+    copy.query(encodeQuery({ player, call: 'moods.mine', args: encodeWith(nothing, null) }), 1, 9_000),
+  );
   return reply.kind === 'done' ? decodeWith(mood, reply.value) : assert.fail(reply.reason);
 }
 
@@ -69,14 +73,20 @@ test('a feature that changes again and again takes no more room at a copy that d
 
   const awake = copyWith([moods as ConvergentFeature]);
   awake.restore(copy.snapshot());
-  assert.deepEqual([1, 2, 3].map((player) => moodAt(awake, player)), [3_000, 2_998, 2_999]);
+  assert.deepEqual(
+    [1, 2, 3].map((player) => moodAt(awake, player)),
+    [3_000, 2_998, 2_999],
+  );
 });
 
 test('updates of a type that only a later release knows are kept as they came, and refused once they fill their room', () => {
   const copy = copyWith([]);
   const [version = 0] = encode(new State(LWWRegister.shape));
   const ofLater = (bytes: number): Uint8Array => {
-    return encodeUpdate({ feature: 'dreams', delta: new ByteWriter().u8(version).u8(99).raw(new Uint8Array(bytes)).finish() });
+    return encodeUpdate({
+      feature: 'dreams',
+      delta: new ByteWriter().u8(version).u8(99).raw(new Uint8Array(bytes)).finish(),
+    });
   };
   assert.equal(copy.take(ofLater(8), 5_000), true);
   const kept = copy.snapshot();
@@ -92,10 +102,17 @@ test('a feature that goes and returns in a running copy has all that others chan
   const copy = copyWith([moods as ConvergentFeature]);
   for (const each of updates.slice(0, 30)) copy.take(each, 5_000);
   copy.become([]);
-  assert.equal(decodeReply(copy.query(encodeQuery({ player: 1, call: 'moods.mine', args: encodeWith(nothing, null) }), 1, 9_000)).kind, 'rejected');
+  assert.equal(
+    decodeReply(copy.query(encodeQuery({ player: 1, call: 'moods.mine', args: encodeWith(nothing, null) }), 1, 9_000))
+      .kind,
+    'rejected',
+  );
   for (const each of updates.slice(30)) copy.take(each, 5_000);
   copy.become([moods as ConvergentFeature]);
-  assert.deepEqual([1, 2, 3].map((player) => moodAt(copy, player)), [90, 88, 89]);
+  assert.deepEqual(
+    [1, 2, 3].map((player) => moodAt(copy, player)),
+    [90, 88, 89],
+  );
   const level = copyWith([moods as ConvergentFeature]);
   for (const each of updates) level.take(each, 5_000);
   assert.deepEqual(copy.seen(), level.seen());
@@ -120,8 +137,16 @@ test('a copy that has no code of a feature says what it lacks of it, and is sent
 
 test('a feature whose name had another type before begins empty, and what was there sleeps on', () => {
   const updates = [...changes(30)];
-  const other = convergentFeature({ ...moods, type: LWWRegister, commands: {}, queries: {} } as never) as ConvergentFeature;
-  const [gone, changed] = [1, 2].map(() => copyWith([moods as ConvergentFeature])) as [ConvergentStates, ConvergentStates];
+  const other = convergentFeature({
+    ...moods,
+    type: LWWRegister,
+    commands: {},
+    queries: {},
+  } as never) as ConvergentFeature;
+  const [gone, changed] = [1, 2].map(() => copyWith([moods as ConvergentFeature])) as [
+    ConvergentStates,
+    ConvergentStates,
+  ];
   for (const each of updates) for (const copy of [gone, changed]) copy.take(each, 5_000);
   const [restarted, replayed] = [copyWith([other]), copyWith([other])];
   restarted.restore(changed.snapshot());

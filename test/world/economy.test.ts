@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { crc32c } from '../../src/base/crc32c.ts';
-import type { Audit, HoldingsView } from '../../src/wire/calls.ts';
+import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts';
 import { OFFER_OPEN_MS, trade } from '../../src/system/trade.ts';
 import { AskedGroup, reasonOf, SESSION_END_MS } from '../support/asked-group.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { slicesOf } from '../../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand } from '../../src/wire/command.ts';
+import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, type Schema } from '../../src/wire/schema.ts';
 import { type FeatureRegistry, versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
@@ -16,7 +16,8 @@ const HERE = { number: 0, name: 'economy', otherRegions: [], homeOf: () => undef
 
 /** The features of each code, by its place among all of them. */
 function rulesOf(codes: readonly (readonly Feature[])[], wanted: number): FeatureRegistry {
-  const featureVersions = (code: number): FeatureRegistry['founding'] => (codes[code] ?? []).map((feature) => versionOfFeature(feature, `code-${code}`));
+  const featureVersions = (code: number): FeatureRegistry['founding'] =>
+    (codes[code] ?? []).map((feature) => versionOfFeature(feature, `code-${code}`));
   return {
     founding: featureVersions(0),
     wanted: featureVersions(wanted),
@@ -40,7 +41,9 @@ class Log {
   apply(command: Uint8Array): ReturnType<typeof decodeReply> {
     const entry = { index: this.entries.length + 1, timeMs: 1_000 * this.entries.length, command };
     this.entries.push(entry);
-    const replies = [...this.copies.values()].map(({ machine }) => Buffer.from(machine.apply(entry).reply).toString('hex'));
+    const replies = [...this.copies.values()].map(({ machine }) =>
+      Buffer.from(machine.apply(entry).reply).toString('hex'),
+    );
     assert.equal(new Set(replies).size, 1, 'all copies answer alike');
     return decodeReply(Buffer.from(replies[0] ?? '', 'hex'));
   }
@@ -72,7 +75,8 @@ test('copies that lived through changes, loaded a snapshot or replay the log com
       // All nodes start again with the next code: from their last checkpoint.
       const rules = rulesOf(codes, code);
       const states = [...log.copies].map(([name, { machine }]) => [name, machine.snapshot()] as const);
-      for (const name of ['prepared', 'surprised', 'hurried']) log.copies.set(name, createVersionedMachine(rules, HERE));
+      for (const name of ['prepared', 'surprised', 'hurried'])
+        log.copies.set(name, createVersionedMachine(rules, HERE));
       for (const [name, state] of states) log.copies.get(name)?.machine.restore(state);
       const chores = log.copies.get('prepared')?.chores();
       const begun = log.copies.get('hurried')?.chores();
@@ -97,7 +101,12 @@ test('copies that lived through changes, loaded a snapshot or replay the log com
 test('a copy builds what coming rules need while it goes by the former ones, and has nothing left to build when they are wanted', () => {
   const plan = drawPlan(new Random('first'));
   const level: Schema<number> = integer(0, 9);
-  const table = { ...plan.plan, columns: { ...plan.plan.columns, level }, defaults: { ...plan.plan.defaults, level: 7 }, by: ['level'] as never };
+  const table = {
+    ...plan.plan,
+    columns: { ...plan.plan.columns, level },
+    defaults: { ...plan.plan.defaults, level: 7 },
+    by: ['level'] as never,
+  };
   const codes = [[shopFeature(plan)], [shopFeature({ ...plan, plan: table }, { version: 7 })]];
   const [former, next] = [rulesOf(codes, 0), rulesOf(codes, 1)];
   let change = (): void => {};
@@ -126,7 +135,11 @@ test('rules that the rows do not fit are refused with a sentence, and the log go
   const gone = { ...plan, plan: { ...plan.plan, name: 'shop.goods' } };
   const cases = [
     [wider, {}, /^shop\.lots\.level is new, and the rows that are there have no value for it/],
-    [unique, {}, new RegExp(`^shop\\.lots\\.${column} can't be unique, because several rows have the same: .* and \\d+ more`)],
+    [
+      unique,
+      {},
+      new RegExp(`^shop\\.lots\\.${column} can't be unique, because several rows have the same: .* and \\d+ more`),
+    ],
     [gone, {}, /^shop\.lots is gone, and \d+ rows are in it: .*\.was\('lots'\).*`lots: removed`$/],
     [gone, { removed: ['shop.lots'] }, undefined],
     [{ ...gone, plan: { ...gone.plan, wasNamed: 'shop.lots' } }, {}, undefined],

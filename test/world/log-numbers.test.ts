@@ -2,14 +2,16 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { idIn, shardOf, SHARDS } from '../../src/wire/journeys.ts';
+import { idIn, shardOf, SHARDS } from '../../src/wire/economy/journeys.ts';
 
 const ECONOMY = 2;
 
 /** The seed world with two more shards of the economy. */
 function sharded(): Topology {
   const topology = seedTopology({ world: 'sharded' });
-  const groups = topology.groups.map((group) => (group.number === ECONOMY ? { ...group, features: [...group.features, SHARDS] } : group));
+  const groups = topology.groups.map((group) =>
+    group.number === ECONOMY ? { ...group, features: [...group.features, SHARDS] } : group,
+  );
   const hub = groups.find(({ number }) => number === ECONOMY) ?? assert.fail('the world has an economy');
   const others = [5, 6].map((number) => ({ ...hub, number, name: `economy-${number}` }));
   return { ...topology, groups: [...groups, ...others] };
@@ -17,7 +19,10 @@ function sharded(): Topology {
 
 test('a log that has a feature for itself counts from 1', () => {
   const here = surroundingsOf(seedTopology({ world: 'small' }), ECONOMY);
-  assert.deepEqual([1, 2, 3].map((counter) => idIn(here, counter)), [1, 2, 3]);
+  assert.deepEqual(
+    [1, 2, 3].map((counter) => idIn(here, counter)),
+    [1, 2, 3],
+  );
 });
 
 test('no two shards and no two regions give one number, however many rows they have', () => {
@@ -32,5 +37,8 @@ test('no two shards and no two regions give one number, however many rows they h
 
 test('a number tells which shard gave it', () => {
   const topology = sharded();
-  assert.deepEqual([ECONOMY, 5, 6].map((number) => shardOf(idIn(surroundingsOf(topology, number), 7))), [0, 1, 2]);
+  assert.deepEqual(
+    [ECONOMY, 5, 6].map((number) => shardOf(idIn(surroundingsOf(topology, number), 7))),
+    [0, 1, 2],
+  );
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { stockCalls } from '../../src/wire/stock-facts.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockCalls } from '../../src/wire/calls/stock-facts.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { playerCalls } from '../../src/world/named-calls.ts';
 
 test('what the client knows of the stock world’s calls is what their features say', () => {

@@ -1,7 +1,7 @@
 // Features and sagas may be described in the usual words of the field, as well as in those of earlier releases.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { shape } from '../../src/wire/call-shape.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
 import { integer, nothing } from '../../src/wire/schema.ts';
 import { asFeature, saga, spends, travelling } from '../../src/feature.ts';
 import { hoard } from '../../src/sim/play/hoards.ts';

@@ -3,8 +3,13 @@ import { test } from 'node:test';
 import { done } from '../../src/base/errors.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { integer, nothing } from '../../src/wire/schema.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import { type FeatureRegistry, type FeatureVersions, onlyThese, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import {
+  type FeatureRegistry,
+  type FeatureVersions,
+  onlyThese,
+  versionOfFeature,
+} from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { query } from '../../src/world/feature.ts';
 import { Parts, RulesRefused } from '../../src/world/parts.ts';
@@ -79,7 +84,10 @@ test('a feature that comes later is created beside those that have lived on', ()
   const after = before.changed(to(purse as Feature, lender as Feature), 40, { rules, number: 1 });
   assert.equal(stateOf(after, 'purse'), stateOf(before, 'purse'));
   assert.deepEqual(stateOf(after, 'lender'), { purse: { gold: 12 } });
-  assert.deepEqual(after.all.map(({ since }) => since), [0, 40]);
+  assert.deepEqual(
+    after.all.map(({ since }) => since),
+    [0, 40],
+  );
 });
 
 test('a state of an older version becomes one of the new version, and whoever needs it works on the new one', () => {
@@ -149,6 +157,9 @@ test('a migration that throws changes nothing, though it has spoilt what it was 
   } as unknown as Feature;
   const rules = rulesOf([purse as Feature], spoiling);
   const before = Parts.founded(rules, 1);
-  assert.throws(() => before.changed(to(spoiling), 5, { rules, number: 1 }), /purse, migrate\[1\]: lot 7 has no seller/);
+  assert.throws(
+    () => before.changed(to(spoiling), 5, { rules, number: 1 }),
+    /purse, migrate\[1\]: lot 7 has no seller/,
+  );
   assert.deepEqual(stateOf(before, 'purse'), { gold: 7 });
 });

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { BOUND_SESSIONS } from '../../src/wire/command.ts';
+import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
 import { sourcesOf } from '../released/archive.ts';
 import type { StockCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { deliverEvents, encodeEvent, type EventShape } from '../../src/wire/events.ts';
+import { deliverEvents, encodeEvent, type EventShape } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
 import type { Surroundings } from '../../src/world/feature.ts';
 import { departureDecided, itemArrives, itemLeaves, recounted, recountWanted } from '../../src/demo/freight-events.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import { trimEvents } from '../../src/wire/events.ts';
+import { trimEvents } from '../../src/wire/events/events.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { STORE } from '../../src/wire/levels.ts';
+import { STORE } from '../../src/wire/calls/levels.ts';
 import type { Guild, GuildInvitation, GuildMember } from '../../src/stock/guilds.ts';
 import { formerCode } from '../released/former-code.ts';
 import { ComparedLogs } from '../support/compared-logs.ts';

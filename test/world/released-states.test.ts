@@ -7,7 +7,7 @@ import test from 'node:test';
 import { type ByteReader, ByteReader as Reader, ByteWriter } from '../../src/base/bytes.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import { formerFeatures } from '../../src/system/released-features.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { isDescribed } from '../../src/world/feature-versions.ts';
 import { Faults } from '../../src/world/faults.ts';
 import type { NeededStates } from '../../src/world/feature.ts';

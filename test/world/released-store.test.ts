@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Random } from '../../src/base/random.ts';
-import type { EventShape } from '../../src/wire/events.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import type { EventShape } from '../../src/wire/events/events.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import {

@@ -1,8 +1,8 @@
 // An entry still reports its facts after an exception has reloaded its states. Checksums of outcomes cover those facts.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { AuditLine } from '../../src/wire/audit-log.ts';
-import { findFeature } from '../../src/presets/catalogue.ts';
+import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
+import { findFeature } from '../../src/presets/registry.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

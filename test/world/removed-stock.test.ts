@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from '../../src/index.ts';
-import { listableFeatures, worldFeatures } from '../../src/presets/catalogue.ts';
+import { listableFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { type AskLog, eraseInLog } from '../../src/services/erasures/erase-in-log.ts';
 import { heldGoodsFact } from '../../src/services/held-goods-fact.ts';
-import type { HoldingsView } from '../../src/wire/calls.ts';
-import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/command.ts';
-import { retryEvents, SKIPPED_EVENTS } from '../../src/wire/skipped-events.ts';
+import type { HoldingsView } from '../../src/wire/calls/calls.ts';
+import { decodeCommand, decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
+import { retryEvents, SKIPPED_EVENTS } from '../../src/wire/events/skipped-events.ts';
 import { changeRules, RULES_CHANGE, STOCK_IS_CHECKED } from '../../src/world/feature-versions.ts';
 import { decodeWith } from '../../src/wire/schema.ts';
 import type { Feature } from '../../src/world/feature.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { FACT_TABLES } from '../../src/adapters/archive/tables.ts';
 import { cellOf, PARCEL_RESOLUTION } from '../../src/adapters/earth/land.ts';
-import type { AuditLine, Fact } from '../../src/wire/audit-log.ts';
+import type { AuditLine, Fact } from '../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';

@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { done } from '../../src/base/errors.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith, integer, nothing } from '../../src/wire/schema.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import { type FeatureRegistry, type FeatureVersions, onlyThese, versionOfFeature } from '../../src/world/feature-versions.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import {
+  type FeatureRegistry,
+  type FeatureVersions,
+  onlyThese,
+  versionOfFeature,
+} from '../../src/world/feature-versions.ts';
 import { command, type Feature } from '../../src/world/feature.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 
@@ -60,7 +65,13 @@ test('entries before a change are decided by the rules of then, those behind it 
   const change = log.machine.opening?.();
   assert.ok(change !== undefined);
   const entries = [ask(1), ask(2), change, ask(3), ask(4)];
-  assert.deepEqual(entries.map((entry) => sumOf(log.apply(entry))).filter((sum) => typeof sum === 'number').slice(-4), [2, 1, 12, 22]);
+  assert.deepEqual(
+    entries
+      .map((entry) => sumOf(log.apply(entry)))
+      .filter((sum) => typeof sum === 'number')
+      .slice(-4),
+    [2, 1, 12, 22],
+  );
   assert.equal(log.machine.opening?.(), undefined);
   const replay = logOf(after);
   for (const entry of entries) replay.apply(entry);
@@ -84,7 +95,11 @@ test('what was made for rules that are not in force yet is held back, and everyt
 test('what is asked by the former name of a feature is held back like what is asked by its own', () => {
   const [former, today] = [one, ten].map((each) => ({ ...each, name: 'tally', formerly: 'counter' }) as Feature);
   assert.ok(former !== undefined && today !== undefined);
-  const rules = { ...onlyThese([former, today]), founding: [versionOfFeature(former)], wanted: [versionOfFeature(today)] };
+  const rules = {
+    ...onlyThese([former, today]),
+    founding: [versionOfFeature(former)],
+    wanted: [versionOfFeature(today)],
+  };
   const { machine, apply } = logOf(rules);
   assert.equal(machine.isForeign?.(ask(1), 'command'), true);
   apply(machine.opening?.() ?? ask(9));
@@ -105,7 +120,12 @@ test('a log that refuses its new rules says why, keeps its own, and is asked not
   const jump = { ...ten, version: 5, migrate: {} } as Feature;
   const reported: string[] = [];
   const wanted: FeatureVersions = [versionOfFeature(jump)];
-  const rules = { ...onlyThese([one, jump]), founding: [versionOfFeature(one)], wanted, refused: (why: string) => reported.push(why) };
+  const rules = {
+    ...onlyThese([one, jump]),
+    founding: [versionOfFeature(one)],
+    wanted,
+    refused: (why: string) => reported.push(why),
+  };
   const { machine, apply, featureVersions } = logOf(rules);
   const reply = apply(machine.opening?.() ?? ask(9));
   assert.equal(sumOf(reply), 'rules-refused');
@@ -124,13 +144,21 @@ test("a player can't change the rules", () => {
 
 test('while other nodes do not know the new rules a log keeps its own, and decides by them what both understand', () => {
   let areAlike = false;
-  const wide = { ...ten, commands: { add: command('player', shape(integer(0, 9), integer(0, 1_000), []), () => done(1)) } };
+  const wide = {
+    ...ten,
+    commands: { add: command('player', shape(integer(0, 9), integer(0, 1_000), []), () => done(1)) },
+  };
   const find: FeatureRegistry['find'] = ({ version }) => [one, ten, wide as Feature][version - 1];
   const log = logOf({ ...after, mayChange: () => areAlike });
   assert.equal(log.machine.opening?.(), undefined);
   assert.equal(log.machine.isForeign?.(ask(1), 'command'), false);
   assert.equal(sumOf(log.apply(ask(1))), 1);
-  const other = logOf({ founding: [versionOfFeature(one)], wanted: [{ ...versionOfFeature(one), version: 3 }], find, mayChange: () => areAlike });
+  const other = logOf({
+    founding: [versionOfFeature(one)],
+    wanted: [{ ...versionOfFeature(one), version: 3 }],
+    find,
+    mayChange: () => areAlike,
+  });
   assert.equal(other.machine.isForeign?.(ask(1), 'command'), true);
   areAlike = true;
   const change = log.machine.opening?.();

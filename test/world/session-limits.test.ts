@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ByteWriter } from '../../src/base/bytes.ts';
 import { done } from '../../src/base/errors.ts';
-import { shape } from '../../src/wire/call-shape.ts';
-import { decodeReply, encodeCommand } from '../../src/wire/command.ts';
+import { shape } from '../../src/wire/calls/call-shape.ts';
+import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing } from '../../src/wire/schema.ts';
 import { type FeatureRegistry, MANY_SESSIONS, onlyThese, versionOfFeature } from '../../src/world/feature-versions.ts';
 import { command, type Feature } from '../../src/world/feature.ts';
@@ -31,7 +31,10 @@ const counter: Feature<{ sum: number }> = {
 const RULES = onlyThese([counter as Feature]);
 
 /** A log in which so many players have asked something today. */
-function logWith(sessions: number, { rules = RULES, replyBytes = 12 }: { rules?: FeatureRegistry; replyBytes?: number } = {}) {
+function logWith(
+  sessions: number,
+  { rules = RULES, replyBytes = 12 }: { rules?: FeatureRegistry; replyBytes?: number } = {},
+) {
   const { machine, featureVersions } = createVersionedMachine(rules, ALONE);
   const [format, none, ...features] = machine.snapshot();
   assert.deepEqual([format, none], [1, 0]);
@@ -56,7 +59,10 @@ test('a log with many players asks for room in time, and then carries a million 
   const log = logWith(50_000);
   const widening = log.machine.opening?.() ?? assert.fail('it asks for no room');
   assert.equal(log.apply(widening), 'done');
-  assert.deepEqual(log.featureVersions(), [versionOfFeature(counter), versionOfFeature({ name: MANY_SESSIONS, version: 1 })]);
+  assert.deepEqual(log.featureVersions(), [
+    versionOfFeature(counter),
+    versionOfFeature({ name: MANY_SESSIONS, version: 1 }),
+  ]);
   assert.equal(log.machine.opening?.(), undefined);
 
   const full = logWith(100_000);
@@ -69,7 +75,10 @@ test('what a log decided before it had the room is decided so at every replay, a
   const [first, replay] = [logWith(100_000), logWith(100_000)];
   const widening = first.machine.opening?.() ?? assert.fail('it asks for no room');
   for (const { ask, apply } of [first, replay]) {
-    assert.deepEqual([ask(100_001), apply(widening), ask(100_002), ask(100_001)], ['too-many-sessions', 'done', 'done', 'done']);
+    assert.deepEqual(
+      [ask(100_001), apply(widening), ask(100_002), ask(100_001)],
+      ['too-many-sessions', 'done', 'done', 'done'],
+    );
   }
   const snapshot = first.machine.snapshot();
   assert.deepEqual(replay.machine.snapshot(), snapshot);
@@ -88,7 +97,9 @@ test('a player with several commands under way is not refused because a million 
 test('no log asks for room while a node is linked that does not know the rule', () => {
   let areAlike = false;
   const reported: boolean[] = [];
-  const log = logWith(100_000, { rules: { ...RULES, mayChange: () => areAlike, crowded: (isHeldBack) => reported.push(isHeldBack) } });
+  const log = logWith(100_000, {
+    rules: { ...RULES, mayChange: () => areAlike, crowded: (isHeldBack) => reported.push(isHeldBack) },
+  });
   assert.equal(log.machine.opening?.(), undefined);
   assert.equal(log.ask(100_001), 'too-many-sessions');
   areAlike = true;
@@ -104,10 +115,13 @@ test('the room stays when the features of a world change', () => {
   const next = logWith(0, { rules: { ...after, founding: RULES.founding, wanted: after.founding } });
   next.machine.restore(log.machine.snapshot());
   assert.equal(next.apply(next.machine.opening?.() ?? assert.fail('it has its rules')), 'done');
-  assert.deepEqual(next.featureVersions().map(({ name, isAsleep }) => [name, isAsleep]), [
-    ['counter', false],
-    ['other', false],
-    [MANY_SESSIONS, false],
-  ]);
+  assert.deepEqual(
+    next.featureVersions().map(({ name, isAsleep }) => [name, isAsleep]),
+    [
+      ['counter', false],
+      ['other', false],
+      [MANY_SESSIONS, false],
+    ],
+  );
   assert.equal(next.machine.opening?.(), undefined);
 });

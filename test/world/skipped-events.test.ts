@@ -5,7 +5,7 @@ import { event, feature, t, table, world } from 'bluemarble';
 import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 import { keptEvents } from '../../src/host/status/skipped-events.ts';
 import { heldGoodsFact } from '../../src/services/held-goods-fact.ts';
-import { deliverEvents, encodeEvent, EVENTS_PER_BATCH_MAX } from '../../src/wire/events.ts';
+import { deliverEvents, encodeEvent, EVENTS_PER_BATCH_MAX } from '../../src/wire/events/events.ts';
 import {
   DROP_EVENTS,
   dropEvents,
@@ -13,7 +13,7 @@ import {
   retryEvents,
   SKIPPED_EVENTS,
   SKIPPED_EVENTS_MAX,
-} from '../../src/wire/skipped-events.ts';
+} from '../../src/wire/events/skipped-events.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { MARK, MARK_COUNT, skipInReads, skipKey, watchRules } from '../../src/base/running-rule.ts';
 import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
-import type { Skip } from '../../src/wire/hangs.ts';
+import type { Skip } from '../../src/wire/status/hangs.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';

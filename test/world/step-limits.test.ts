@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { simulate } from 'bluemarble/test';
-import { loadModule } from '../../src/adapters/node/module-file.ts';
+import { loadModule } from '../../src/adapters/node/code/module-file.ts';
 import { REDUCED_STEPS_MAX, STEPS_MAX } from '../../src/base/step-budget.ts';
 import { REVISE } from '../../src/world/revision.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';

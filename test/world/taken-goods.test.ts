@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, holdings as goods, t, table, world } from 'bluemarble';
-import { BOUND_SESSIONS } from '../../src/wire/command.ts';
+import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { auctions } from '../../src/stock/auctions.ts';
 import { guilds } from '../../src/stock/guilds.ts';

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { done, rejected } from '../../src/base/errors.ts';
 import { Random } from '../../src/base/random.ts';
 import { integer, nothing, object, oneOf } from '../../src/wire/schema.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import { command, type Feature, type NeededStates } from '../../src/world/feature.ts';
 import type { Ledger } from '../../src/world/ledger/ledger.ts';

@@ -5,7 +5,7 @@ import demo from '../../examples/demo.ts';
 import { feature } from '../../src/authoring/feature.ts';
 import { type Table, table } from '../../src/authoring/table.ts';
 import { world } from '../../src/authoring/world.ts';
-import { worldFeatures } from '../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { t } from '../../src/wire/columns.ts';

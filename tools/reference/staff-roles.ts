@@ -1,8 +1,8 @@
 // The table of staff calls and roles in the manual, from the table that gateways decide by.
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { staffRights } from '../../src/services/outside/staff-roles.ts';
 import { characters } from '../../src/system/characters.ts';
-import { staffRoles } from '../../src/wire/staff-calls.ts';
+import { staffRoles } from '../../src/wire/staff/staff-calls.ts';
 import type { StaffRight } from '../../src/world/stock-traits.ts';
 
 /** Joins the rights of the system and of the stock features. Rights with the same text share a row. */

@@ -1,9 +1,9 @@
 // The calls of each stock feature as a table, from the same description as gateways serve at `/v1/calls`.
 import { describedWorld } from '../../src/services/calls/described-world.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { GOLD_MAX } from '../../src/wire/calls.ts';
-import type { ShownCall, ShownForm, WorldDescription } from '../../src/wire/world-description.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
+import type { ShownCall, ShownForm, WorldDescription } from '../../src/wire/calls/world-description.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 
 /** By `calls of FEATURE`. */

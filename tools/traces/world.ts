@@ -17,7 +17,7 @@ import { EventQueue, MachineClock } from '../../src/sim/machine/queue.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { Network } from '../../src/sim/machine/network.ts';
 import { VirtualProcess } from '../../src/sim/machine/process.ts';
-import { stockFeatures } from '../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../src/presets/registry.ts';
 import { apart, belonging, received } from './follow.ts';
 
 const LINK_US = 1_000;

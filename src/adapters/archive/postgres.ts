@@ -17,8 +17,8 @@ import type {
   EngineAnswer,
   LoggedLine,
 } from '../../runtime/ports.ts';
-import type { AuditLine } from '../../wire/audit-log.ts';
-import { type FileNames, missingDriver, readTlsFiles, startingWith, tlsFault } from '../node/engine-tls.ts';
+import type { AuditLine } from '../../wire/staff/audit-log.ts';
+import { type FileNames, missingDriver, readTlsFiles, startingWith, tlsFault } from '../node/keys/engine-tls.ts';
 import {
   type ArchivedWorld,
   ERASED_AT_ONCE,
@@ -39,7 +39,7 @@ import {
   unfit,
   WRITTEN,
 } from './tables.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import { DIALECT, enterBatch, enterSparing, existing, isOfRow, MIGRATION_LOCK } from './postgres-batches.ts';
 import { blankedThings, POSTGRES_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 

@@ -3,8 +3,8 @@
 // A batch says of each row once what becomes of it, the last word counting, so that rows can go in together and in
 // any order.
 import type { ArchiveBatch } from '../../runtime/ports.ts';
-import type { AuditLine, Fact, Move } from '../../wire/audit-log.ts';
-import { PROPS_FACT, SLOTS_FACT, STACKS_FACT } from '../../wire/goods.ts';
+import type { AuditLine, Fact, Move } from '../../wire/staff/audit-log.ts';
+import { PROPS_FACT, SLOTS_FACT, STACKS_FACT } from '../../wire/economy/goods.ts';
 import { ERASED } from '../../wire/personal.ts';
 import { STAFF_KINDS } from './staff-things.ts';
 import {

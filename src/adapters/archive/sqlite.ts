@@ -15,8 +15,8 @@ import type {
   EngineAnswer,
   LoggedLine,
 } from '../../runtime/ports.ts';
-import type { AuditLine } from '../../wire/audit-log.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { AuditLine } from '../../wire/staff/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import { changesBy, type TableChange, type Value } from './rows.ts';
 import { blankedThings, SQLITE_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 import {
@@ -45,7 +45,7 @@ import {
   unfit,
   WRITTEN,
 } from './tables.ts';
-import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/keep-out-of-git.ts';
+import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/files/keep-out-of-git.ts';
 
 const DIALECT: Dialect = { number: 'integer', text: 'text', flag: 'integer', time: 'integer', json: 'text' };
 const READING = readingStatements({ mark: '?', time: (parameter) => parameter, all: '*' });

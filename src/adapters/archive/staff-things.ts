@@ -1,7 +1,7 @@
 // Blanks an erased player's names and texts in the archive's records of staff. Both databases use it.
 //
 // The archive keeps these records after the world has forgotten them, so no edit of a log can reach them.
-import { blankedRecord, LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
+import { blankedRecord, LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 
 export const STAFF_KINDS: readonly string[] = [STAFF_CALLS, LOOKS];
 

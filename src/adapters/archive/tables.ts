@@ -4,8 +4,8 @@
 // says how its thing is after the last line that was entered, and since when.
 // Changes go into `MIGRATIONS` as a new step; what a released step says is never changed.
 import type { LoggedLine } from '../../runtime/ports.ts';
-import type { Move } from '../../wire/audit-log.ts';
-import { PROPS_FACT } from '../../wire/goods.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
+import { PROPS_FACT } from '../../wire/economy/goods.ts';
 
 /** `time`: Unix ms here. `json`: text that is JSON. */
 export type ColumnType = 'number' | 'text' | 'flag' | 'time' | 'json';

@@ -8,7 +8,7 @@ import type { AbstractConnector, RedisOptions } from 'ioredis';
 import { isIP } from 'node:net';
 import { checkServerIdentity, connect, type ConnectionOptions } from 'node:tls';
 import type { Server } from '../../base/engine-address.ts';
-import { type EngineTls, tlsFault } from '../node/engine-tls.ts';
+import { type EngineTls, tlsFault } from '../node/keys/engine-tls.ts';
 
 const CLOSE_MS_MAX = 2_000;
 const SILENT = 'it does not answer by TLS: name the port where it speaks TLS, or see why it is silent';

@@ -7,7 +7,7 @@ import type { Cluster } from 'ioredis';
 import { parseEngineAddress } from '../../base/engine-address.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, CachedValue, EngineAnswer } from '../../runtime/ports.ts';
-import { engineTls, type FaultyFiles, missingDriver, reasonOf, startingWith } from '../node/engine-tls.ts';
+import { engineTls, type FaultyFiles, missingDriver, reasonOf, startingWith } from '../node/keys/engine-tls.ts';
 import { RedisTls } from './redis-tls.ts';
 
 /** Who waits for the cache waits no longer than this. */

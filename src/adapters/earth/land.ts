@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { createRequire } from 'node:module';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 
 /** Cells of about 1,770 square kilometres, 45 km across: a city with its suburbs. */
 const CONURBATION_RESOLUTION = 4;
@@ -32,7 +32,7 @@ export function loadCoasts(): readonly Int32Array[] {
   // Parsed arc by arc: the whole as one value would take 30 MB of every region node for its life.
   const rest: { transform: Transform } = JSON.parse(`${text.slice(0, start)}[]${text.slice(end)}`);
   const coasts: Int32Array[] = [];
-  for (let at = start + 1; at < end; ) {
+  for (let at = start + 1; at < end;) {
     const arcEnd = text.indexOf(']]', at) + 2;
     const coast = coastOf(JSON.parse(text.slice(at, arcEnd)), rest.transform);
     if (!isPoleHole(coast)) coasts.push(coast);
@@ -73,10 +73,12 @@ export function cellOf({ lat, lon }: Place, resolution: number = CONURBATION_RES
 export function outlineOf(cell: string): Place & { readonly corners: readonly number[] } {
   const [north, east] = h3().cellToLatLng(cell);
   const unitsOf = (degrees: number): number => Math.round(degrees * UNITS_PER_DEGREE);
-  const corners = h3().cellToBoundary(cell).flatMap(([lat, lon]) => {
-    // Across the antimeridian the longitudes differ by a turn.
-    return [unitsOf(lat - north), unitsOf(((lon - east + 540) % 360) - 180)];
-  });
+  const corners = h3()
+    .cellToBoundary(cell)
+    .flatMap(([lat, lon]) => {
+      // Across the antimeridian the longitudes differ by a turn.
+      return [unitsOf(lat - north), unitsOf(((lon - east + 540) % 360) - 180)];
+    });
   return { lat: unitsOf(north), lon: unitsOf(east), corners };
 }
 

@@ -5,7 +5,7 @@
 // Source: GeoNames (CC BY 4.0), feature codes at https://www.geonames.org/export/codes.html.
 import { createRequire } from 'node:module';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 
 export const TOWN_POPULATION_MIN = 1_000;
 /** A town farther out than this is on an island that our coasts do not have, and is left out. */

@@ -4,7 +4,7 @@
 import type { Configuration, CustomFetch } from 'openid-client';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { BrowserLogIn } from '../../runtime/ports.ts';
-import { clientsOf, type IssuerLogIn, isOnThisMachine } from '../../wire/log-ins.ts';
+import { clientsOf, type IssuerLogIn, isOnThisMachine } from '../../wire/accounts/log-ins.ts';
 import { fetchBounded } from './fetch-bounded.ts';
 import { RefusedError } from './id-tokens.ts';
 import { ANSWER_MS_MAX, IssuerAwayError, type IssuerFacts, issuerPackages, whyAway } from './known-issuer.ts';

@@ -5,7 +5,7 @@
 // Source: OpenID Connect Core 1.0, section 3.1.3.7; "Access tokens in the Microsoft identity platform", "Validate the issuer".
 import type { JWTVerifyResult } from 'jose';
 import type { Identity, ShownToken } from '../../runtime/ports.ts';
-import { clientsOf, type IssuerLogIn } from '../../wire/log-ins.ts';
+import { clientsOf, type IssuerLogIn } from '../../wire/accounts/log-ins.ts';
 import {
   IssuerAwayError,
   type IssuerFacts,

@@ -7,8 +7,8 @@ import type { JSONWebKeySet, JWK, JWTVerifyGetKey } from 'jose';
 import type { ServerMetadata } from 'openid-client';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { type IssuerLogIn, isOnThisMachine } from '../../wire/log-ins.ts';
-import { missingDriver } from '../node/engine-tls.ts';
+import { type IssuerLogIn, isOnThisMachine } from '../../wire/accounts/log-ins.ts';
+import { missingDriver } from '../node/keys/engine-tls.ts';
 import { StartError } from '../node/start-error.ts';
 import { fetchBounded } from './fetch-bounded.ts';
 

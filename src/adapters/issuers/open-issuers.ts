@@ -4,7 +4,7 @@
 // through a browser.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { Issuers } from '../../runtime/ports.ts';
-import type { IssuerLogIn } from '../../wire/log-ins.ts';
+import type { IssuerLogIn } from '../../wire/accounts/log-ins.ts';
 import { CodeFlow } from './code-flow.ts';
 import { checked, RefusedError } from './id-tokens.ts';
 import { AGAIN_MS, IssuerAwayError, type IssuersOptions, KnownIssuer, whyAway } from './known-issuer.ts';

@@ -4,7 +4,7 @@
 // Invariant: no address and no answer has the publisher's key in it.
 // Source: Steamworks documentation, "ISteamUserAuth Interface" and "Authentication using Web API Keys".
 import { InvalidInputError, rejected } from '../../base/errors.ts';
-import { isSafeAddress, type StoreAnswer, type StoreLogIn } from '../../wire/log-ins.ts';
+import { isSafeAddress, type StoreAnswer, type StoreLogIn } from '../../wire/accounts/log-ins.ts';
 import { fetchBounded } from './fetch-bounded.ts';
 
 const PARTNER_API = 'https://partner.steam-api.com';

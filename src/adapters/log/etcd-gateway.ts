@@ -8,7 +8,7 @@ import { Agent as TlsAgent } from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Server } from '../../base/engine-address.ts';
-import { type EngineTls, reasonOf } from '../node/engine-tls.ts';
+import { type EngineTls, reasonOf } from '../node/keys/engine-tls.ts';
 import {
   type EtcdAnswer,
   type EtcdOutcome,

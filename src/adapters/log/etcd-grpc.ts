@@ -9,7 +9,7 @@ import { connect } from 'node:http2';
 import { isIP } from 'node:net';
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 import type { Server } from '../../base/engine-address.ts';
-import { type EngineTls, reasonOf } from '../node/engine-tls.ts';
+import { type EngineTls, reasonOf } from '../node/keys/engine-tls.ts';
 import {
   type EtcdAnswer,
   type EtcdOutcome,

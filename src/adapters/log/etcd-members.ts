@@ -6,7 +6,7 @@
 // Source: etcd 3.5 documentation, "Data inconsistency" (3.5.0 to 3.5.2); 3.4, "Role-based access control".
 import { parseEngineAddress, type Server } from '../../base/engine-address.ts';
 import type { EngineAnswer } from '../../runtime/ports.ts';
-import { type EngineTls, engineTls, type FaultyFiles, isMissingDriver, startingWith } from '../node/engine-tls.ts';
+import { type EngineTls, engineTls, type FaultyFiles, isMissingDriver, startingWith } from '../node/keys/engine-tls.ts';
 import { EtcdGateway } from './etcd-gateway.ts';
 import { EtcdGrpc } from './etcd-grpc.ts';
 import type {

@@ -4,7 +4,7 @@
 // whole head.
 // Source: etcd 3.4 documentation, "API reference".
 import type { CommandLog, EngineAnswer, LogHead, LogPage } from '../../runtime/ports.ts';
-import type { FaultyFiles } from '../node/engine-tls.ts';
+import type { FaultyFiles } from '../node/keys/engine-tls.ts';
 import { EtcdMembers } from './etcd-members.ts';
 
 const PAGE_BATCHES_MAX = 16;

@@ -16,7 +16,7 @@ import {
   type MaelstromBody,
   readBody,
   readEnvelope,
-} from '../../wire/maelstrom.ts';
+} from '../../wire/peers/maelstrom.ts';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -66,9 +66,7 @@ export class MaelstromDoor {
       names,
       clock: this.#options.clock,
       carry: (frames) => {
-        this.#lines.write(
-          frames.map(({ to, frame }) => lineOf({ src, dest: to, body: { type: FRAME, frame } })),
-        );
+        this.#lines.write(frames.map(({ to, frame }) => lineOf({ src, dest: to, body: { type: FRAME, frame } })));
       },
     });
     return this.#peers;

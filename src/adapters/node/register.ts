@@ -2,9 +2,9 @@
 //
 // `bluemarble test` passes it to Node's test runner.
 import { registerHooks } from 'node:module';
-import { stepCounter } from './counted-source.ts';
-import { registerDataImports } from './data-imports.ts';
-import { OURS } from './import-trace.ts';
+import { stepCounter } from './code/counted-source.ts';
+import { registerDataImports } from './code/data-imports.ts';
+import { OURS } from './code/import-trace.ts';
 
 /** Tests keep their text, because `assert` quotes it by position. Packages keep theirs, so that tests start quickly. */
 const UNCOUNTED = /\/node_modules\/|[.-](?:test|spec)\.[cm]?[jt]s(?:\?|$)/;

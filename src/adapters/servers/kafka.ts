@@ -6,7 +6,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { missingDriver } from '../node/engine-tls.ts';
+import { missingDriver } from '../node/keys/engine-tls.ts';
 import {
   type Engine,
   type ProofFiles,
@@ -15,7 +15,15 @@ import {
   type StartedEngine,
   writeProof,
 } from './engine.ts';
-import { findProgram, keptPorts, makeServerFolder, runOnce, type Server, startedEngine, startServer } from './server-process.ts';
+import {
+  findProgram,
+  keptPorts,
+  makeServerFolder,
+  runOnce,
+  type Server,
+  startedEngine,
+  startServer,
+} from './server-process.ts';
 
 const NAME = 'Kafka';
 const VERSION = '4.1.1';
@@ -68,8 +76,13 @@ async function start(folder: string, proof?: ServerProof): Promise<StartedEngine
   prepare(nodes, classpath);
   const address = `kafka://${nodes.map(({ port }) => `${HOST}:${port}`).join(',')}`;
   const who = `${USER}:${encodeURIComponent(PASSWORD)}@`;
-  const secured = files && { secured: `${securedAddress(`kafka+ssl://${who}`, tlsPorts, files)}&mechanism=${SCRAMS[1]}` };
-  return startedEngine({ address, ...secured }, nodes.map((node) => () => run(node, classpath)));
+  const secured = files && {
+    secured: `${securedAddress(`kafka+ssl://${who}`, tlsPorts, files)}&mechanism=${SCRAMS[1]}`,
+  };
+  return startedEngine(
+    { address, ...secured },
+    nodes.map((node) => () => run(node, classpath)),
+  );
 }
 
 function run({ folder, port }: Node, classpath: string): Promise<Server> {
@@ -84,8 +97,16 @@ function run({ folder, port }: Node, classpath: string): Promise<Server> {
 
 /** It answers once it has joined the others and was let in as a broker. */
 async function isBroker(port: number): Promise<boolean> {
-  const { Admin } = await import('@platformatic/kafka').catch(missingDriver('@platformatic/kafka', '`engines up kafka`'));
-  const admin = new Admin({ clientId: 'bluemarble', bootstrapBrokers: [`${HOST}:${port}`], retries: 0, connectTimeout: 1_000, timeout: 2_000 });
+  const { Admin } = await import('@platformatic/kafka').catch(
+    missingDriver('@platformatic/kafka', '`engines up kafka`'),
+  );
+  const admin = new Admin({
+    clientId: 'bluemarble',
+    bootstrapBrokers: [`${HOST}:${port}`],
+    retries: 0,
+    connectTimeout: 1_000,
+    timeout: 2_000,
+  });
   try {
     const { brokers } = await admin.metadata({});
     return [...brokers.values()].some((broker) => broker.port === port);
@@ -107,13 +128,29 @@ function prepare(nodes: readonly Node[], classpath: string): void {
   const data = ({ folder }: Node, file: string): string => join(folder, 'data', file);
   if (existsSync(data(first, 'meta.properties'))) return;
   const scrams = SCRAMS.flatMap((mechanism) => ['--add-scram', `${mechanism}=[name=${USER},password=${PASSWORD}]`]);
-  const words = ['kafka.tools.StorageTool', 'format', '--cluster-id', CLUSTER, '--config', join(first.folder, 'server.properties'), ...scrams];
-  runOnce({ name: NAME, file: findProgram('java') ?? 'java', args: [...FLAGS, '-cp', classpath, ...words], folder: first.folder });
+  const words = [
+    'kafka.tools.StorageTool',
+    'format',
+    '--cluster-id',
+    CLUSTER,
+    '--config',
+    join(first.folder, 'server.properties'),
+    ...scrams,
+  ];
+  runOnce({
+    name: NAME,
+    file: findProgram('java') ?? 'java',
+    args: [...FLAGS, '-cp', classpath, ...words],
+    folder: first.folder,
+  });
   const properties = readFileSync(data(first, 'meta.properties'), 'utf8');
   for (const node of nodes.slice(1)) {
     mkdirSync(data(node, ''), { recursive: true });
     copyFileSync(data(first, 'bootstrap.checkpoint'), data(node, 'bootstrap.checkpoint'));
-    writeFileSync(data(node, 'meta.properties'), properties.replace(/^directory\.id=.*\n/m, '').replace('node.id=1', `node.id=${node.id}`));
+    writeFileSync(
+      data(node, 'meta.properties'),
+      properties.replace(/^directory\.id=.*\n/m, '').replace('node.id=1', `node.id=${node.id}`),
+    );
   }
 }
 
@@ -139,11 +176,17 @@ function propertiesOf({ id, port, controllerPort, voters, folder, tls }: Node): 
     'num.io.threads': 2,
     ...(tls && tlsProperties(`PLAINTEXT://${HOST}:${port}`, `CONTROLLER://${HOST}:${controllerPort}`, tls)),
   };
-  return Object.entries(properties).map(([name, value]) => `${name}=${value}\n`).join('');
+  return Object.entries(properties)
+    .map(([name, value]) => `${name}=${value}\n`)
+    .join('');
 }
 
 /** Beside what others listen for without TLS. */
-function tlsProperties(plain: string, controller: string, { port, files }: NonNullable<Node['tls']>): Readonly<Record<string, string>> {
+function tlsProperties(
+  plain: string,
+  controller: string,
+  { port, files }: NonNullable<Node['tls']>,
+): Readonly<Record<string, string>> {
   const login = 'org.apache.kafka.common.security';
   const listener = 'listener.name.sasl_ssl';
   return {
@@ -162,7 +205,10 @@ function tlsProperties(plain: string, controller: string, { port, files }: NonNu
     [`${listener}.sasl.enabled.mechanisms`]: ['PLAIN', ...SCRAMS].join(),
     [`${listener}.plain.sasl.jaas.config`]: `${login}.plain.PlainLoginModule required user_${USER}="${PASSWORD}";`,
     ...Object.fromEntries(
-      SCRAMS.map((mechanism) => [`${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`, `${login}.scram.ScramLoginModule required;`]),
+      SCRAMS.map((mechanism) => [
+        `${listener}.${mechanism.toLowerCase()}.sasl.jaas.config`,
+        `${login}.scram.ScramLoginModule required;`,
+      ]),
     ),
   };
 }

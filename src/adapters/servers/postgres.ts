@@ -3,7 +3,7 @@
 // `engines.ts` starts it. Who may use this machine may use it: it has no password, and listens on 127.0.0.1 alone.
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { missingDriver } from '../node/engine-tls.ts';
+import { missingDriver } from '../node/keys/engine-tls.ts';
 import { type Engine, type ProofFiles, type ServerProof, type StartedEngine, writeProof } from './engine.ts';
 import {
   findProgram,
@@ -40,17 +40,24 @@ async function start(folder: string, proof?: ServerProof): Promise<StartedEngine
   const [port = 0] = await keptPorts(folder, 1);
   const files = proof && writeProof(folder, proof, user);
   const tls = files && { ssl: 'on', ssl_ca_file: files.ca, ssl_cert_file: files.cert, ssl_key_file: files.key };
-  const settings = { listen_addresses: '127.0.0.1', port, unix_socket_directories: folder, max_connections: 50, ...tls };
-  const run = (): Promise<Server> => startServer({
-    name: NAME,
-    file: server,
-    args: ['-D', data, ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])],
-    folder,
-    user,
-    // "Fast" shutdown: it waits for no client.
-    endBy: 'INT',
-    isReady: () => answers(port),
-  });
+  const settings = {
+    listen_addresses: '127.0.0.1',
+    port,
+    unix_socket_directories: folder,
+    max_connections: 50,
+    ...tls,
+  };
+  const run = (): Promise<Server> =>
+    startServer({
+      name: NAME,
+      file: server,
+      args: ['-D', data, ...Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`])],
+      folder,
+      user,
+      // "Fast" shutdown: it waits for no client.
+      endBy: 'INT',
+      isReady: () => answers(port),
+    });
   const secured = files && { secured: `postgres://bluemarble@localhost:${port}/postgres?${parametersOf(files)}` };
   return startedEngine({ address: `postgres://bluemarble@127.0.0.1:${port}/postgres`, ...secured }, [run]);
 }
@@ -75,5 +82,8 @@ async function answers(port: number): Promise<boolean> {
 
 function program(name: string): string | undefined {
   const versions = existsSync(VERSIONS) ? readdirSync(VERSIONS).sort((a, b) => Number(b) - Number(a)) : [];
-  return findProgram(name, versions.map((version) => join(VERSIONS, version, 'bin')));
+  return findProgram(
+    name,
+    versions.map((version) => join(VERSIONS, version, 'bin')),
+  );
 }

@@ -4,7 +4,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { missingDriver } from '../node/engine-tls.ts';
+import { missingDriver } from '../node/keys/engine-tls.ts';
 import {
   type Engine,
   type ProofFiles,
@@ -52,9 +52,21 @@ async function start(folder: string, proof?: ServerProof): Promise<StartedEngine
     ports.map((port, place) => () => {
       const own = folderOf(folder, place);
       makeServerFolder(own);
-      const settings = { ...SETTINGS, port, bind: HOST, dir: own, ...(files && tlsSettings(files, tlsPorts[place] ?? 0)) };
+      const settings = {
+        ...SETTINGS,
+        port,
+        bind: HOST,
+        dir: own,
+        ...(files && tlsSettings(files, tlsPorts[place] ?? 0)),
+      };
       const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
-      return startServer({ name: NAME, file: findProgram('redis-server') ?? '', args, folder: own, isReady: () => ask(port, 'ping', 'PONG') });
+      return startServer({
+        name: NAME,
+        file: findProgram('redis-server') ?? '',
+        args,
+        folder: own,
+        isReady: () => ask(port, 'ping', 'PONG'),
+      });
     }),
   );
   try {
@@ -79,7 +91,14 @@ function folderOf(folder: string, place: number): string {
 }
 
 function tlsSettings({ ca, cert, key }: ProofFiles, port: number): Readonly<Record<string, string | number>> {
-  return { 'tls-port': port, 'tls-cluster': 'yes', 'tls-replication': 'yes', 'tls-ca-cert-file': ca, 'tls-cert-file': cert, 'tls-key-file': key };
+  return {
+    'tls-port': port,
+    'tls-cluster': 'yes',
+    'tls-replication': 'yes',
+    'tls-ca-cert-file': ca,
+    'tls-cert-file': cert,
+    'tls-key-file': key,
+  };
 }
 
 async function ask(port: number, question: 'ping' | 'cluster' | 'replication', wanted: string): Promise<boolean> {
@@ -88,7 +107,8 @@ async function ask(port: number, question: 'ping' | 'cluster' | 'replication', w
   client.on('error', () => {});
   try {
     await client.connect();
-    const said = question === 'ping' ? client.ping() : question === 'cluster' ? client.cluster('INFO') : client.info(question);
+    const said =
+      question === 'ping' ? client.ping() : question === 'cluster' ? client.cluster('INFO') : client.info(question);
     return String(await said).includes(wanted);
   } catch {
     return false;

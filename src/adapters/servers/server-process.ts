@@ -3,10 +3,20 @@
 // `postgres.ts` and its sisters start one with it, for `bluemarble engines up` and for tests. It sits in a process group
 // of its own. A shell stands guard: when this process dies in whatever way, the server is told to end.
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { accessSync, chownSync, closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  accessSync,
+  chownSync,
+  closeSync,
+  constants,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { takenPort } from '../node/listen.ts';
+import { takenPort } from '../node/http/listen.ts';
 import { StartError } from '../node/start-error.ts';
 import type { LostServer, StartedEngine } from './engine.ts';
 
@@ -62,7 +72,9 @@ export function findProgram(name: string, folders: readonly string[] = []): stri
 /** Who runs a server that root must not run: the first of these that the machine has. */
 export function userFor(names: readonly string[]): User | undefined {
   if (process.getuid?.() !== 0) return undefined;
-  const users = readFileSync('/etc/passwd', 'utf8').split('\n').map((line) => line.split(':'));
+  const users = readFileSync('/etc/passwd', 'utf8')
+    .split('\n')
+    .map((line) => line.split(':'));
   const found = names.flatMap((name) => users.filter(([known]) => known === name))[0];
   return found === undefined ? undefined : { uid: Number(found[2]), gid: Number(found[3]) };
 }
@@ -73,7 +85,9 @@ export function makeServerFolder(folder: string, user?: User): void {
   if (user === undefined) return;
   chownSync(folder, user.uid, user.gid);
   if (spawnSync('ls', [folder], user).status === 0) return;
-  throw new StartError(`Root may not run this server, and its own user may not enter ${folder}: choose another folder.`);
+  throw new StartError(
+    `Root may not run this server, and its own user may not enter ${folder}: choose another folder.`,
+  );
 }
 
 /**
@@ -108,10 +122,15 @@ export async function keptPorts(folder: string, count: number, above: number = 0
   // Servers of a start that was killed end by themselves.
   const untilMs = Date.now() + END_MS_MAX;
   for (;;) {
-    const taken = await takenPort('127.0.0.1', kept.flatMap((port) => portsFrom(port, above)));
+    const taken = await takenPort(
+      '127.0.0.1',
+      kept.flatMap((port) => portsFrom(port, above)),
+    );
     if (taken === undefined) return kept;
     if (Date.now() > untilMs) {
-      throw new StartError(`Port ${taken}, where the server in ${folder} was before, is taken: end the program that has it, or choose another folder with --data.`);
+      throw new StartError(
+        `Port ${taken}, where the server in ${folder} was before, is taken: end the program that has it, or choose another folder with --data.`,
+      );
     }
     await sleep(POLL_MS);
   }
@@ -215,7 +234,8 @@ export async function startedEngine(
 function serverOf(child: ChildProcess, ended: Promise<string>): Server {
   const killGroup = (): void => {
     // The group may be gone already.
-    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null) process.kill(-child.pid, 'SIGKILL');
+    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+      process.kill(-child.pid, 'SIGKILL');
   };
   return {
     ended,

@@ -15,7 +15,7 @@ import {
   missingDriver,
   reasonOf,
   startingWith,
-} from '../node/engine-tls.ts';
+} from '../node/keys/engine-tls.ts';
 
 type Driver = typeof import('@platformatic/kafka');
 

@@ -1,6 +1,6 @@
 // The types by which a studio's rules use maps. `rule-maps.ts` implements them.
 import type { Point } from '../../base/tile-grid.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Spot } from '../../wire/spot.ts';
 
 /** An object that the map's author has placed, such as a monster or a door. `x` and `y` are its middle, in tiles. */

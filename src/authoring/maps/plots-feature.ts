@@ -4,9 +4,9 @@
 // 1. A feature gets `opened` once for each edition of each map and instance.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
 import { done } from '../../base/errors.ts';
-import { REGION_VISITS } from '../../wire/region-visits.ts';
+import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
-import { JOINED, LEFT, visitor } from '../../wire/visit-calls.ts';
+import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { partsOf } from '../../world/log-parts.ts';

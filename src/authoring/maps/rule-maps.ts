@@ -1,6 +1,6 @@
 // Implements `maps` and `move` for the rules of a world with maps. Wrong use throws a sentence for the author.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';

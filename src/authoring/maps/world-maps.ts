@@ -4,7 +4,7 @@
 // stays, and its things vanish with their instance.
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { DoorColumn } from '../../wire/map-calls.ts';
+import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { NeededStates } from '../../world/feature.ts';
 import { type Atlas, OBJECT_IDS } from '../../world/maps/atlas.ts';
 import { type PlacedTable, plotIndexes } from '../../world/maps/placed-rows.ts';

@@ -14,10 +14,10 @@ import {
   type SentRows,
   UNKNOWN_DIGEST,
   watchEvent,
-} from '../../wire/mirrors.ts';
-import { REGION_VISITS } from '../../wire/region-visits.ts';
+} from '../../wire/events/mirrors.ts';
+import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
-import { JOINED, LEFT, visitor } from '../../wire/visit-calls.ts';
+import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
 import { describedVersion } from '../../world/feature-versions.ts';
 import { command, type EntryContext, type Feature, taker } from '../../world/feature.ts';
 import type { Visitors } from '../../world/region-visits.ts';

@@ -2,7 +2,7 @@
 //
 // `copies-feature.ts` offers it to `$zones`. The copies travel, so no rule waits for the source after an edge. The log
 // that they leave ends its subscription. The next log subscribes with their digests, and gets the changes that they missed.
-import { MIRRORS } from '../../wire/mirrors.ts';
+import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
 import type { CarriedRow, Slot } from '../../world/zones/zoning.ts';
 import { type Copies, playersPlan } from './copies.ts';

@@ -2,7 +2,7 @@
 //
 // `copies-feature.ts` changes the tables. A copy stays the JSON that its sender wrote, so a publish converts nothing.
 import { invariant } from '../../base/errors.ts';
-import { contentFields, MIRRORS } from '../../wire/mirrors.ts';
+import { contentFields, MIRRORS } from '../../wire/events/mirrors.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { type Infer, integer, list, nullable, object, text } from '../../wire/schema.ts';
 import type { Visitors } from '../../world/region-visits.ts';

@@ -1,6 +1,6 @@
 // `mirror()`: a part by which a regional feature reads players' rows of another log, without waiting for that log.
 import { InvalidInputError } from '../../base/errors.ts';
-import { MIRRORS } from '../../wire/mirrors.ts';
+import { MIRRORS } from '../../wire/events/mirrors.ts';
 import type { Capability } from '../capability.ts';
 import type { Other, PartsThatAre } from '../context.ts';
 import type { SomeFeature } from '../plan.ts';

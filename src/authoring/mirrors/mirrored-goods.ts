@@ -2,9 +2,9 @@
 //
 // `holdings.with()` attaches it to its result. With shards, only a player's home knows their equipment.
 // Properties travel by position. A catalogue can only gain properties at the end, so all rules can read them.
-import type { Catalogue, PropValue } from '../../wire/item-catalogue.ts';
-import { SHARDS } from '../../wire/journeys.ts';
-import { GOODS_SENDER } from '../../wire/mirrors.ts';
+import type { Catalogue, PropValue } from '../../wire/economy/item-catalogue.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
+import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
 import type { ItemLedger } from '../../world/ledger/item-ledger.ts';
 import { hubOf, type Shards } from '../../world/shards/state.ts';
 import type { ItemWithProps } from '../item-holdings.ts';

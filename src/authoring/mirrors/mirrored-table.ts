@@ -3,7 +3,7 @@
 // `mirror(feature, 'table')` makes it. Rows travel by column name, because two logs never change their rules together.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type AnyColumn, type Columns, keptSchema } from '../../wire/columns.ts';
-import { SENDER_PREFIX } from '../../wire/mirrors.ts';
+import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import { describedVersion } from '../../world/feature-versions.ts';
 import type { FeatureState } from '../feature-state.ts';

@@ -18,7 +18,7 @@ import {
   UNKNOWN_DIGEST,
   type Watch,
   watchEvent,
-} from '../../wire/mirrors.ts';
+} from '../../wire/events/mirrors.ts';
 import { integer, list } from '../../wire/schema.ts';
 import { type EntryContext, type Feature, type NeededStates, taker } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';

@@ -2,7 +2,7 @@
 //
 // `map-stage.ts` calls it for each frame in which something moves.
 import type { Point } from '../../base/tile-grid.ts';
-import type { SceneMap } from '../../wire/map-views.ts';
+import type { SceneMap } from '../../wire/page/map-views.ts';
 import { colourOf } from '../look.ts';
 import type { MapCamera } from './map-camera.ts';
 import type { Mark } from './map-model.ts';

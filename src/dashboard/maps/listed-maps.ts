@@ -1,7 +1,7 @@
 // Chooses the rows of the list of maps. A search and a limit keep it short, however many instances are open.
 //
 // `map-list.tsx` shows them. It's pure.
-import type { MapKind } from '../../wire/map-views.ts';
+import type { MapKind } from '../../wire/page/map-views.ts';
 
 export interface MapRow {
   readonly id: number;

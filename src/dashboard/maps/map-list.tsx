@@ -3,7 +3,7 @@
 // `page.tsx` shows it below the main figures. A press on a row shows that map.
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { MapList } from '../../wire/map-views.ts';
+import type { MapList } from '../../wire/page/map-views.ts';
 import { whole } from '../words.ts';
 import { type MapRow, rowsOf } from './listed-maps.ts';
 

@@ -3,7 +3,7 @@
 // `map-stage.ts` owns one and draws it. The stream sends `wish` after each change. It's pure: time comes in.
 import type { Point, TileGrid } from '../../base/tile-grid.ts';
 import { type FetchedGrid, KeptTiles } from '../../client/kept-tiles.ts';
-import type { Figure, MapList, MapScene, MapWish, SceneMap, SeenRow } from '../../wire/map-views.ts';
+import type { Figure, MapList, MapScene, MapWish, SceneMap, SeenRow } from '../../wire/page/map-views.ts';
 
 /** Scenes come this often, so a figure takes as long to glide to its new position. */
 const GLIDE_MS = 250;

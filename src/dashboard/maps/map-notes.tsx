@@ -2,7 +2,7 @@
 //
 // `page.tsx` lays them over the canvas of `map-stage.ts`. Players' names and rows become text, never markup.
 import type { JSX } from 'preact';
-import type { SceneMap, SeenRow } from '../../wire/map-views.ts';
+import type { SceneMap, SeenRow } from '../../wire/page/map-views.ts';
 import { span, whole } from '../words.ts';
 import { labelOf } from './listed-maps.ts';
 import type { MapStage } from './map-stage.ts';

@@ -2,7 +2,7 @@
 //
 // `main.tsx` shows it in place of the globe. It draws only while something moves, and does nothing while it's hidden.
 import type { Point } from '../../base/tile-grid.ts';
-import type { MapList, MapScene, MapWish } from '../../wire/map-views.ts';
+import type { MapList, MapScene, MapWish } from '../../wire/page/map-views.ts';
 import { isWay } from '../gait.ts';
 import { distance, Gestures, type ViewMove } from '../gestures.ts';
 import { partOf } from '../part-of.ts';

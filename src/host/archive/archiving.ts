@@ -4,10 +4,10 @@
 // leads and does not enter (its machine may be gone) it takes up after a while.
 import { openArchive } from '../../adapters/archive/open.ts';
 import type { ArchivedWorld } from '../../adapters/archive/tables.ts';
-import { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
+import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { type StartedThread, startThread, workInThread } from '../../adapters/node/thread.ts';
+import { type StartedThread, startThread, workInThread } from '../../adapters/node/processes/thread.ts';
 import type { ArchivedLog, Clock, Logger } from '../../runtime/ports.ts';
 import type { Archiving } from '../../services/node-role.ts';
 import { waitFor } from '../waits.ts';

@@ -9,11 +9,11 @@ import {
   linesBeyond,
   trimAuditLog,
   type Trimmed,
-} from '../../adapters/node/audit-log-file.ts';
+} from '../../adapters/node/audit/audit-log-file.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
-import { COVERED, RESUMED } from '../../wire/audit-log.ts';
+import { COVERED, RESUMED } from '../../wire/staff/audit-log.ts';
 import { EXIT_NOT_DONE } from '../ask.ts';
 import { byteCount, grouped, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';

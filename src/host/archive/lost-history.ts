@@ -5,8 +5,8 @@
 // log has a later line at or before the archive's position, or passes that position without a line. The archive
 // may also stand at a checkpoint's mark, which is no line. That raises no alarm if the mark is clearly older than the
 // backup. After a loss nobody knows how old it must be, so the alarm may be false. A rebuild ends it.
-import type { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
-import { readJson } from '../../adapters/node/process-files.ts';
+import type { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
+import { readJson } from '../../adapters/node/files/process-files.ts';
 import type { ArchivedLog } from '../../runtime/ports.ts';
 import type { Rewind } from '../../services/topology/rewind.ts';
 import { parseTopology } from '../../services/topology/topology.ts';

@@ -3,9 +3,9 @@
 // `archiving.ts` runs one for a node, `command.ts` one for all audit logs of a machine. It remembers nothing that matters: the
 // archive says up to where it has each log, and moves that place in the transaction that enters the lines. So several
 // may work on one log; whoever comes second finds it elsewhere and looks again.
-import type { AuditLogPage, AuditLogReader } from '../../adapters/node/audit-log-file.ts';
+import type { AuditLogPage, AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, EngineAnswer } from '../../runtime/ports.ts';
-import { type AuditLine, markOf, RESUMED } from '../../wire/audit-log.ts';
+import { type AuditLine, markOf, RESUMED } from '../../wire/staff/audit-log.ts';
 import { erasedBy } from '../../wire/personal.ts';
 import type { LostHistory } from './lost-history.ts';
 

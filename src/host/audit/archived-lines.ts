@@ -4,7 +4,7 @@
 // Where the archive ends, `audit-logs.ts` continues with the nodes' files.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
-import type { AuditLine } from '../../wire/audit-log.ts';
+import type { AuditLine } from '../../wire/staff/audit-log.ts';
 
 /** This includes enough sales to estimate the usual prices. */
 const MOVES_BEFORE = 200_000;

@@ -2,14 +2,14 @@
 //
 // `audit.ts` shows it, and `machine-questions.ts` sends it to other machines. It only reads files, so the world may be
 // running or stopped.
-import { type AuditFile, auditFilesBeyond } from '../../adapters/node/audit-log-file.ts';
-import { auditPages, newestFiles } from '../../adapters/node/audit-log-pages.ts';
-import { namesIn } from '../../adapters/node/process-files.ts';
-import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/audit-log.ts';
-import { PROPS_FACT } from '../../wire/goods.ts';
+import { type AuditFile, auditFilesBeyond } from '../../adapters/node/audit/audit-log-file.ts';
+import { auditPages, newestFiles } from '../../adapters/node/audit/audit-log-pages.ts';
+import { namesIn } from '../../adapters/node/files/process-files.ts';
+import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
+import { PROPS_FACT } from '../../wire/economy/goods.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
-import { type LogSpan, ReadSpans } from '../../wire/audit-spans.ts';
+import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;

@@ -3,11 +3,11 @@
 // `investigation.ts` opens them, and other machines answer with the same code (`machine-questions.ts`). The world may
 // be running or stopped. A member lacks the entries that it received in a snapshot. Another member has those, on this
 // machine or another.
-import { AuditLogReader } from '../../adapters/node/audit-log-file.ts';
+import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import { invariant } from '../../base/errors.ts';
 import type { ArchiveBatch } from '../../runtime/ports.ts';
-import type { AuditLine, Move } from '../../wire/audit-log.ts';
-import { STACKS_FACT } from '../../wire/goods.ts';
+import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
+import { STACKS_FACT } from '../../wire/economy/goods.ts';
 import { Projector, type ProjectorOptions } from '../archive/projector.ts';
 import { booksIn, type World } from '../world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';

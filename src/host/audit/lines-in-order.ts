@@ -3,7 +3,7 @@
 // `follow.ts` traces an exploit through them. Goods that travel between the economy's shards keep their owner, so
 // departures and their arrivals are left out. Each log has its own clock, so an arrival may seem earlier than its
 // departure. The lines that led to the departure still come first. It's pure.
-import { type AuditLine, linesByCause, type Move } from '../../wire/audit-log.ts';
+import { type AuditLine, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
 import type { LoggedMoves } from '../../system/taint/taint.ts';
 import { isDeparture, travellingIn } from './audit-lines.ts';
 

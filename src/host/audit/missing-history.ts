@@ -1,8 +1,8 @@
 // Says in sentences what a history lacks, so that no command shows a part as the whole.
 //
 // `audit`, `export` and the support console call it with what all machines and the archive have sent.
-import { TRIMMED, UNRECORDED } from '../../wire/audit-log.ts';
-import { type LogSpan, missingFrom, uncovered } from '../../wire/audit-spans.ts';
+import { TRIMMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
+import { type LogSpan, missingFrom, uncovered } from '../../wire/staff/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';
 
 /** Another machine's answer. A refusal has a sentence, and an earlier release sends no spans. */

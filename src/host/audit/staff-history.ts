@@ -2,10 +2,10 @@
 //
 // Their rows are in the audit log of the group that records them, and in the archive. `audit.ts` shows them beside the
 // goods that they moved. Only files are read, so the world may be running or stopped.
-import type { Fact } from '../../wire/audit-log.ts';
-import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff-records.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
+import { LOOKS, STAFF_CALLS, withoutSecrets } from '../../wire/staff/staff-records.ts';
 import { plainText } from '../lines.ts';
-import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
+import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import { THE_WORLD, TOPOLOGY_CALL, topologyChangeIn } from './topology-changes.ts';
 
 export interface StaffCall {

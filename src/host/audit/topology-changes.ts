@@ -1,7 +1,7 @@
 // Reads a change of the topology from its row in the audit log, and keeps only the fields that changed.
 //
 // `staff-history.ts` lists these changes among the calls of staff.
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -3,7 +3,7 @@
 // `backup/contents.ts` calls it on the copied files, before they become the world. So no node starts without the
 // record.
 import { systemClock } from '../../adapters/node/clock.ts';
-import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
 import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../world-folder.ts';

@@ -8,18 +8,18 @@ import {
   finishFolder,
   moveInto,
   type SummedFile,
-} from '../../adapters/node/backup-files.ts';
-import { formerIn, keepFormer } from '../../adapters/node/data-folder.ts';
-import { isKeptSource } from '../../adapters/node/kept-contents.ts';
-import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/process-files.ts';
+} from '../../adapters/node/files/backup-files.ts';
+import { formerIn, keepFormer } from '../../adapters/node/files/data-folder.ts';
+import { isKeptSource } from '../../adapters/node/code/kept-contents.ts';
+import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
+import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
-import { NODES_MAX } from '../../wire/world-map.ts';
-import { namedHere } from '../mapped-world.ts';
+import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
+import { namedHere } from '../logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';

@@ -5,10 +5,10 @@
 // Between these, `keep` says that the command is still alive.
 // Invariants: nodes stand still for no longer than `HOLD_MS_MAX`, whoever dies meanwhile; a cut counts only if they stood
 // still all the time, which `release` returns.
-import { signalProcess } from '../../adapters/node/children.ts';
-import { type CutFile, cutFolders, readPiece } from '../../adapters/node/backup-files.ts';
-import { guardPaused } from '../../adapters/node/pause-guard.ts';
-import { namesIn, removeFolder } from '../../adapters/node/process-files.ts';
+import { signalProcess } from '../../adapters/node/processes/children.ts';
+import { type CutFile, cutFolders, readPiece } from '../../adapters/node/files/backup-files.ts';
+import { guardPaused } from '../../adapters/node/processes/pause-guard.ts';
+import { namesIn, removeFolder } from '../../adapters/node/files/process-files.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodeFacts } from '../status/view.ts';
 

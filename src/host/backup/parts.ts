@@ -2,9 +2,9 @@
 //
 // `take.ts` opens them. A world on one machine is asked at its control socket, and its files are read where they are. A
 // world that does not run is claimed meanwhile, so that nobody starts it.
-import { type CutFile, readPiece } from '../../adapters/node/backup-files.ts';
-import { askControl, serveControl } from '../../adapters/node/control.ts';
-import { systemEntropy } from '../../adapters/node/secrets.ts';
+import { type CutFile, readPiece } from '../../adapters/node/files/backup-files.ts';
+import { askControl, serveControl } from '../../adapters/node/processes/control.ts';
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { noWorld } from '../ask.ts';

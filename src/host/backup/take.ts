@@ -12,25 +12,25 @@ import {
   type SummedFile,
   summed,
   writeSummed,
-} from '../../adapters/node/backup-files.ts';
-import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../../adapters/node/process-files.ts';
+} from '../../adapters/node/files/backup-files.ts';
+import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
+import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
 import { printResult } from '../lines.ts';
-import { editedOffline, withKeptMaps } from '../mapped-world.ts';
+import { editedOffline, withKeptMaps } from '../logged-topology.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
 import { CODE, type PartAnswer } from './part.ts';
-import { keepFolderOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
-import { renameKeptSources } from '../../adapters/node/kept-module.ts';
+import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
+import { renameKeptSources } from '../../adapters/node/code/kept-module.ts';
 
 /** A region whose primary has just died has another one by then. */
 const CALM_MS_MAX = 15_000;

@@ -1,7 +1,7 @@
 // Brings a restored state in line with the goods that stock features have moved to or from other logs since.
 //
 // `restoring.ts` calls it before it saves the state. All copies get the result, so no entry records it.
-import { openEvent } from '../../wire/events.ts';
+import { openEvent } from '../../wire/events/events.ts';
 import type { Part } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';
 import { traitsOf } from '../../world/stock-mark.ts';

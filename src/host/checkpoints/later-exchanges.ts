@@ -3,12 +3,12 @@
 // `restoring.ts` asks once it has found a state. The other logs don't go back, so goods that have left since would
 // exist twice, and goods that have come would be lost. This file replays the later entries, and watches the log's events.
 import type { ReplayStep } from '../../runtime/copy-restore.ts';
-import { decodeCommand } from '../../wire/command.ts';
-import { openEvent } from '../../wire/events.ts';
-import { isMirrorEvent } from '../../wire/mirrors.ts';
-import { visitsChanged, zoneVisitsChanged } from '../../wire/region-visits.ts';
-import { REPLIES, requested } from '../../wire/requests.ts';
-import { letterPiece } from '../../wire/zone-letters.ts';
+import { decodeCommand } from '../../wire/calls/command.ts';
+import { openEvent } from '../../wire/events/events.ts';
+import { isMirrorEvent } from '../../wire/events/mirrors.ts';
+import { visitsChanged, zoneVisitsChanged } from '../../wire/accounts/region-visits.ts';
+import { REPLIES, requested } from '../../wire/events/requests.ts';
+import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import { deliveryIn } from '../../world/early-events.ts';
 import { EVENTS, type EventState } from '../../world/events.ts';
 import type { Feature } from '../../world/feature.ts';

@@ -8,9 +8,9 @@
 // would continue from the same log position. So all new folders are first written as drafts. Then all are renamed to
 // `RESTORED`, which blocks the copies beside them. Then each replaces its copy in turn. After an interruption, the
 // folders show the progress: while a draft exists, no copy has been replaced.
-import { claimDataFolder } from '../../adapters/node/data-folder.ts';
-import { lookInto, openFolder, putInPlace, setAside } from '../../adapters/node/disk.ts';
-import { removeFolder } from '../../adapters/node/process-files.ts';
+import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
+import { lookInto, openFolder, putInPlace, setAside } from '../../adapters/node/files/disk.ts';
+import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type CheckpointFile, listCheckpoints } from '../../runtime/checkpoints.ts';
 import { COPIES_FOLDER, RESTORED } from '../../runtime/copy-journal.ts';
@@ -23,8 +23,8 @@ import {
   writeRestored,
 } from '../../runtime/copy-restore.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { serviceCommand, serviceValue } from '../../wire/command.ts';
-import { regionRestored, REPLIES } from '../../wire/requests.ts';
+import { serviceCommand, serviceValue } from '../../wire/calls/command.ts';
+import { regionRestored, REPLIES } from '../../wire/events/requests.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
@@ -36,8 +36,8 @@ import { callOf } from '../../world/named-calls.ts';
 import type { Part } from '../../world/parts.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
-import { changeOf } from '../../services/map/unfinished-changes.ts';
-import { withKeptMaps } from '../mapped-world.ts';
+import { changeOf } from '../../services/changes/unfinished-changes.ts';
+import { withKeptMaps } from '../logged-topology.ts';
 import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -45,7 +45,7 @@ import { findWorld, isHere, type World } from '../world-folder.ts';
 import { keepMovedGoods } from './keep-moved-goods.ts';
 import { type EventCounts, type Exchanges, exchangesFault, laterExchanges } from './later-exchanges.ts';
 import { laterMoves } from './later-moves.ts';
-import { noteRestore } from '../../adapters/node/audit-history.ts';
+import { noteRestore } from '../../adapters/node/audit/audit-history.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';

@@ -1,7 +1,7 @@
 // Asks the TypeScript compiler for the result types and refusal reasons of a world file's calls.
 //
 // `bluemarble describe` calls it. Features that aren't built with `feature()` describe their own calls.
-import { declaredTypes, type Project, projectOf } from '../../adapters/node/studio-project.ts';
+import { declaredTypes, type Project, projectOf } from '../../adapters/node/code/studio-project.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { describedWorld } from '../../services/calls/described-world.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
@@ -13,15 +13,15 @@ import {
   type CallAnswers,
   type ShownForm,
   type WorldDescription,
-} from '../../wire/world-description.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+} from '../../wire/calls/world-description.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import { type DescribedFile, writeDescription } from './kept-code.ts';
 import type { WorldFile } from './world-file.ts';
 
 const ANSWERS = 'answers: ';
 
 /**
- * Returns source code that makes the compiler expand the types from `wire/offer.ts` to plain data. Calls return JSON.
+ * Returns source code that makes the compiler expand the types from `wire/calls/offer.ts` to plain data. Calls return JSON.
  *
  * The code imports nothing from this package, so the project may have another copy of it. In a recursive type, the
  * inner occurrence becomes `unknown`.

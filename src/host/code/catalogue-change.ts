@@ -1,7 +1,7 @@
 // Tells the operator how a change alters the catalogue, and which goods would prevent a rollback.
 //
 // `publish` prints it among the changes, and in its JSON.
-import { type Catalogue, CatalogueIndex } from '../../wire/item-catalogue.ts';
+import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
 import type { Feature } from '../../world/feature.ts';
 import { narrowedProps } from '../../world/ledger/changed-props.ts';
 import { catalogueOf } from '../../world/world-setup.ts';

@@ -2,8 +2,8 @@
 //
 // `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and
 // level. So a restart or an upgrade changes no rule, and a machine can go back to the earlier release.
-import { markOfReads } from '../../adapters/node/file-reads.ts';
-import { keptLevel, keptReads } from '../../adapters/node/kept-module.ts';
+import { markOfReads } from '../../adapters/node/code/file-reads.ts';
+import { keptLevel, keptReads } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
 import { codeFolder, isCodeKept } from './kept-code.ts';

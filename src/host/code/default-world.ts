@@ -1,7 +1,7 @@
 // Decides whether a start without `--world` uses the default world file, which `npm start` names.
 //
 // `up.ts` asks here. A stored world never gets another file this way, because that would change its rules.
-import { readTextFile } from '../../adapters/node/text-files.ts';
+import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { readAsInWorld } from './code-levels.ts';
 import type { FormerWorld } from './world-change.ts';
 

@@ -1,7 +1,7 @@
 // Gets a world's description from a gateway, a world file, or the output of `bluemarble describe`.
 //
 // `write-types.ts` calls it. `codegen/read-description.ts` checks the description.
-import { readGivenJson } from '../../adapters/node/process-files.ts';
+import { readGivenJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 

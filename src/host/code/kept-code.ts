@@ -15,16 +15,16 @@ import {
   renameKeptSources,
   settleKept,
   type PackedModule,
-} from '../../adapters/node/kept-module.ts';
-import { publishJson, readJson } from '../../adapters/node/process-files.ts';
+} from '../../adapters/node/code/kept-module.ts';
+import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { DESCRIPTION_BYTES_MAX } from '../../services/calls/described-world.ts';
 import type { WorldNode } from '../../services/node.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
-import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
-import type { CallAnswers, WorldDescription } from '../../wire/world-description.ts';
-import { findFeature, findOtherVersion, stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
+import type { CallAnswers, WorldDescription } from '../../wire/calls/world-description.ts';
+import { findFeature, findOtherVersion, stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import { asOwn, isOwnFeature } from '../../world/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
@@ -33,7 +33,7 @@ import { withoutRetiredStock } from './retired-stock.ts';
 import type { FormerWorld, OwnFeatures } from './former-world.ts';
 import type { WorldFile } from './world-file.ts';
 import { keptSkips } from './kept-skips.ts';
-import { startLoadTimer } from '../../adapters/node/load-time.ts';
+import { startLoadTimer } from '../../adapters/node/code/load-time.ts';
 
 /** How many earlier versions of the code a world remembers. Nobody rolls back further. */
 export const FORMER_MAX = 100;

@@ -1,10 +1,10 @@
 // Stores an operator's skips beside the studio's code, because a replay needs both.
 //
 // Each skip is one file that never changes. So machines and backups merge their skips by copying files.
-import { digestOf } from '../../adapters/node/backup-files.ts';
-import { makeWithParents, namesIn, publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { digestOf } from '../../adapters/node/files/backup-files.ts';
+import { makeWithParents, namesIn, publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { type Skip, skipSchema } from '../../wire/hangs.ts';
+import { type Skip, skipSchema } from '../../wire/status/hangs.ts';
 import { orRefuse } from '../refusals.ts';
 
 /** Supervisors send all skips with each report. `bluemarble skip` refuses more. */

@@ -8,7 +8,7 @@ import { stateWithoutHead } from '../../runtime/copy-journal.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/audit-facts.ts';
 import { heldByRemoved } from '../../services/held-goods-fact.ts';
-import type { HeldByFeature } from '../../wire/held-goods.ts';
+import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { holdings } from '../../system/holdings.ts';

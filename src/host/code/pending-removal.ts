@@ -2,7 +2,7 @@
 //
 // `publishing.ts` asks before its last step, and `catching-up.ts` before it repeats the steps. A log refuses to remove a
 // feature that got goods after the trial. Players then need that feature's calls to take their goods out.
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import { isRefusedRules } from '../../services/open-rules.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';

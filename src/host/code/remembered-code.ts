@@ -3,7 +3,7 @@
 // `up.ts` reads the file again at each start. Restores and copies of a world replay its logs with the code.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
-import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import { readAsInWorld } from './code-levels.ts';
 import { isCodeKept, keptFeatures, settleCode, studioCode } from './kept-code.ts';
 import { planChange, type FormerWorld } from './world-change.ts';

@@ -2,7 +2,7 @@
 //
 // `up`, `publish` and `dev` print these notes. They never refuse the file, because another world may have that feature.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { findFeature } from '../../presets/catalogue.ts';
+import { findFeature } from '../../presets/registry.ts';
 import type { FormerWorld, NamedFeatures } from './former-world.ts';
 import { isCodeKept, keptFile, keptNamed } from './kept-code.ts';
 import { listedIn } from './retired-stock.ts';

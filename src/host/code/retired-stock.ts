@@ -4,10 +4,10 @@
 // that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
 // Earlier releases ignored these names, so code of the first API level keeps all stock features.
 import { FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { listableFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { listableFeatures, worldFeatures } from '../../presets/registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
-import { firstFeatures } from '../../wire/stock-facts.ts';
+import { firstFeatures } from '../../wire/calls/stock-facts.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { type ListedFeature, listedWith, setupFeature, setupOf } from '../../world/world-setup.ts';

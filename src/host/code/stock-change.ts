@@ -3,10 +3,10 @@
 // `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/removed-stock.ts`).
 import { FIRST_API_LEVEL } from '../../base/api-level.ts';
-import { defaultsBeside, findFeature, listableFeatures } from '../../presets/catalogue.ts';
+import { defaultsBeside, findFeature, listableFeatures } from '../../presets/registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
-import { CHARACTERS } from '../../wire/character-calls.ts';
+import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { type ListedFeature, listedWith, setupOf } from '../../world/world-setup.ts';
 import { listedIn, partFault, retiredLine } from './retired-stock.ts';

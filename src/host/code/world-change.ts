@@ -13,7 +13,7 @@ import {
   requiredStockNames,
   stockFeatures,
   worldFeatures,
-} from '../../presets/catalogue.ts';
+} from '../../presets/registry.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';

@@ -4,12 +4,17 @@
 // `world/deed.ts`). Without it, random calls are generated from their descriptions. A file is refused if a feature
 // would be left out. Otherwise that feature's guarantee would only seem to hold.
 import { issuerPackages } from '../../adapters/issuers/known-issuer.ts';
-import { type LoadedModule, loadModule, type LoadOptions, type ModuleCode } from '../../adapters/node/module-file.ts';
-import { tryKept } from '../../adapters/node/kept-module.ts';
+import {
+  type LoadedModule,
+  loadModule,
+  type LoadOptions,
+  type ModuleCode,
+} from '../../adapters/node/code/module-file.ts';
+import { tryKept } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { withGoodsDeeds } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
-import { type LogIns, readLogIns } from '../../wire/log-ins.ts';
+import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';

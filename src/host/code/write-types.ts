@@ -3,14 +3,14 @@
 // `cli/types-command.ts` calls it.
 // 1. It replaces the file atomically, and only if it generated that file.
 // 2. It doesn't touch a file that is up to date, so a game engine's editor doesn't recompile.
-import { makeWithParents } from '../../adapters/node/process-files.ts';
-import { publishFile } from '../../adapters/node/publish.ts';
+import { makeWithParents } from '../../adapters/node/files/process-files.ts';
+import { publishFile } from '../../adapters/node/files/publish.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { readTextFile } from '../../adapters/node/text-files.ts';
+import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
-import type { ShownFeature } from '../../wire/world-description.ts';
+import type { ShownFeature } from '../../wire/calls/world-description.ts';
 import { ask } from '../ask.ts';
 import { count, plainText, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';

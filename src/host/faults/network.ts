@@ -3,7 +3,13 @@
 // `run.ts` owns one for the operator, and `chaos/cluster` one for its fault tests. A link may have several faults:
 // delays add up, and the worst cut wins. The latencies of `--wan` aren't faults, so `heal` leaves them. Each node
 // applies faults to what it sends. So a fault from A to B goes to A, and again when A restarts.
-import { DELAY_MS_MAX, type FaultyLink, type LinkFault, type LinkFaults, LOSS_MAX } from '../../wire/link-faults.ts';
+import {
+  DELAY_MS_MAX,
+  type FaultyLink,
+  type LinkFault,
+  type LinkFaults,
+  LOSS_MAX,
+} from '../../wire/peers/link-faults.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 
 /** More faults at once are probably a mistake. The operator must heal before adding more. */

@@ -3,7 +3,7 @@
 // `operator.ts` calls it. `/` separates sides, and blocks frames in both directions. A single `>` blocks frames from
 // left to right. A side lists nodes with commas, as all commands do. `rest` means every node that no side names. A node
 // that is on no side reaches all others.
-import type { LinkFault } from '../../wire/link-faults.ts';
+import type { LinkFault } from '../../wire/peers/link-faults.ts';
 import { between, type DirectedFault, oneWay } from './network.ts';
 import { type Selection, selectNodes, SELECTORS_MAX } from '../selectors.ts';
 import type { WorldView } from '../status/view.ts';

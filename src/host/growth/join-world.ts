@@ -3,20 +3,20 @@
 // `up.ts` calls it before it plans the start, and then fetches the code as any returning machine does. The machine's
 // nodes are those that the map puts at one of its addresses, and for which its folder has a certificate.
 // It writes nothing, and waits for as long as the operator needs to add a node.
-import { Certificates, certifiedIn, certifiedWorld, OPERATOR } from '../../adapters/node/certificates.ts';
-import { whyNotListen } from '../../adapters/node/listen.ts';
-import { type MachineAddress, MachineCaller } from '../../adapters/node/machine-server.ts';
+import { Certificates, certifiedIn, certifiedWorld, OPERATOR } from '../../adapters/node/keys/certificates.ts';
+import { whyNotListen } from '../../adapters/node/http/listen.ts';
+import { type MachineAddress, MachineCaller } from '../../adapters/node/http/machine-server.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { AddNodes } from '../../services/map/added-nodes.ts';
-import { isDrained, listed } from '../../services/map/unfinished-changes.ts';
+import type { AddNodes } from '../../services/changes/added-nodes.ts';
+import { isDrained, listed } from '../../services/changes/unfinished-changes.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
 import { refuseAcrossRestore } from '../joining/joining.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
-import { withNeighbours } from '../mapped-world.ts';
+import { withNeighbours } from '../logged-topology.ts';
 import { waitFor } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
-import type { WishAnswer } from './wish-desk.ts';
+import type { WishAnswer } from './change-desk.ts';
 import { revokedSentence } from '../../services/topology/revocations.ts';
 import { speakerOf } from '../machines/certificate-rights.ts';
 

@@ -4,12 +4,12 @@
 // 1. A map is on disk before any process starts or stops for it. The next start finishes what was cut off.
 // 2. The saved revision never falls.
 // 3. The folder of a node that has left is renamed, and never deleted.
-import { isDrained } from '../../services/map/unfinished-changes.ts';
+import { isDrained } from '../../services/changes/unfinished-changes.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { TopologyAdopter } from '../joining/catching-up.ts';
-import { nodesHere, withKeptMaps } from '../mapped-world.ts';
+import { nodesHere, withKeptMaps } from '../logged-topology.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Supervisor } from '../supervisor.ts';

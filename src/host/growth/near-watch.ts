@@ -11,7 +11,7 @@ import { nodesWithOldTopology } from '../status/awaited-members.ts';
 import type { Watch } from '../status/watch.ts';
 import { isHere } from '../world-folder.ts';
 import type { LocalWorld } from './local-world.ts';
-import type { Skip } from '../../wire/hangs.ts';
+import type { Skip } from '../../wire/status/hangs.ts';
 import { missingSkips } from '../code/kept-skips.ts';
 
 /** After a replacement or a loss, the groups' leaders need some full polls to show what is left to do. */

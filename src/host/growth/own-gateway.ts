@@ -2,9 +2,9 @@
 //
 // `run.ts` calls it before it stops the node. If the world doesn't take the wish, the gateway stays in the map, and its
 // next start finds it there.
-import type { AddNodes } from '../../services/map/added-nodes.ts';
+import type { AddNodes } from '../../services/changes/added-nodes.ts';
 import { waitFor } from '../waits.ts';
-import { answerWish, type WishedWorld } from './wish-desk.ts';
+import { answerWish, type WishedWorld } from './change-desk.ts';
 
 /** That outlasts an election. With a last attempt, it stays within the 30 s that Kubernetes gives a pod. */
 const TRY_MS_MAX = 8_000;

@@ -2,19 +2,19 @@
 //
 // `bluemarble skip` asks before it decides, and each node asks again before it accepts a skip. Checkpoints and recorded
 // outcomes show most finished entries. Both are written late, so a node also records each slow entry as it ends.
-import { lookInto } from '../../adapters/node/disk.ts';
-import { publishJson, readJson } from '../../adapters/node/process-files.ts';
-import type { EntryName } from '../../adapters/node/watchdog.ts';
+import { lookInto } from '../../adapters/node/files/disk.ts';
+import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
+import type { EntryName } from '../../adapters/node/processes/watchdog.ts';
 import { Epochs } from '../../protocols/primary/log.ts';
 import { listCheckpoints, readCheckpoint } from '../../runtime/checkpoints.ts';
 import { COPIES_FOLDER, stateRuns } from '../../runtime/copy-journal.ts';
 import { entryChecksum } from '../../runtime/outcomes/checksum.ts';
 import { OUTCOMES_FOLDER, readOutcomes } from '../../runtime/outcomes/outcome-files.ts';
 import { type RegionName, storedCopy } from '../../runtime/stored-log.ts';
-import { logsOf } from '../../services/map/unfinished-changes.ts';
+import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
-import type { OutcomeRun } from '../../wire/outcomes.ts';
+import type { OutcomeRun } from '../../wire/peers/outcomes.ts';
 import { majority } from '../../base/quorum.ts';
 
 const SLOW_ENTRIES = 'slow-entries.json';

@@ -1,10 +1,10 @@
 // Reads the notes of this machine's watchdogs, and says which nodes hang or have ended in a rule.
 //
 // `run.ts` runs it from the first start of the nodes on, because a node may hang before it's ever ready.
-import { readHang, removeHang } from '../../adapters/node/watchdog.ts';
+import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Hang } from '../../wire/hangs.ts';
-import type { NodeFacts } from '../../wire/world-view.ts';
+import type { Hang } from '../../wire/status/hangs.ts';
+import type { NodeFacts } from '../../wire/status/world-view.ts';
 import { RAN_WELL_MS } from '../node-process.ts';
 import { repeat } from '../waits.ts';
 

@@ -4,9 +4,9 @@
 // Invariant: a node that was stopped for a skip stays down until the skip is stored or given up.
 import { isAcrossRestore } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { type Skip, skipSchema } from '../../wire/hangs.ts';
+import { type Skip, skipSchema } from '../../wire/status/hangs.ts';
 import { list, object, oneOf, type Schema } from '../../wire/schema.ts';
-import type { NodeFacts } from '../../wire/world-view.ts';
+import type { NodeFacts } from '../../wire/status/world-view.ts';
 import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
 import { codeFolder } from '../code/kept-code.ts';
 import { keepSkips, keptSkips, missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';

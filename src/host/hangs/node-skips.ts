@@ -3,17 +3,17 @@
 // `cli/node.ts` creates it before any log opens.
 // Invariant: a node accepts a skip only if its copy hasn't finished that entry. Nodes connect only if they have accepted
 // the same skips. So a copy that finished an entry never works with one that skipped it.
-import { openFolder, setAside } from '../../adapters/node/disk.ts';
-import { namesIn, publishJson, readJson } from '../../adapters/node/process-files.ts';
+import { openFolder, setAside } from '../../adapters/node/files/disk.ts';
+import { namesIn, publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { startWatchdog } from '../../adapters/node/watchdog.ts';
+import { startWatchdog } from '../../adapters/node/processes/watchdog.ts';
 import { skipInReads, skipKey } from '../../base/running-rule.ts';
 import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
 import { outcomeFilesOf, OUTCOMES_FOLDER } from '../../runtime/outcomes/outcome-files.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { LiveCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Skip } from '../../wire/hangs.ts';
+import type { Skip } from '../../wire/status/hangs.ts';
 import { codeFolder } from '../code/kept-code.ts';
 import { keptSkips, missingSkips, skipId } from '../code/kept-skips.ts';
 import { describeRun } from '../status/hanging-rules.ts';

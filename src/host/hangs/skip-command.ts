@@ -1,14 +1,14 @@
 // `bluemarble skip`: skips a rule that hangs, and waits until the nodes serve again.
 //
 // The log may hold more calls that hang in the same rule. The command skips those too, and finally turns the rule off.
-import { serveControl, supervisorOf } from '../../adapters/node/control.ts';
+import { serveControl, supervisorOf } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { readHang, removeHang } from '../../adapters/node/watchdog.ts';
-import type { Skip } from '../../wire/hangs.ts';
-import type { WorldView } from '../../wire/world-view.ts';
+import { readHang, removeHang } from '../../adapters/node/processes/watchdog.ts';
+import type { Skip } from '../../wire/status/hangs.ts';
+import type { WorldView } from '../../wire/status/world-view.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
-import { withKeptMaps } from '../mapped-world.ts';
+import { withKeptMaps } from '../logged-topology.ts';
 import { toType } from '../refusals.ts';
 import { waitFor } from '../waits.ts';
 import { DEV_WORLD, findWorld, livingNodes, type World } from '../world-folder.ts';

@@ -3,12 +3,12 @@
 // `run.ts` passes each request here.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { WorldView } from '../../wire/world-view.ts';
+import type { WorldView } from '../../wire/status/world-view.ts';
 import { OperationLock } from '../repair/changeable-world.ts';
 import { isHere, type World } from '../world-folder.ts';
 import { type MachineSkips, skipStep, type SkipStepAnswer } from './machine-skips.ts';
 import { type HangingWorld, type SkipAnswer, skipOf, skippedText, skipQuestion, skipRule } from './skipping.ts';
-import type { Hang } from '../../wire/hangs.ts';
+import type { Hang } from '../../wire/status/hangs.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
 
 /** The gateway has given up on the query by then. */

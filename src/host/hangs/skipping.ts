@@ -3,7 +3,7 @@
 // A supervisor calls it for `bluemarble skip`. If no world runs, the command calls it by itself.
 // Invariant: a skip is stored only after most copies have stopped, and none that answers has finished the entry.
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Hang, Skip } from '../../wire/hangs.ts';
+import type { Hang, Skip } from '../../wire/status/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
 import { storingHosts } from '../machines/certificate-rights.ts';

@@ -3,7 +3,7 @@
 // `run.ts` owns a `TopologyAdopter`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
-import { unpackKept } from '../../adapters/node/kept-module.ts';
+import { unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { goneSince, isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';

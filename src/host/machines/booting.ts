@@ -4,18 +4,18 @@
 // loads the credentials that prove that a node belongs to its world. `up.ts` and `cli/node` wait here, because a
 // service manager starts them as early as it can.
 import { loadCoasts } from '../../adapters/earth/land.ts';
-import { Certificates, hasCertificates } from '../../adapters/node/certificates.ts';
-import { watchTlsFiles } from '../../adapters/node/engine-tls.ts';
-import { whyNotListen } from '../../adapters/node/listen.ts';
-import { PLAIN, secureWire, type Wire } from '../../adapters/node/peer-wire.ts';
-import { PlayersCertificate } from '../../adapters/node/players-certificate.ts';
+import { Certificates, hasCertificates } from '../../adapters/node/keys/certificates.ts';
+import { watchTlsFiles } from '../../adapters/node/keys/engine-tls.ts';
+import { whyNotListen } from '../../adapters/node/http/listen.ts';
+import { PLAIN, secureWire, type Wire } from '../../adapters/node/peers/peer-wire.ts';
+import { PlayersCertificate } from '../../adapters/node/keys/players-certificate.ts';
 import { isArriving, StartError } from '../../adapters/node/start-error.ts';
-import { loadOrCreateWorldKey, loadWorldKey, staffHalfOf } from '../../adapters/node/world-key.ts';
+import { loadOrCreateWorldKey, loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import { isLoopback } from '../../base/host.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { engineFiles } from '../../services/topology/engines.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { createLand } from '../../world/space/land.ts';
 import { waitFor } from '../waits.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';

@@ -2,7 +2,7 @@
 //
 // `run.ts` passes every request from another machine through here, so a revocation also covers open connections.
 // The topology gives the rights, so certificates of every release work. New kinds of requests are closed to gateways.
-import { type CertificateHolder, OPERATOR } from '../../adapters/node/certificates.ts';
+import { type CertificateHolder, OPERATOR } from '../../adapters/node/keys/certificates.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 import type { Topology } from '../../services/topology/topology.ts';

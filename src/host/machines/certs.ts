@@ -15,10 +15,16 @@ import {
   certifiedTitle,
   generationOf,
   OPERATOR,
-} from '../../adapters/node/certificates.ts';
-import { keepOutOfGit } from '../../adapters/node/keep-out-of-git.ts';
-import { certificatesIn, endOfCertificate, readPem, writePem } from '../../adapters/node/tls-files.ts';
-import { makeFolder, namesIn, publishJson, readJson, readTopologyFile } from '../../adapters/node/process-files.ts';
+} from '../../adapters/node/keys/certificates.ts';
+import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
+import { certificatesIn, endOfCertificate, readPem, writePem } from '../../adapters/node/keys/tls-files.ts';
+import {
+  makeFolder,
+  namesIn,
+  publishJson,
+  readJson,
+  readTopologyFile,
+} from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import {
@@ -27,7 +33,7 @@ import {
   loadWholeKey,
   staffHalfOf,
   writeWorldKey,
-} from '../../adapters/node/world-key.ts';
+} from '../../adapters/node/keys/world-key.ts';
 import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';

@@ -2,10 +2,10 @@
 //
 // `ask.ts` uses it when nothing answers in the folder itself. That is an operator's folder from `bluemarble certs`, or
 // the folder of a machine whose supervisor is down. Every supervisor answers for the whole world.
-import { Certificates, certifiedIn } from '../../adapters/node/certificates.ts';
-import type { ControlAnswer } from '../../adapters/node/control.ts';
-import { MachineCaller } from '../../adapters/node/machine-server.ts';
-import { publishJson, readTopologyFile } from '../../adapters/node/process-files.ts';
+import { Certificates, certifiedIn } from '../../adapters/node/keys/certificates.ts';
+import type { ControlAnswer } from '../../adapters/node/processes/control.ts';
+import { MachineCaller } from '../../adapters/node/http/machine-server.ts';
+import { publishJson, readTopologyFile } from '../../adapters/node/files/process-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { atHost } from '../../base/host.ts';
 import { type Lineage, lineageOf, predatesRestore } from '../../services/topology/lineage.ts';

@@ -2,8 +2,8 @@
 //
 // `machine-questions.ts` calls it for `publish`, which tries a change on logs that its own machine lacks. No node
 // pauses, so a file may vanish between two requests. The asker then starts again.
-import { type CutFile, filesBelow, readPiece } from '../../adapters/node/backup-files.ts';
-import { namesIn } from '../../adapters/node/process-files.ts';
+import { type CutFile, filesBelow, readPiece } from '../../adapters/node/files/backup-files.ts';
+import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { copiesOf } from '../checkpoints/restoring.ts';
 import { findWorld } from '../world-folder.ts';

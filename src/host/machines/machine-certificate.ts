@@ -1,7 +1,7 @@
 // Chooses the certificate that a supervisor shows to other machines: that of its first node that stores data.
 //
 // `machines.ts` has one. The first node may be drained while the supervisor runs, and nobody renews its certificate then.
-import { Certificates, type Credentials } from '../../adapters/node/certificates.ts';
+import { Certificates, type Credentials } from '../../adapters/node/keys/certificates.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 
 interface MachineOfWorld {

@@ -3,7 +3,7 @@
 // `machines.ts` sends them. `run.ts` passes each request from `machine-server.ts` here first, and then to
 // `operator.ts`. Operators on machines without a supervisor use that same port. Only machines with a certificate of the
 // world can ask. The two sides may run different releases, so only add fields. Give a different shape a new kind.
-import type { PackedModule } from '../../adapters/node/kept-module.ts';
+import type { PackedModule } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -33,8 +33,8 @@ import type { OwnFeatures } from '../code/world-change.ts';
 import { findWorld } from '../world-folder.ts';
 import { answerLogFiles, type LogFilesAnswer, type LogFilesQuestion } from './log-files.ts';
 import { type SaidBefore, saidBefore } from '../audit/said-before.ts';
-import type { LogSpan } from '../../wire/audit-spans.ts';
-import type { Skip } from '../../wire/hangs.ts';
+import type { LogSpan } from '../../wire/staff/audit-spans.ts';
+import type { Skip } from '../../wire/status/hangs.ts';
 
 export type TakeOverStep = 'fetch' | 'keep' | 'take';
 

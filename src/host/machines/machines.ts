@@ -3,15 +3,15 @@
 // `up.ts` creates one if a world runs on several machines. Commands act on any node through `nodeControl`. For a remote
 // node, that forwards each action to the supervisor there.
 // Invariant: facts about remote nodes date from the latest `look`. A machine that doesn't answer has no report.
-import type { ControlAnswer } from '../../adapters/node/control.ts';
+import type { ControlAnswer } from '../../adapters/node/processes/control.ts';
 import {
   type AnswerHolder,
   type MachineAddress,
   MachineCaller,
   type MachineServer,
   openMachineServer,
-} from '../../adapters/node/machine-server.ts';
-import { loadWorldKey, markOfKey } from '../../adapters/node/world-key.ts';
+} from '../../adapters/node/http/machine-server.ts';
+import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
 import { atHost } from '../../base/host.ts';
 import { hasMap } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';

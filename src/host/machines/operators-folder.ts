@@ -2,8 +2,8 @@
 //
 // Commands in that folder can't sign a call, and may not reach the nodes' ports. So they send each question to a
 // supervisor over mutual TLS, and `relay.ts` answers there.
-import { certifiedIn, OPERATOR } from '../../adapters/node/certificates.ts';
-import { namesIn } from '../../adapters/node/process-files.ts';
+import { certifiedIn, OPERATOR } from '../../adapters/node/keys/certificates.ts';
+import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { openOthers } from './far-world.ts';

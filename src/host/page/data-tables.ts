@@ -1,7 +1,7 @@
 // Answers the dashboard's question about the designers' data that a world runs with.
-import { keptDataTables } from '../../adapters/node/kept-data.ts';
+import { keptDataTables } from '../../adapters/node/code/kept-data.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { TablesAnswer } from '../../wire/table-questions.ts';
+import type { TablesAnswer } from '../../wire/page/table-questions.ts';
 import { codeFolder } from '../code/kept-code.ts';
 import type { World } from '../world-folder.ts';
 

@@ -2,10 +2,10 @@
 //
 // `page-broadcaster.ts` has one. Bounded: the oldest are forgotten.
 import { InvalidInputError } from '../../base/errors.ts';
-import { chatMessage } from '../../wire/regional-calls.ts';
-import type { PlayerNotice } from '../../wire/share.ts';
-import type { ChatLine, Deeds, Happening, HappeningKind } from '../../wire/watch.ts';
-import type { NodeCondition, NodeView } from '../../wire/world-view.ts';
+import { chatMessage } from '../../wire/calls/regional-calls.ts';
+import type { PlayerNotice } from '../../wire/page/share.ts';
+import type { ChatLine, Deeds, Happening, HappeningKind } from '../../wire/page/watch.ts';
+import type { NodeCondition, NodeView } from '../../wire/status/world-view.ts';
 import { setBounded } from '../status/agreement.ts';
 import type { ProcessEvent } from '../node-process.ts';
 

@@ -3,7 +3,7 @@
 // `support-desk.ts` hands the question in. This process may be the supervisor, so it reads in pages, and within limits.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { HistoryLine, SupportAnswer } from '../../wire/support-questions.ts';
+import type { HistoryLine, SupportAnswer } from '../../wire/staff/support-questions.ts';
 import type { StoryLimit, Subject } from '../audit/audit-lines.ts';
 import { staffLine } from '../audit/staff-history.ts';
 import { openOthers } from '../machines/far-world.ts';

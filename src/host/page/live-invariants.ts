@@ -2,9 +2,9 @@
 //
 // `page-broadcaster.ts` has one and shows it each look. Whatever was broken once stays broken: a sum that is right again
 // does not undo that it was wrong.
-import type { NodeStatus } from '../../wire/status.ts';
-import type { AuditFact, LiveInvariant } from '../../wire/watch.ts';
-import type { HoldingsTotals, Totals, WorldView } from '../../wire/world-view.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import type { AuditFact, LiveInvariant } from '../../wire/page/watch.ts';
+import type { HoldingsTotals, Totals, WorldView } from '../../wire/status/world-view.ts';
 import { nameCounts } from '../../system/names.ts';
 import { type ReplicaStanding, setBounded } from '../status/agreement.ts';
 import { readFact } from '../status/audits.ts';

@@ -1,7 +1,7 @@
 // Fetches the views of a world's maps from their primary, and passes them to the open pages.
 //
 // `page-broadcaster.ts` calls it four times a second while a page is open. Pages that look at the same share one scene.
-import { framesOfMapViews, mapsQuery, type MapsQuestion, wishText } from '../../wire/map-views.ts';
+import { framesOfMapViews, mapsQuery, type MapsQuestion, wishText } from '../../wire/page/map-views.ts';
 import type { PageStream } from './page-stream.ts';
 
 /** The list comes with every so many scenes. */

@@ -2,18 +2,18 @@
 //
 // `run.ts` opens it once the world is ready and closes it with the world. What can't be opened is said and left
 // out: a world runs without its page.
-import { bearer } from '../../adapters/node/bearer.ts';
+import { bearer } from '../../adapters/node/http/bearer.ts';
 import {
   loadOrCreateKey,
   loadOrCreateWorldKey,
   operatorWord,
   sharedHalfOf,
   supervisorWord,
-} from '../../adapters/node/world-key.ts';
-import { loadPage, openPageServer } from '../../adapters/node/page-server.ts';
+} from '../../adapters/node/keys/world-key.ts';
+import { loadPage, openPageServer } from '../../adapters/node/http/page-server.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
 import type { Clock, PlayerListener } from '../../runtime/ports.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isCodeKept, keptFeatures } from '../code/kept-code.ts';
 import { orRefuse } from '../refusals.ts';
@@ -24,13 +24,13 @@ import { factsOf } from './page-facts.ts';
 import { dataTablesOf } from './data-tables.ts';
 import { answerSupport } from './support-desk.ts';
 
-import type { TablesAnswer } from '../../wire/table-questions.ts';
+import type { TablesAnswer } from '../../wire/page/table-questions.ts';
 import { callAsOperator } from '../staff/calls.ts';
 import { readDescription } from '../staff/described-features.ts';
-import { readLines } from '../../adapters/node/drill-files.ts';
+import { readLines } from '../../adapters/node/files/drill-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { readHead } from '../../wire/story.ts';
+import { readHead } from '../../wire/page/story.ts';
 
 const LINE_BYTES_MAX: number = 64 * 1024 * 1024;
 const OPERATOR_KEY_FILE = 'operator.key';

@@ -1,12 +1,12 @@
 // Broadcasts the state of a running world to all dashboards in browsers: each message is made once.
 //
-// `run.ts` opens one and hands in each look and what happens; the door (`adapters/node/page-server.ts`) hands in the
+// `run.ts` opens one and hands in each look and what happens; the door (`adapters/node/http/page-server.ts`) hands in the
 // pages. While nobody watches, nodes are not asked for their players.
 import { outlineOf } from '../../adapters/earth/land.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock, PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import type { Share } from '../../wire/share.ts';
+import type { Share } from '../../wire/page/share.ts';
 import {
   type AuditFact,
   type HappeningKind,
@@ -17,10 +17,10 @@ import {
   offersStock,
   type PlayerFound,
   type WorldFacts,
-} from '../../wire/watch.ts';
+} from '../../wire/page/watch.ts';
 import { NEWEST_PARCELS_MAX, newestParcels } from '../../demo/land.ts';
 import { nameOf, ownerOfName } from '../../system/names.ts';
-import { joinedMapAnswers } from '../../wire/joined-map-views.ts';
+import { joinedMapAnswers } from '../../wire/page/joined-map-views.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { worldName } from '../../world/names/world-name.ts';

@@ -5,8 +5,8 @@
 // Invariant: nothing is queued here, however slow the page is.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
-import type { MapWish } from '../../wire/map-views.ts';
-import type { ZoneCrowd } from '../../wire/share.ts';
+import type { MapWish } from '../../wire/page/map-views.ts';
+import type { ZoneCrowd } from '../../wire/page/share.ts';
 import {
   CROWD_DOTS_MAX,
   type Dot,
@@ -15,7 +15,7 @@ import {
   type FromWorld,
   type Happening,
   type WorldFacts,
-} from '../../wire/watch.ts';
+} from '../../wire/page/watch.ts';
 
 const UNSEEN_MAX = 2;
 /** With more unsent bytes, a page gets no scene. One more scene and the list then still fit into its link's queue. */

@@ -2,7 +2,7 @@
 //
 // `support-desk.ts` hands the questions in. The page closes and decides by calls of staff, as it makes all others.
 import type { Clock } from '../../runtime/ports.ts';
-import type { ListedPlayer, SupportAnswer } from '../../wire/support-questions.ts';
+import type { ListedPlayer, SupportAnswer } from '../../wire/staff/support-questions.ts';
 import type { ShownAppeal } from '../../system/appeals.ts';
 import type { FoundCase, ShownCase } from '../../system/cases.ts';
 import { callAsOperator } from '../staff/calls.ts';

@@ -2,12 +2,12 @@
 //
 // A drill opens one. It is a page that always keeps up, so that a story is exactly what somebody would have seen.
 import type { Clock, PlayerLink } from '../../runtime/ports.ts';
-import { crowdLine, frameLine, storyHead } from '../../wire/story.ts';
-import { CROWD, decodeCrowd, type Dot, type HappeningKind, type LookBody } from '../../wire/watch.ts';
+import { crowdLine, frameLine, storyHead } from '../../wire/page/story.ts';
+import { CROWD, decodeCrowd, type Dot, type HappeningKind, type LookBody } from '../../wire/page/watch.ts';
 import type { PageBroadcaster } from './page-broadcaster.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { NodeStatus } from '../../wire/status.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
 import { viewOf } from '../status/view.ts';
 import { Happenings } from './happenings.ts';
 import { factsOf, standingsOf, underWay } from './page-facts.ts';

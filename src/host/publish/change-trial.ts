@@ -3,8 +3,8 @@
 // `up` tries each change this way, and refuses one that would leave a log with its old rules. `--dry-run` prints the
 // findings and exits. If a studio's migration never finishes, the thread is terminated.
 import { Etcd } from '../../adapters/log/etcd.ts';
-import { lookInto } from '../../adapters/node/disk.ts';
-import { startThread, workInThread } from '../../adapters/node/thread.ts';
+import { lookInto } from '../../adapters/node/files/disk.ts';
+import { startThread, workInThread } from '../../adapters/node/processes/thread.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
@@ -16,7 +16,7 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import { type GroupPlan, type Topology } from '../../services/topology/topology.ts';
-import { stockFeatures, worldFeatures } from '../../presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/feature.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { isSagas } from '../status/audits.ts';
@@ -36,7 +36,7 @@ import {
 import { heldLines } from '../status/removed-goods.ts';
 import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
 import { logFolders } from '../machines/log-files.ts';
-import { readHang, removeHang, startWatchdog } from '../../adapters/node/watchdog.ts';
+import { readHang, removeHang, startWatchdog } from '../../adapters/node/processes/watchdog.ts';
 import { HANG_MS } from '../hangs/hang-watch.ts';
 import { hangText } from '../status/hanging-rules.ts';
 

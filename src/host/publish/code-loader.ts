@@ -1,11 +1,11 @@
 // Loads slow code in a running node, after the node has handed over everything that others would wait for.
 //
 // `cli/node.ts` calls it when the node has its turn (`load-turns.ts`), and before each step of a slow publish.
-import type { OpenedPeers } from '../../adapters/node/peers.ts';
+import type { OpenedPeers } from '../../adapters/node/peers/peers.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { WorldNode } from '../../services/node.ts';
-import type { NodeStatus } from '../../wire/status.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
 import { isCodeKept, keptFeatures, loadedDigests } from '../code/kept-code.ts';
 import { waitFor } from '../waits.ts';
 

@@ -2,10 +2,10 @@
 //
 // The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
 // run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
-import { serveControl } from '../../adapters/node/control.ts';
-import { type PackedModule, packKept } from '../../adapters/node/kept-module.ts';
-import { QUESTION_BYTES_MAX } from '../../adapters/node/machine-server.ts';
-import { removeFolder } from '../../adapters/node/process-files.ts';
+import { serveControl } from '../../adapters/node/processes/control.ts';
+import { type PackedModule, packKept } from '../../adapters/node/code/kept-module.ts';
+import { QUESTION_BYTES_MAX } from '../../adapters/node/http/machine-server.ts';
+import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { ask, type CommandPorts, refuse } from '../ask.ts';
 import { takeBackup } from '../backup/take.ts';

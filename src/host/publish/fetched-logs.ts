@@ -1,9 +1,9 @@
 // Fetches the logs of which this machine has no current copy, so that a change is tried on the world's real rows.
 //
 // `publish.ts` calls it before the trial. The copies lie in a hidden folder until the command ends.
-import { writeSummed } from '../../adapters/node/backup-files.ts';
-import { lookInto } from '../../adapters/node/disk.ts';
-import { removeFolder } from '../../adapters/node/process-files.ts';
+import { writeSummed } from '../../adapters/node/files/backup-files.ts';
+import { lookInto } from '../../adapters/node/files/disk.ts';
+import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { newestStates } from '../../runtime/stored-log.ts';

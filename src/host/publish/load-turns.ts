@@ -4,8 +4,8 @@
 // have the code. It keeps no state, so an interrupted publish just continues. `code-loader.ts` is the node's side.
 import { majority } from '../../base/quorum.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { NodeStatus } from '../../wire/status.ts';
-import type { WorldView } from '../../wire/world-view.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import type { WorldView } from '../../wire/status/world-view.ts';
 import { grouped } from '../lines.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import type { LoadOrder } from './code-loader.ts';

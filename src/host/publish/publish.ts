@@ -2,10 +2,10 @@
 //
 // This process tries the change on a copy of the nodes' stored state, so the supervisor isn't blocked. Then it asks the
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
-import { askControl } from '../../adapters/node/control.ts';
+import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL, NAMED_API_LEVEL } from '../../base/api-level.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
@@ -31,7 +31,7 @@ import { mapChanges, mapLines } from '../code/map-changes.ts';
 import type { WorldView } from '../status/view.ts';
 import { logEnds, withFetchedLogs } from './fetched-logs.ts';
 import { planRollback, rollbackLines, triedRollback } from './rollback.ts';
-import { startLoadTimer } from '../../adapters/node/load-time.ts';
+import { startLoadTimer } from '../../adapters/node/code/load-time.ts';
 import { hangText } from '../status/hanging-rules.ts';
 import { forecastLoad } from './load-turns.ts';
 

@@ -8,10 +8,10 @@
 // (`releases.ts`).
 import { isOfRules, isRefusedRules } from '../../services/open-rules.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
-import { changeOf, logsOf } from '../../services/map/unfinished-changes.ts';
+import { changeOf, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { isZone } from '../../services/topology/growth.ts';
 import { logFeaturesOf, type Topology } from '../../services/topology/topology.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type ChangeableWorld, pollUntil, type WorldHome } from '../repair/changeable-world.ts';
 import {

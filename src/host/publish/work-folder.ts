@@ -1,8 +1,8 @@
 // Lends `publish` a hidden folder for copies of the world's state.
 //
 // `far-publish.ts` and `fetched-logs.ts` call it. The copies have players' data, so they go when the work ends.
-import { serveControl } from '../../adapters/node/control.ts';
-import { makeFolder, removeFolder } from '../../adapters/node/process-files.ts';
+import { serveControl } from '../../adapters/node/processes/control.ts';
+import { makeFolder, removeFolder } from '../../adapters/node/files/process-files.ts';
 
 const WORK_FOLDER = '.publish';
 

@@ -2,7 +2,7 @@
 //
 // `publish.ts` and `publishing.ts` ask it. A trial reads only this machine's copies, and a split may begin after it.
 // So this goes by the map and the code alone.
-import { worldFeatures } from '../../presets/catalogue.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import { isOfRules } from '../../services/open-rules.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';

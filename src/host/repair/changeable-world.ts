@@ -5,8 +5,8 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Operation } from '../../services/calls/operation.ts';
-import type { MapWish } from '../../services/map/wishes.ts';
-import type { MapResult } from '../../services/map/world-map.ts';
+import type { MapWish } from '../../services/changes/changes.ts';
+import type { MapResult } from '../../services/changes/topology-log.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Machines } from '../machines/machines.ts';

@@ -1,7 +1,7 @@
 // Implements the operator's checkpoint commands: their output, and when they refuse.
 //
 // The CLI calls them, and `restoring.ts` does the work on the folder. They use the usual exit codes.
-import { askControl } from '../../adapters/node/control.ts';
+import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';

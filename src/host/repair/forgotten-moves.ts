@@ -4,7 +4,7 @@
 // meanwhile, and it confirms none. The answer therefore still holds at the promotion.
 import { zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { CopyStatus } from '../../wire/status.ts';
+import type { CopyStatus } from '../../wire/status/status.ts';
 import { haveSameMoves } from '../../world/zones/lost-moves.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 

@@ -3,7 +3,7 @@
 // An idle supervisor polls only its own nodes, so what it remembers of the others may be hours old.
 // Invariant: a command acts only after one fresh poll has passed all its checks.
 import { majority } from '../../base/quorum.ts';
-import { troublesOf } from '../../wire/troubles.ts';
+import { troublesOf } from '../../wire/status/troubles.ts';
 import type { NodeCondition, WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
 import type { ChangeableWorld } from './changeable-world.ts';

@@ -8,7 +8,7 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { done } from '../../base/errors.ts';
 import type { Archive, LoggedLine } from '../../runtime/ports.ts';
-import { SERVICE_SESSIONS } from '../../wire/command.ts';
+import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import {
   describeMove,
@@ -24,12 +24,12 @@ import {
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { playerMeant } from './find-player.ts';
 import { plainText, printResult } from '../lines.ts';
-import { LOOKS, STAFF_CALLS } from '../../wire/staff-records.ts';
+import { LOOKS, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { madeBy, type StaffCall, StaffHistory, staffLine } from '../audit/staff-history.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../world-folder.ts';
-import { TOPOLOGY_CHANGES } from '../../wire/world-map.ts';
-import type { LogSpan } from '../../wire/audit-spans.ts';
+import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
+import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { mapGroupOf } from '../../services/topology/sites.ts';
 import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
 

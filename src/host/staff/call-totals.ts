@@ -3,7 +3,7 @@ import { givenAway, playersIn, stacksIn } from '../../services/outside/amounts.t
 import type { Loss } from '../../system/undo.ts';
 import { count, grouped } from '../lines.ts';
 import { andStacks, stacksField } from '../stacks-text.ts';
-import type { Stacks } from '../../wire/goods.ts';
+import type { Stacks } from '../../wire/economy/goods.ts';
 
 export interface CallTotals {
   readonly gold: number;

@@ -3,10 +3,10 @@
 // The command calls a region node over HTTP, as a service does. It signs a short-lived key with the world's key. From
 // an operator's own folder, a supervisor does that (`operators-folder.ts`). An undecided call is retried with the same
 // ID, on another node if there is one.
-import { digest, openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
-import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
+import { digest, openSecrets, systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { type StaffKey, staffKey } from '../../adapters/node/keys/staff-key.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
-import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/world-key.ts';
+import { gatewayKeyOf, loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
 import { rejected } from '../../base/errors.ts';
@@ -14,8 +14,8 @@ import type { Clock } from '../../runtime/ports.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/service-key.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
-import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/outside-call.ts';
-import type { Preview } from '../../wire/preview.ts';
+import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/staff/outside-call.ts';
+import type { Preview } from '../../wire/calls/preview.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { describeMove } from '../audit/audit-lines.ts';
 import { readStock } from './described-features.ts';
@@ -26,8 +26,8 @@ import type { RelayedCall } from '../machines/relayed-questions.ts';
 import { waitFor } from '../waits.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
-import { withKeptMaps } from '../mapped-world.ts';
-import { type IssuedKey, NOTE_KEY } from '../../wire/issued-keys.ts';
+import { withKeptMaps } from '../logged-topology.ts';
+import { type IssuedKey, NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 
 /** This is longer than an election, or the restart of a node. */
 const DECIDED_MS_MAX = 20_000;

@@ -9,7 +9,7 @@ import { formatDuration } from '../duration.ts';
 import { plainText, printResult } from '../lines.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { World } from '../world-folder.ts';
-import type { ChatMessage } from '../../wire/regional-calls.ts';
+import type { ChatMessage } from '../../wire/calls/regional-calls.ts';
 import type { FoundCase, ShownCase } from '../../system/cases.ts';
 
 const NAMED_MAX = 100;

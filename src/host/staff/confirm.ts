@@ -3,8 +3,8 @@
 // The log of staff calls checks who may decide (`system/staff.ts`).
 import { hasStacks } from '../../system/item-holdings.ts';
 import { rejected } from '../../base/errors.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
-import { AUTHOR_REMOVED } from '../../wire/staff-calls.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
+import { AUTHOR_REMOVED } from '../../wire/staff/staff-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { type CallTotals, totalsOf, totalsText } from './call-totals.ts';
 import { callAsOperator, callOrReport, sentenceOf, worldIn } from './calls.ts';

@@ -1,7 +1,7 @@
 // Names the gateways that may not know the latest sanctions. `bluemarble sanctions` prints these warnings.
 //
 // A gateway decides convergent calls and movement without a log. So it can refuse them only once it has heard of a ban.
-import type { NodeCondition, NodeView } from '../../wire/world-view.ts';
+import type { NodeCondition, NodeView } from '../../wire/status/world-view.ts';
 
 /** The supervisor hears nothing from such a node, but players may still reach it. */
 const UNHEARD: readonly NodeCondition[] = ['silent', 'away'];

@@ -2,8 +2,8 @@
 //
 // Staff commands use it, because they may run without the world's folder. A world may lack any stock feature, or have
 // a studio's feature under the same name. That one has other calls, so commands must treat the stock one as missing.
-import { type StaffKey, staffKey } from '../../adapters/node/staff-key.ts';
-import type { WorldDescription } from '../../wire/world-description.ts';
+import { type StaffKey, staffKey } from '../../adapters/node/keys/staff-key.ts';
+import type { WorldDescription } from '../../wire/calls/world-description.ts';
 import { readNodePage } from '../machines/operators-folder.ts';
 import type { World } from '../world-folder.ts';
 

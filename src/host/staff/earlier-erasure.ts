@@ -2,7 +2,7 @@
 //
 // The log's rule replaces an earlier erasure, and old entries must replay by that rule. So the commands look first.
 import type { Clock } from '../../runtime/ports.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { WAIT_DAYS } from '../../system/erasures.ts';
 import { callAsOperator } from './calls.ts';
 import type { World } from '../world-folder.ts';

@@ -1,7 +1,7 @@
 // Reads the list that `bluemarble erasures --json` printed, for `erasures --repeat`.
 //
 // `erasures.ts` calls it. A shell or an editor may have saved the list in another encoding.
-import { readGivenJson } from '../../adapters/node/process-files.ts';
+import { readGivenJson } from '../../adapters/node/files/process-files.ts';
 
 /** This holds about a million erasures in UTF-16. */
 const LIST_BYTES_MAX: number = 256 * 1024 * 1024;

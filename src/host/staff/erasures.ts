@@ -2,8 +2,8 @@
 //
 // Once an erasure is due, logs blank the rows within a minute. The nodes' files keep the old data for some days. Each
 // node reports the age of its oldest file.
-import type { NodeStatus } from '../../wire/status.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
 import { REPEATED_MAX } from '../../system/erasures.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';

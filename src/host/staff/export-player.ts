@@ -4,8 +4,8 @@
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
 // goods, and staff actions with their reasons. An export covers all characters of the player's account.
 import type { Clock } from '../../runtime/ports.ts';
-import { STORE_NAME } from '../../services/store/store-plan.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
+import { STORE_NAME } from '../../services/topology/store-plan.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import {
   FIND_PERSONAL,
   type PersonalPage,

@@ -3,8 +3,8 @@
 // Every command that acts on a player uses it. If a text matches two players, the command lists both and does nothing.
 // `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../../runtime/ports.ts';
-import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
-import type { FoundPlayer } from '../../wire/support-questions.ts';
+import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
+import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
 import { type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';

@@ -1,11 +1,11 @@
 // `bluemarble keys`: manages revocable keys for a studio's programs, such as a web shop.
 //
 // The key's text is created here and printed once. The world gets only its name and its number.
-import { openSecrets, systemEntropy } from '../../adapters/node/secrets.ts';
-import { loadWholeKey } from '../../adapters/node/world-key.ts';
+import { openSecrets, systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
 import { makeCallerKey } from '../../services/outside/caller-key.ts';
-import { CALLS_PATH } from '../../wire/outside-call.ts';
-import { ADD_CALLER } from '../../wire/staff-calls.ts';
+import { CALLS_PATH } from '../../wire/staff/outside-call.ts';
+import { ADD_CALLER } from '../../wire/staff/staff-calls.ts';
 import type { NewCaller, ShownCaller } from '../../system/staff-callers.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';

@@ -2,7 +2,7 @@
 //
 // `run.ts` passes each question here. Only the holder of a certificate of the world, or the owner of its folder, can
 // ask. The supervisor contacts only nodes of its own topology.
-import { unpackKept } from '../../adapters/node/kept-module.ts';
+import { unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';

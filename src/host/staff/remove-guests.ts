@@ -3,7 +3,7 @@
 // It goes through all player numbers, a few hundred at a time. It removes the account before the holdings, so no player
 // ever enters without them. An interrupted run leaves holdings without an account, and the next run closes them.
 import { STORE_AS_LOG } from '../../wire/personal.ts';
-import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/played.ts';
+import { FIND_PLAYED, GUESTS_AT_ONCE, type PlayedPage } from '../../wire/accounts/played.ts';
 import type { PlayerRange } from '../../system/account-numbers.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport } from './calls.ts';

@@ -1,11 +1,11 @@
 // `bluemarble replace-key` and `end-sessions`: recover from a leak of the world's key or of tokens.
 //
 // Nodes authenticate each other with the key, so it can change only while none of them runs.
-import { supervisorOf } from '../../adapters/node/control.ts';
-import { namesIn } from '../../adapters/node/process-files.ts';
+import { supervisorOf } from '../../adapters/node/processes/control.ts';
+import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/world-key.ts';
+import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/keys/world-key.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';

@@ -1,8 +1,8 @@
 // `bluemarble reset`: creates a login code for a player who has lost their password or device.
 //
 // The code is created here and only printed. The world gets its SHA-256, so no log, audit line or backup has the code.
-import { digest, systemEntropy } from '../../adapters/node/secrets.ts';
-import { CODE_BYTES, formatCode } from '../../wire/access-code.ts';
+import { digest, systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { CODE_BYTES, formatCode } from '../../wire/accounts/access-code.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport } from './calls.ts';
 import { charactersInWorld, playerInWorld } from './find-player.ts';

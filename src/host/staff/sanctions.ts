@@ -3,8 +3,8 @@
 // The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
 // haven't received it yet.
 import { shortened } from '../../base/shortened.ts';
-import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/sanction-calls.ts';
-import type { FoundPlayer } from '../../wire/support-questions.ts';
+import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanction-calls.ts';
+import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';

@@ -1,7 +1,7 @@
 // `bluemarble staff`: manages the studio's people, their roles and their keys.
 //
 // Anyone who can read the world's folder is an operator. All others need their own key, which works from any computer.
-import type { StaffRole } from '../../wire/staff-calls.ts';
+import type { StaffRole } from '../../wire/staff/staff-calls.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { playerMeant } from './find-player.ts';

@@ -4,10 +4,10 @@
 // that the player could make, or `ofStaff` for an operator's call. A section that names a stock feature in `needs` is
 // left out of a world without that feature.
 import type { CallName, StockCalls } from '../../client/stock-world.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { type AccountCharacters, CHARACTERS_OF } from '../../wire/character-calls.ts';
-import type { HoldingsView } from '../../wire/calls.ts';
-import type { ItemsView } from '../../wire/goods.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
+import type { HoldingsView } from '../../wire/calls/calls.ts';
+import type { ItemsView } from '../../wire/economy/goods.ts';
 import { count, grouped, untilWhen } from '../lines.ts';
 
 const KINDS_SHOWN_MAX = 4;

@@ -3,8 +3,8 @@
 // The dashboard uses it, too. Sections are read in parallel. If one can't be read, the output names it and shows the
 // others. Gateways record which staff member viewed which player (`services/outside/looks.ts`).
 import type { Clock } from '../../runtime/ports.ts';
-import { whereabouts } from '../../wire/position-calls.ts';
-import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/support-questions.ts';
+import { whereabouts } from '../../wire/space/position-calls.ts';
+import type { FoundPlayer, ShownPlayer, ShownSection } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { callAsOperator, callEachRegionNode } from './calls.ts';
 import { readStock } from './described-features.ts';

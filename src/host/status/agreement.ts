@@ -4,7 +4,7 @@
 // replicas that once differed at the same index broke the guarantee, whatever came later. A copy at another position
 // isn't compared, because lagging breaks nothing.
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
-import type { GroupAudit } from '../../wire/status.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
 import type { Sample } from './view.ts';
 
 /** How many log positions to remember for each group. Replicas are at most a few seconds apart. */

@@ -3,12 +3,12 @@
 // `view.ts` shows the result each second, `operator.ts` returns it to an operator, and `report.ts` checks it. For each
 // log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../../base/errors.ts';
-import { itemsAudit } from '../../wire/goods.ts';
-import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/saga-calls.ts';
+import { itemsAudit } from '../../wire/economy/goods.ts';
+import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/calls/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
-import { auditShards } from '../../wire/shard-calls.ts';
-import type { GroupAudit, NodeAudit } from '../../wire/status.ts';
-import type { HoldingsTotals, TroubleView } from '../../wire/world-view.ts';
+import { auditShards } from '../../wire/economy/shard-calls.ts';
+import type { GroupAudit, NodeAudit } from '../../wire/status/status.ts';
+import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.ts';
 import { compareByNeed } from '../../world/sagas/running-saga.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';

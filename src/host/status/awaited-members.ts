@@ -8,8 +8,8 @@ import { hasQuorum, majority } from '../../base/quorum.ts';
 import { hasMap, holdersOf } from '../../services/topology/growth.ts';
 import { isNewGroup } from '../../services/topology/sites.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
-import type { GroupStatus, NodeStatus } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { GroupStatus, NodeStatus } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import type { NodeFacts } from './view.ts';
 
 export interface Exchange {

@@ -2,10 +2,10 @@
 //
 // `view.ts` shows them as troubles, and `up`, `publish` and `skip` print them. It's pure.
 import { shellWord } from '../../base/shell-word.ts';
-import { logsOf } from '../../services/map/unfinished-changes.ts';
+import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Hang, RuleRun } from '../../wire/hangs.ts';
-import type { NodeFacts, TroubleView } from '../../wire/world-view.ts';
+import type { Hang, RuleRun } from '../../wire/status/hangs.ts';
+import type { NodeFacts, TroubleView } from '../../wire/status/world-view.ts';
 
 export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): readonly TroubleView[] {
   return nodes.flatMap(({ name, hang, unfinishedSkip }) => {

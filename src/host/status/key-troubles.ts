@@ -1,8 +1,8 @@
 // Reports in `status` that a restore or a loss has paused keys.
 //
 // `view.ts` asks. Pure.
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { staff } from '../../system/staff.ts';
 import type { PausedCount } from '../../system/staff-callers.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';

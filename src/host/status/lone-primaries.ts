@@ -2,7 +2,7 @@
 //
 // `view.ts` shows them as troubles. Such a region has a primary and no election, so nothing else in `status` shows it.
 import { majority } from '../../base/quorum.ts';
-import type { NodeView, RegionView, TroubleView } from '../../wire/world-view.ts';
+import type { NodeView, RegionView, TroubleView } from '../../wire/status/world-view.ts';
 
 type Placed = Pick<RegionView, 'region' | 'primary' | 'isSought' | 'copies'>;
 

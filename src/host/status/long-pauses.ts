@@ -2,8 +2,8 @@
 // rules.
 //
 // `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { grouped } from '../lines.ts';
 
 /** After a longer pause, other nodes may consider the node failed. */

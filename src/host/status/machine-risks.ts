@@ -1,12 +1,12 @@
 // Says which machine a world can't lose, and what helps.
 //
 // `status`, `up`, `topology --check` and the commands that choose nodes print these sentences.
-import { goalOf } from '../../services/map/log-members.ts';
-import { listed } from '../../services/map/unfinished-changes.ts';
-import { storeCopies } from '../../services/store/store-plan.ts';
+import { goalOf } from '../../services/changes/log-members.ts';
+import { listed } from '../../services/changes/unfinished-changes.ts';
+import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { MachineView, WorldView } from '../../wire/world-view.ts';
+import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
 
 /** With fewer machines, one of them has half of a log's nodes. */
 const MACHINES_MIN = 3;

@@ -1,7 +1,7 @@
 // Keeps the screen of a large world short: it lists the nodes and zones that need attention, and sums up the others.
 //
 // `screen.ts` calls it. `bluemarble status --json` always has every node.
-import { notableZones } from '../../wire/zone-views.ts';
+import { notableZones } from '../../wire/status/zone-views.ts';
 import { byteCount, grouped, type Line, piece } from '../lines.ts';
 import type { GatewayView, NodeView, RegionView } from './view.ts';
 

@@ -3,8 +3,8 @@
 // `view.ts` shows these sentences as troubles, and as the `advice` of each region. It's pure.
 import { freeNodes } from '../../services/topology/free-nodes.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { CROWD_PLAYERS, type LoadStage, type NodeStatus, type SpaceStatus } from '../../wire/status.ts';
-import type { RegionView, TroubleView } from '../../wire/world-view.ts';
+import { CROWD_PLAYERS, type LoadStage, type NodeStatus, type SpaceStatus } from '../../wire/status/status.ts';
+import type { RegionView, TroubleView } from '../../wire/status/world-view.ts';
 import { grouped } from '../lines.ts';
 
 /** A gateway with this many connections takes a noticeable share of its node's core. */

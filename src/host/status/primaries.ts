@@ -2,7 +2,7 @@
 //
 // `watch.ts` feeds it every poll. A region's first primary isn't a promotion. A region without a primary is reported
 // once.
-import type { Loss, PlacedView } from '../../wire/world-view.ts';
+import type { Loss, PlacedView } from '../../wire/status/world-view.ts';
 import { grouped } from '../lines.ts';
 
 type Placed = Pick<PlacedView, 'primary' | 'epoch' | 'isSought' | 'isHandedOver' | 'lost' | 'losses'> & {

@@ -2,7 +2,7 @@
 //
 // `screen.ts` shows them. A narrow terminal splits each region's line. The primary, losses and lags come near the top,
 // and the load near the bottom. It's pure.
-import { regionsWithZones } from '../../wire/zone-views.ts';
+import { regionsWithZones } from '../../wire/status/zone-views.ts';
 import {
   byteCount,
   columnWidth,

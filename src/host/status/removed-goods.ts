@@ -1,9 +1,15 @@
 // Reports gold and items that a removed feature still holds.
 //
 // `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
-import { type GoodsCount, HELD_GOODS, type HeldByFeature, heldGoods, RELEASE_GOODS } from '../../wire/held-goods.ts';
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import {
+  type GoodsCount,
+  HELD_GOODS,
+  type HeldByFeature,
+  heldGoods,
+  RELEASE_GOODS,
+} from '../../wire/economy/held-goods.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count, grouped } from '../lines.ts';
 

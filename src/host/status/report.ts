@@ -4,15 +4,15 @@
 // with code 0 only if `ok` is true. This file is pure.
 import type { CrowdResult } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
-import type { OutcomeCounts } from '../../wire/status.ts';
-import { isBalanced, unbalancedStacks } from '../../wire/troubles.ts';
-import type { CallSummary } from '../../wire/world-view.ts';
+import type { OutcomeCounts } from '../../wire/status/status.ts';
+import { isBalanced, unbalancedStacks } from '../../wire/status/troubles.ts';
+import type { CallSummary } from '../../wire/status/world-view.ts';
 import type { ReplicaStanding } from './agreement.ts';
 import { formatDuration } from '../duration.ts';
 import { grouped, type Line, milliseconds, type Piece, piece } from '../lines.ts';
 import { deeds } from './screen.ts';
 import type { NodeFacts } from './view.ts';
-import type { HoldingsTotals, Totals } from '../../wire/world-view.ts';
+import type { HoldingsTotals, Totals } from '../../wire/status/world-view.ts';
 
 export interface Invariant {
   readonly name: string;

@@ -4,7 +4,7 @@
 // lines that fit the terminal. Lines that don't fit are dropped from the bottom, but the last events always stay.
 import type { CrowdStats } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
-import { problemsOf, troublesOf } from '../../wire/troubles.ts';
+import { problemsOf, troublesOf } from '../../wire/status/troubles.ts';
 import { ageNote } from './audits.ts';
 import { formatDuration } from '../duration.ts';
 import {
@@ -33,7 +33,7 @@ import {
 } from './many-nodes.ts';
 import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLines } from './region-lines.ts';
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
-import type { HoldingsTotals } from '../../wire/world-view.ts';
+import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 
 export interface ScreenSize {
   readonly columns: number;

@@ -1,9 +1,9 @@
 // Reports the events that a log has skipped and keeps.
 //
 // `view.ts` calls it for `status`. It's pure.
-import { DROP_EVENTS, RETRY_EVENTS, SKIPPED_EVENTS, skippedEvents } from '../../wire/skipped-events.ts';
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import { DROP_EVENTS, RETRY_EVENTS, SKIPPED_EVENTS, skippedEvents } from '../../wire/events/skipped-events.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';
 

@@ -1,8 +1,8 @@
 // Reports in `status` the plans that were approved but not fully carried out.
 //
 // `view.ts` calls it. It's pure.
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { undo } from '../../system/undo.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';

@@ -5,14 +5,14 @@
 import { playersAddress } from '../../crowd/gateways.ts';
 import { EDGES_MS, quantileMs } from '../../services/gateway/answer-times.ts';
 import { isPlanned, lossesOf, lostEntries } from '../../services/placement/placed-copy.ts';
-import { unfinishedChanges } from '../../services/map/unfinished-changes.ts';
-import { storeCopies } from '../../services/store/store-plan.ts';
+import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { storeCopies } from '../../services/topology/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
 import { hasPanels } from '../../services/topology/sites.ts';
 import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
-import type { PlacedRegion } from '../../wire/placement.ts';
-import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status.ts';
+import type { PlacedRegion } from '../../wire/topology/placement.ts';
+import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status/status.ts';
 import type {
   CrowdStats,
   GatewayView,
@@ -25,7 +25,7 @@ import type {
   TroubleView,
   TrustState,
   WorldView,
-} from '../../wire/world-view.ts';
+} from '../../wire/status/world-view.ts';
 import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
 import { waitingGifts } from './waiting-gifts.ts';
 import { pausedKeys } from './key-troubles.ts';
@@ -39,7 +39,7 @@ import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
 import { hangingRules } from './hanging-rules.ts';
 
-export type * from '../../wire/world-view.ts';
+export type * from '../../wire/status/world-view.ts';
 
 type Statuses = ReadonlyMap<string, NodeStatus>;
 

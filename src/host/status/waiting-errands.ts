@@ -1,8 +1,8 @@
 // Reports the errands that wait for a stock feature which the world doesn't list.
 //
 // `view.ts` calls it for `status`. It's pure.
-import type { StoreStatus } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { StoreStatus } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { count } from '../lines.ts';
 
 export function waitingErrands(copies: readonly Pick<StoreStatus, 'unlisted'>[]): readonly TroubleView[] {

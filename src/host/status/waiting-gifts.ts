@@ -1,8 +1,8 @@
 // Reports in `status` the gifts that were prepared but never opened.
 //
 // `view.ts` calls it. It's pure.
-import type { GroupAudit } from '../../wire/status.ts';
-import type { TroubleView } from '../../wire/world-view.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { TroubleView } from '../../wire/status/world-view.ts';
 import { catalogueGifts, gifts, type SentGift } from '../../system/gifts.ts';
 import { mostAdvancedCopies, readFact } from './audits.ts';
 import { count } from '../lines.ts';

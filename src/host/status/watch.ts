@@ -6,14 +6,14 @@ import type { NodeId } from '../../base/id.ts';
 import type { CrowdStats } from '../../crowd/messages.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status.ts';
-import type { Happening } from '../../wire/watch.ts';
+import type { GroupAudit, NodeAudit, NodeStatus } from '../../wire/status/status.ts';
+import type { Happening } from '../../wire/page/watch.ts';
 import { awaitedTroubles, lostTroubles } from './awaited-members.ts';
 import { Agreement, type ReplicaStanding } from './agreement.ts';
 import { readJsonOf } from '../ask-node.ts';
 import { Primaries } from './primaries.ts';
 import { leaderStatus, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
-import type { HoldingsTotals } from '../../wire/world-view.ts';
+import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 import { holdingsTotals } from './audits.ts';
 
 const ANSWER_MS_MAX = 400;

@@ -4,7 +4,7 @@
 import { tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import { findRegion, tileOwnersOf } from '../../services/topology/growth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { RegionView } from '../../wire/world-view.ts';
+import type { RegionView } from '../../wire/status/world-view.ts';
 import { tilesOf } from '../../world/zones/tile-moves.ts';
 
 const TILES_NAMED_MAX = 16;

@@ -5,9 +5,9 @@
 // Invariant: an entry whose outcome contradicts the record is never answered, and no later entry is applied.
 import { CorruptionError, InvalidInputError } from '../../base/errors.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
-import { type AuditLine, COVERED, RESUMED } from '../../wire/audit-log.ts';
-import { decodeCommand } from '../../wire/command.ts';
-import { emptyRun, type OutcomeRun, positionOf, sliceRun } from '../../wire/outcomes.ts';
+import { type AuditLine, COVERED, RESUMED } from '../../wire/staff/audit-log.ts';
+import { decodeCommand } from '../../wire/calls/command.ts';
+import { emptyRun, type OutcomeRun, positionOf, sliceRun } from '../../wire/peers/outcomes.ts';
 import type { Clock, Disk } from '../ports.ts';
 import { watchedMachine } from '../watched-machine.ts';
 import { changesChecksum, entryChecksum, outcomeChecksum } from './checksum.ts';

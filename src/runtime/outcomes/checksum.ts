@@ -4,7 +4,7 @@
 // them needs a new `CHECKSUM_FORMAT`. So does a change to the moves or facts that an entry reports.
 import { crc32c } from '../../base/crc32c.ts';
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
-import type { AuditLine, Fact, Move } from '../../wire/audit-log.ts';
+import type { AuditLine, Fact, Move } from '../../wire/staff/audit-log.ts';
 
 /** Nodes ignore checksums of another format. */
 export const CHECKSUM_FORMAT = 1;

@@ -4,7 +4,7 @@
 // backup can link them. They are never synced: a power cut loses the last checksums, and those entries replay unchecked.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
-import { emptyRun, type OutcomeRun, positionOf, readRun, writeRun } from '../../wire/outcomes.ts';
+import { emptyRun, type OutcomeRun, positionOf, readRun, writeRun } from '../../wire/peers/outcomes.ts';
 import type { Disk, DiskFile, ReadDisk } from '../ports.ts';
 import { CHECKSUM_FORMAT } from './checksum.ts';
 

@@ -5,7 +5,7 @@
 // Invariant: a command is refused here only if the log has refused each of its attempts.
 import type { Clock } from '../../runtime/ports.ts';
 import { type WaitingCall, WaitingLine } from '../../runtime/waiting-line.ts';
-import type { GroupAnswer } from '../../wire/peer.ts';
+import type { GroupAnswer } from '../../wire/peers/peer.ts';
 
 const WINDOW_MIN = 4;
 /** For each answer while commands wait: an eighth of the window in each round trip. */

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import { type Clock, isLinked, type PeerListener, type Peers } from '../../runtime/ports.ts';
-import { encodePeerMessage } from '../../wire/peer.ts';
+import { encodePeerMessage } from '../../wire/peers/peer.ts';
 
 /** The way to players by relays: see `links/pushes.ts`. */
 export interface RelayedPushes {

@@ -1,15 +1,15 @@
 // What players may call in a world, as JSON for programs that make typed clients in other languages.
 //
-// Gateways serve it at `/v1/calls`, and `bluemarble describe` writes it into a file. `wire/world-description.ts` has its
-// fields. `wire/described-calls.ts` has the few facts of it that a client of this package needs at each log-in.
+// Gateways serve it at `/v1/calls`, and `bluemarble describe` writes it into a file. `wire/calls/world-description.ts` has its
+// fields. `wire/calls/described-calls.ts` has the few facts of it that a client of this package needs at each log-in.
 import { crc32c } from '../../base/crc32c.ts';
-import { accountCalls } from '../../wire/calls.ts';
-import type { PromiseKind } from '../../wire/feature-calls.ts';
-import { LOOK } from '../../wire/live-queries.ts';
-import { placesFor } from '../../wire/parcel-arguments.ts';
-import { positionCalls } from '../../wire/position-calls.ts';
+import { accountCalls } from '../../wire/calls/calls.ts';
+import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
+import { LOOK } from '../../wire/clients/live-queries.ts';
+import { placesFor } from '../../wire/calls/parcel-arguments.ts';
+import { positionCalls } from '../../wire/space/position-calls.ts';
 import { type Form, formOf, isTextOfJson, type Schema } from '../../wire/schema.ts';
-import { shortPushes } from '../../wire/stock-pushes.ts';
+import { shortPushes } from '../../wire/calls/stock-pushes.ts';
 import type {
   CallAnswer,
   CallAnswers,
@@ -18,7 +18,7 @@ import type {
   ShownForm,
   ShownTable,
   WorldDescription,
-} from '../../wire/world-description.ts';
+} from '../../wire/calls/world-description.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Caller, Feature } from '../../world/feature.ts';
 import type { Topology } from '../topology/topology.ts';

@@ -5,7 +5,7 @@
 // Invariant: an ask is answered once. A command whose answer was lost may have happened.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
+import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from './batched-sender.ts';
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;

@@ -5,11 +5,11 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { decodeCommand, decodeCommandHead, decodeReply } from '../../wire/command.ts';
-import { type CommandId, deliverAfter, openEvent } from '../../wire/events.ts';
-import { carryReply, isDeferred, LATE_PUSH } from '../../wire/journeys.ts';
-import type { GroupAnswer } from '../../wire/peer.ts';
-import { awaitsReply } from '../../wire/requests.ts';
+import { decodeCommand, decodeCommandHead, decodeReply } from '../../wire/calls/command.ts';
+import { type CommandId, deliverAfter, openEvent } from '../../wire/events/events.ts';
+import { carryReply, isDeferred, LATE_PUSH } from '../../wire/economy/journeys.ts';
+import type { GroupAnswer } from '../../wire/peers/peer.ts';
+import { awaitsReply } from '../../wire/events/requests.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { answered } from '../../world/shards/events.ts';
 import { shardsOf } from '../topology/surroundings.ts';

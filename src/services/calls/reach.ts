@@ -4,7 +4,7 @@
 // also start while its site is cut off, so after a while it needs only its site's group.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { encodeQuery } from '../../wire/command.ts';
+import { encodeQuery } from '../../wire/calls/command.ts';
 import { homeGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { AskingRoute } from './group-calls.ts';

@@ -12,12 +12,12 @@ import type { Outcome } from '../../base/errors.ts';
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { ReadBound } from '../../wire/levels.ts';
-import type { PlayerFrame } from '../../wire/player.ts';
+import type { ReadBound } from '../../wire/calls/levels.ts';
+import type { PlayerFrame } from '../../wire/clients/player.ts';
 import type { CallAsk, GroupCall, GroupCalls } from './group-calls.ts';
 import { askZones, isRedirect } from './zone-calls.ts';
 import type { RegionPlan } from '../topology/topology.ts';
-import type { ZoneRouting } from '../zones/zone-routing.ts';
+import type { ZoneRouting } from './zone-routing.ts';
 
 /** The region has not come to the place that was stated: perhaps it will, perhaps it never does. */
 const NOT_THAT_FAR = { kind: 'unavailable', retryAfterMs: 100 } as const;

@@ -14,13 +14,13 @@
 import { ByteReader } from '../../base/bytes.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Entropy, Peers } from '../../runtime/ports.ts';
-import { type AckLevel, type ReadBound, STORE } from '../../wire/levels.ts';
-import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
-import { isFromPlayer } from '../../wire/senders.ts';
+import { type AckLevel, type ReadBound, STORE } from '../../wire/calls/levels.ts';
+import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
+import { isFromPlayer } from '../../wire/calls/senders.ts';
 import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { LogMembers } from './log-members.ts';
-import { servingCopies, STORE_NAME } from '../store/store-plan.ts';
+import { servingCopies, STORE_NAME } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 

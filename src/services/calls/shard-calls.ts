@@ -6,12 +6,12 @@
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { duringCall } from '../../base/running-rule.ts';
 import type { Logger } from '../../runtime/ports.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { decodeReply, type Reply, serviceRequest } from '../../wire/command.ts';
-import { stacksToBring } from '../../wire/goods.ts';
-import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/journeys.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { decodeReply, type Reply, serviceRequest } from '../../wire/calls/command.ts';
+import { stacksToBring } from '../../wire/economy/goods.ts';
+import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { settlePlayer, whereLives } from '../../wire/shard-calls.ts';
+import { settlePlayer, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { Travel } from '../../world/feature.ts';
 import { wholeGoods } from '../../world/shards/whole-goods.ts';
 import { highestOf } from '../topology/growth.ts';

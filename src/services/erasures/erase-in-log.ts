@@ -15,8 +15,14 @@ import {
   type PersonalRow,
   type RowEdit,
 } from '../../wire/personal.ts';
-import { COMMAND_BYTES_MAX, decodeReply, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
-import { ELSEWHERE, GATHER, UNDER_WAY } from '../../wire/zones.ts';
+import {
+  COMMAND_BYTES_MAX,
+  decodeReply,
+  serviceCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../wire/calls/command.ts';
+import { ELSEWHERE, GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 

@@ -13,8 +13,8 @@ import {
   serviceCommand,
   serviceQuery,
   serviceValue,
-} from '../../wire/command.ts';
-import { STORE } from '../../wire/levels.ts';
+} from '../../wire/calls/command.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
 import { erased, erasedUpTo } from '../../system/erased.ts';

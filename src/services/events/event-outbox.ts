@@ -11,9 +11,9 @@ import {
   pendingEvents,
   type Taken,
   trimEvents,
-} from '../../wire/events.ts';
+} from '../../wire/events/events.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
-import { serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import type { LedLog, LogOutbox, Pace, Recording } from '../dispatcher.ts';
 
 const PENDING = { name: 'events.pending', shape: pendingEvents };

@@ -19,7 +19,7 @@ import {
   type EventShape,
   type NumberedEvent,
   openEvent,
-} from '../../wire/events.ts';
+} from '../../wire/events/events.ts';
 import type { Route } from '../calls/route.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { holdersOf, namedRegions } from '../topology/growth.ts';

@@ -3,11 +3,11 @@
 // `accounts.ts` and `own-account.ts` ask through it. The only services that know calls of a feature: those that no player may make.
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
-import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { type GroupRefusal, isBoundSession } from '../../wire/command.ts';
-import type { CommonRefusal } from '../../wire/player.ts';
-import { NOTE_SESSION, noteSession } from '../../wire/restriction-calls.ts';
+import type { LoggedIn, NewDevice, OpenedSession } from '../../wire/calls/calls.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { type GroupRefusal, isBoundSession } from '../../wire/calls/command.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
+import { NOTE_SESSION, noteSession } from '../../wire/economy/restriction-calls.ts';
 import { openSession } from '../../system/accounts.ts';
 import { openWithDevice } from '../../system/proofs.ts';
 import type { KnownShards } from '../calls/shard-calls.ts';

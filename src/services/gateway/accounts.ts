@@ -7,7 +7,7 @@ import { ByteWriter, isEqual } from '../../base/bytes.ts';
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Identity } from '../../runtime/ports.ts';
-import { readCode } from '../../wire/access-code.ts';
+import { readCode } from '../../wire/accounts/access-code.ts';
 import {
   type DeviceProof,
   type LoggedIn,
@@ -16,10 +16,10 @@ import {
   newDevice,
   type NewDevice,
   type Ticket,
-} from '../../wire/calls.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { playArgs } from '../../wire/character-calls.ts';
-import type { CommonRefusal } from '../../wire/player.ts';
+} from '../../wire/calls/calls.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { playArgs } from '../../wire/accounts/character-calls.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { type Infer, nullable } from '../../wire/schema.ts';
 import { readCredential, registerAccount } from '../../system/accounts.ts';
 import {

@@ -2,7 +2,7 @@
 //
 // The gateway keeps one. Its counts only grow, so that whoever looks twice knows of the time between; `host/status/view.ts` and
 // scrapers do. A link's calls are not all measured: the next one is that which begins when the last is answered.
-import type { AnswerCounts } from '../../wire/status.ts';
+import type { AnswerCounts } from '../../wire/status/status.ts';
 
 /** Upper edges in milliseconds, two for each doubling; what takes longer has a count of its own, the last. */
 export const EDGES_MS: readonly number[] = Array.from({ length: 14 }, (_, doubling) => [

@@ -1,7 +1,7 @@
 // Log-in through a browser, for games that have no token of the player yet.
 //
 // The game opens `/v1/log-in/SERVICE?nonce=DIGEST&to=ADDRESS`. The gateway sends the browser to the issuer's page, and back to `to` with a
-// ticket, by which the game then logs in as by any other. The HTTP server hands the requests in (`adapters/node/log-in-pages.ts`).
+// ticket, by which the game then logs in as by any other. The HTTP server hands the requests in (`adapters/node/http/log-in-pages.ts`).
 // B1. The addresses of a log-in are of no use to others: a ticket is good for a minute, and only for the game that knows the text behind
 //     the digest.
 // B2. A browser is sent nowhere but to the issuer, to the game's own addresses, and to programs on the player's machine.
@@ -16,7 +16,7 @@ import {
   type IssuerLogIn,
   isOnThisMachine,
   LOG_IN_PATH,
-} from '../../wire/log-ins.ts';
+} from '../../wire/accounts/log-ins.ts';
 import type { KnownLogIns } from '../topology/log-rules.ts';
 import type { Ticket } from './identities.ts';
 import { seal, toBase64Url, unseal } from './token.ts';

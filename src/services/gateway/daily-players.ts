@@ -3,7 +3,7 @@
 // `visits.ts` says who has a link. Each player is reported once a day, and those of some seconds together: a million log-ins a day are
 // some thousand entries of the log. If the gateway dies, players who were not reported yet are at another one within seconds.
 import type { Clock } from '../../runtime/ports.ts';
-import { DAY_MS, dayOf, REPORT_PLAYERS, reportPlayers } from '../../wire/attendance-calls.ts';
+import { DAY_MS, dayOf, REPORT_PLAYERS, reportPlayers } from '../../wire/accounts/attendance-calls.ts';
 import { PARTS_MAX, PlayerSet } from '../../wire/player-sets.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../timers.ts';

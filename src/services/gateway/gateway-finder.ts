@@ -6,8 +6,8 @@
 import { atHost, isLoopback } from '../../base/host.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
-import { type GatewayList, NAMED_GATEWAYS_MAX } from '../../wire/gateway-list.ts';
-import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
+import { type GatewayList, NAMED_GATEWAYS_MAX } from '../../wire/clients/gateway-list.ts';
+import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';
 import { hasMap } from '../topology/growth.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';

@@ -7,7 +7,7 @@ import { done, type Outcome, rejected } from '../../base/errors.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { shortened } from '../../base/shortened.ts';
 import type { Clock, Identity, Issuers, Logger, Secrets } from '../../runtime/ports.ts';
-import type { StoreLogIn } from '../../wire/log-ins.ts';
+import type { StoreLogIn } from '../../wire/accounts/log-ins.ts';
 import type { KnownLogIns } from '../topology/log-rules.ts';
 
 /** Clients take a link for dead that leaves a log-in unanswered for 12 s. */

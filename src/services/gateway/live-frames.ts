@@ -2,10 +2,10 @@
 //
 // `live-query.ts` decides who gets which frame. Clients that ask for edits get the short form of a change.
 import { crc32c } from '../../base/crc32c.ts';
-import { type Difference, differenceOf } from '../../wire/differences.ts';
-import { listEdits, valueEdits } from '../../wire/edits.ts';
-import type { Looked } from '../../wire/live-queries.ts';
-import { formatPush, WATCHED_PUSH } from '../../wire/player.ts';
+import { type Difference, differenceOf } from '../../wire/clients/differences.ts';
+import { listEdits, valueEdits } from '../../wire/clients/edits.ts';
+import type { Looked } from '../../wire/clients/live-queries.ts';
+import { formatPush, WATCHED_PUSH } from '../../wire/clients/player.ts';
 
 const VALUE = '"value":';
 const CHECKSUMS: number = 2 ** 32;

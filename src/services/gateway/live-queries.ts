@@ -12,8 +12,8 @@
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
-import { ELSEWHERE } from '../../wire/journeys.ts';
+import { encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
+import { ELSEWHERE } from '../../wire/economy/journeys.ts';
 import {
   changes,
   look,
@@ -23,10 +23,10 @@ import {
   WATCH,
   watchArgs,
   type WatchRefusal,
-} from '../../wire/live-queries.ts';
-import type { CommonRefusal } from '../../wire/player.ts';
+} from '../../wire/clients/live-queries.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { encodeWith, type Infer, type Schema } from '../../wire/schema.ts';
-import { UNDER_WAY } from '../../wire/zones.ts';
+import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
 import { type Gathering, isRedirect, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
 import { Timers } from '../timers.ts';

@@ -5,8 +5,8 @@
 // same call would get.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/live-queries.ts';
-import type { CommonRefusal } from '../../wire/player.ts';
+import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/clients/live-queries.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
 import { argsRefusal, parseArgs } from '../calls/parse-args.ts';

@@ -1,7 +1,7 @@
 // Knows what has changed in one feature of one log, and so which watched results are out of date.
 //
 // `live-queries.ts` hands in the log's answers to `$changes`.
-import { type PartChange, RULES_PART } from '../../wire/live-queries.ts';
+import { type PartChange, RULES_PART } from '../../wire/clients/live-queries.ts';
 import type { GroupCall } from '../calls/group-calls.ts';
 
 /** A result was read from these tables, at this position of its log. */

@@ -4,8 +4,8 @@
 // place may come in either order: the last answers of a former primary come late, and a player who
 // resumes after a gateway has died hands in what that one had answered.
 import { AckedAtOne, type PlaceAtOne } from '../../base/acked-at-one.ts';
-import { formatPush, REGION_LOST_PUSH } from '../../wire/player.ts';
-import type { Appointment } from '../../wire/placement.ts';
+import { formatPush, REGION_LOST_PUSH } from '../../wire/clients/player.ts';
+import type { Appointment } from '../../wire/topology/placement.ts';
 
 /** A region that has a primary. */
 export interface AppointedRegion {
@@ -20,10 +20,7 @@ export class LostNotices {
   readonly #offer: (push: string) => boolean;
 
   /** `offer` is false where the player does not read. */
-  constructor(o: {
-    appointed: (region: string) => AppointedRegion | undefined;
-    offer: (push: string) => boolean;
-  }) {
+  constructor(o: { appointed: (region: string) => AppointedRegion | undefined; offer: (push: string) => boolean }) {
     this.#appointed = o.appointed;
     this.#offer = o.offer;
   }

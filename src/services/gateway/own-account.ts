@@ -4,10 +4,10 @@
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, Secrets } from '../../runtime/ports.ts';
-import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { characterCalls } from '../../wire/character-calls.ts';
-import type { GroupRefusal } from '../../wire/command.ts';
+import { type OpenedSession, ownAccountCalls, type Ticket } from '../../wire/calls/calls.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { characterCalls } from '../../wire/accounts/character-calls.ts';
+import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { Infer } from '../../wire/schema.ts';
 import { endDevice, linkIdentity, proofsOf, readAccount, setPassword, unlinkIdentity } from '../../system/proofs.ts';
 import type { AccountLog } from './account-log.ts';

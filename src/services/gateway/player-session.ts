@@ -8,12 +8,12 @@ import { type PlayerId, playerId } from '../../base/id.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
-import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls.ts';
-import type { Entered } from '../../wire/position-calls.ts';
-import { encodeQuery, type GroupRefusal } from '../../wire/command.ts';
-import { CALLS_PUSH } from '../../wire/described-calls.ts';
-import { GATEWAYS_PUSH } from '../../wire/gateway-list.ts';
-import { CARRY } from '../../wire/journeys.ts';
+import { type LoggedIn, type OpenedSession, resume } from '../../wire/calls/calls.ts';
+import type { Entered } from '../../wire/space/position-calls.ts';
+import { encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
+import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
+import { GATEWAYS_PUSH } from '../../wire/clients/gateway-list.ts';
+import { CARRY } from '../../wire/economy/journeys.ts';
 import {
   type CloseName,
   closings,
@@ -29,9 +29,9 @@ import {
   type PlayerFrame,
   playerFrameOf,
   playerFramesIn,
-} from '../../wire/player.ts';
+} from '../../wire/clients/player.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
-import { UNWATCH, WATCH } from '../../wire/live-queries.ts';
+import { UNWATCH, WATCH } from '../../wire/clients/live-queries.ts';
 import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';

@@ -3,8 +3,8 @@
 // `player-session.ts` hands them over once the player is logged in.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { appear, tiles } from '../../wire/map-calls.ts';
-import { enter, leave, scene, whereabouts } from '../../wire/position-calls.ts';
+import { appear, tiles } from '../../wire/space/map-calls.ts';
+import { enter, leave, scene, whereabouts } from '../../wire/space/position-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { MapViewer } from '../space/map-link.ts';
 import type { Viewer } from '../space/presences.ts';

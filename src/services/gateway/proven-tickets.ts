@@ -9,8 +9,8 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock, Identity, Secrets } from '../../runtime/ports.ts';
-import type { Ticket } from '../../wire/calls.ts';
-import { SLIP_MAX } from '../../wire/player.ts';
+import type { Ticket } from '../../wire/calls/calls.ts';
+import { SLIP_MAX } from '../../wire/clients/player.ts';
 import type { ProvesIdentities } from './account-log.ts';
 import { type Caller, KEPT_MS } from './log-in-line.ts';
 import { seal, toBase64Url, unseal } from './token.ts';

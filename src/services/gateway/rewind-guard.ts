@@ -8,8 +8,8 @@
 //    a group over before they have ended (`host/status/awaited-members.ts`).
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { CHARACTERS } from '../../wire/character-calls.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { CHARACTERS } from '../../wire/accounts/character-calls.ts';
 import { JUMP_NUMBERS, jumpNumbers } from '../../system/accounts.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Timers } from '../timers.ts';

@@ -5,9 +5,9 @@
 // Commands go to their logs all the same: only a log can tell a new one from one that it has done before.
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { LoggedIn, OpenedSession } from '../../wire/calls.ts';
-import { serviceQuery } from '../../wire/command.ts';
-import { type CloseName, SIGNED_OUT } from '../../wire/player.ts';
+import type { LoggedIn, OpenedSession } from '../../wire/calls/calls.ts';
+import { serviceQuery } from '../../wire/calls/command.ts';
+import { type CloseName, SIGNED_OUT } from '../../wire/clients/player.ts';
 import {
   aboutOf,
   knownSanctions,
@@ -16,7 +16,7 @@ import {
   type SanctionKind,
   SANCTIONS_AT_ONCE,
   sanctionsPage,
-} from '../../wire/sanction-calls.ts';
+} from '../../wire/staff/sanction-calls.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import { barredBy, hasEnded, inForce, type SanctionList } from '../../world/sanctions.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';

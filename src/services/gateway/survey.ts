@@ -2,9 +2,9 @@
 //
 // Cells and coasts take floating point, in which machines may differ; what a log decides by is the gateway's finding.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Place } from '../../wire/calls.ts';
-import { enter } from '../../wire/position-calls.ts';
-import { isParcel, parcelsIn, surveyedArguments } from '../../wire/parcel-arguments.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { enter } from '../../wire/space/position-calls.ts';
+import { isParcel, parcelsIn, surveyedArguments } from '../../wire/calls/parcel-arguments.ts';
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
 
 export interface SurveyorOptions {

@@ -6,7 +6,7 @@ import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Secrets } from '../../runtime/ports.ts';
-import type { OpenedSession } from '../../wire/calls.ts';
+import type { OpenedSession } from '../../wire/calls/calls.ts';
 import { SESSION_OPEN_MS } from '../../system/accounts.ts';
 import { firstSessionMs, type KeptSessions, type Rewind } from '../topology/rewind.ts';
 

@@ -2,7 +2,7 @@
 //
 // `live-queries.ts` hands in the log's answers to `$touched`. Each result remembers up to which entry it was checked.
 // The next question starts at the lowest of these. So a result that arrives late misses no change.
-import { playerPart, type Touched } from '../../wire/live-queries.ts';
+import { playerPart, type Touched } from '../../wire/clients/live-queries.ts';
 import { LiveSource, type SeenQuery } from './live-source.ts';
 
 export class TouchedSource extends LiveSource {

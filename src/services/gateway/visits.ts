@@ -7,7 +7,7 @@
 // 3. While nothing changes the log still hears from here now and then. Else it takes this gateway for dead.
 import type { PlayerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { CHANGES_MAX, TELL_VISITS, tellVisits, type VisitNews } from '../../wire/visit-calls.ts';
+import { CHANGES_MAX, TELL_VISITS, tellVisits, type VisitNews } from '../../wire/accounts/visit-calls.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { DailyPlayers } from './daily-players.ts';
 import { Timers } from '../timers.ts';

@@ -7,8 +7,8 @@
 import type { NodeId } from '../../base/id.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
-import { encodeQuery, serviceCommand } from '../../wire/command.ts';
-import { HUB_MARK } from '../../wire/journeys.ts';
+import { encodeQuery, serviceCommand } from '../../wire/calls/command.ts';
+import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';

@@ -2,7 +2,7 @@
 //
 // `region-copies.ts` calls it while a copy opens its own checkpoint. An audit log that has lines drops the note.
 import { ByteReader } from '../../base/bytes.ts';
-import { type AuditLine, RESUMED, UNRECORDED } from '../../wire/audit-log.ts';
+import { type AuditLine, RESUMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import { loadRevision } from '../../world/revision.ts';
 import type { RegionPlan } from '../topology/topology.ts';

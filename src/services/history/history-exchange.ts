@@ -3,8 +3,8 @@
 // `history-keeper.ts` decides when to ask, and whom.
 import type { NodeId } from '../../base/id.ts';
 import type { AuditHistory } from '../../runtime/ports.ts';
-import { lineHeads, RESUMED } from '../../wire/audit-log.ts';
-import { type AuditExtent, auditExtent, offeredFor, position, type Span } from '../../wire/audit-spans.ts';
+import { lineHeads, RESUMED } from '../../wire/staff/audit-log.ts';
+import { type AuditExtent, auditExtent, offeredFor, position, type Span } from '../../wire/staff/audit-spans.ts';
 import { decodeWith, encodeWith, object, text } from '../../wire/schema.ts';
 import type { NodeRequests } from '../links/node-requests.ts';
 

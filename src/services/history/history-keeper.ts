@@ -8,9 +8,9 @@
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { AuditHistory } from '../../runtime/ports.ts';
-import { type AuditExtent, offeredFor } from '../../wire/audit-spans.ts';
+import { type AuditExtent, offeredFor } from '../../wire/staff/audit-spans.ts';
 import type { NodeRequests } from '../links/node-requests.ts';
-import { confirmedOf, type LogPlan, logsOf } from '../map/unfinished-changes.ts';
+import { confirmedOf, type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
 import { hasMap, holdersOf } from '../topology/growth.ts';

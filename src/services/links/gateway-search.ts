@@ -5,8 +5,8 @@
 // confirmed its own subscription, and a relay also names the gateways that have no subscription there.
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
-import { type NewsOf, SOUGHT_MAX } from '../../wire/link-news.ts';
-import { linkFrame } from '../../wire/peer.ts';
+import { type NewsOf, SOUGHT_MAX } from '../../wire/peers/link-news.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { Timers } from '../timers.ts';
 import type { Neighbours } from './neighbours.ts';

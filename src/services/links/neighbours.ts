@@ -3,7 +3,7 @@
 // A gateway's relays are the members of the placement group of its site. So a site that is cut off keeps its own
 // pushes.
 import type { NodeId } from '../../base/id.ts';
-import { storeHolders } from '../store/store-plan.ts';
+import { storeHolders } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import { mapGroupOf } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';

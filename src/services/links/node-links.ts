@@ -4,11 +4,11 @@
 // send nothing and set no timer.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Logger, Peers } from '../../runtime/ports.ts';
-import type { LinkNews, NewsOf } from '../../wire/link-news.ts';
-import { linkFrame } from '../../wire/peer.ts';
-import type { NodeStatus } from '../../wire/status.ts';
+import type { LinkNews, NewsOf } from '../../wire/peers/link-news.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
-import { MapCopies } from '../map/map-copies.ts';
+import { MapCopies } from '../changes/topology-copies.ts';
 import { isSparse } from '../topology/growth.ts';
 import type { KnownTopology } from '../topology/lineage.ts';
 import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';

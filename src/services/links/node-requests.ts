@@ -4,8 +4,8 @@
 import type { NodeId } from '../../base/id.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
-import { type NewsOf, REQUEST_BYTES_MAX } from '../../wire/link-news.ts';
-import { linkFrame } from '../../wire/peer.ts';
+import { type NewsOf, REQUEST_BYTES_MAX } from '../../wire/peers/link-news.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 
 /** Limits the requests that wait for replies, and those that are being served. Further ones get no reply. */

@@ -8,7 +8,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock, Dialler, PeerListener, Peers } from '../../runtime/ports.ts';
-import { linkFrame } from '../../wire/peer.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
 import { Timers } from '../timers.ts';
 
 /** Longer than the five seconds of the slower polls, so that they don't dial each time. */

@@ -8,8 +8,8 @@
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { NewsOf, Topics } from '../../wire/link-news.ts';
-import { linkFrame } from '../../wire/peer.ts';
+import type { NewsOf, Topics } from '../../wire/peers/link-news.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import type { Neighbours } from './neighbours.ts';
 

@@ -4,8 +4,8 @@
 // gateway sends nothing.
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
-import type { Topics } from '../../wire/link-news.ts';
-import { linkFrame } from '../../wire/peer.ts';
+import type { Topics } from '../../wire/peers/link-news.ts';
+import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { Timers } from '../timers.ts';
 import type { Neighbours } from './neighbours.ts';

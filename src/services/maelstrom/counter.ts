@@ -3,8 +3,8 @@
 // `workloads.ts` lists them. They differ in that the first one only grows.
 import { done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { type AnyKind, GCounter, PNCounter, type State } from '../../protocols/crdt/index.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { fieldOf } from '../../wire/maelstrom.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
 import { convergentFeature, update } from '../../world/convergent/feature.ts';
 import { query } from '../../world/feature.ts';
@@ -62,7 +62,13 @@ function counting(name: string, type: AnyKind<Counter>, deltaMin: number): OpenW
       args: () => null,
       reply: (sum) => ({ type: 'read_ok', value: sum }),
     });
-    return { requests: new Map([['add', added], ['read', counted]]), stop: () => store.stop() };
+    return {
+      requests: new Map([
+        ['add', added],
+        ['read', counted],
+      ]),
+      stop: () => store.stop(),
+    };
   };
 }
 

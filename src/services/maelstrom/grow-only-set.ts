@@ -4,8 +4,8 @@
 // that all nodes come to have. Elements may be any JSON; they are equal when their texts are.
 import { done, rejected } from '../../base/errors.ts';
 import { ORSet } from '../../protocols/crdt/index.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { fieldOf } from '../../wire/maelstrom.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { list, nothing, object, text } from '../../wire/schema.ts';
 import { convergentFeature, type ConvergentFeature, update } from '../../world/convergent/feature.ts';
 import { query } from '../../world/feature.ts';
@@ -86,7 +86,10 @@ function openSet(
     reply: (texts) => ({ type: 'read_ok', [words.elements]: texts.map((json) => JSON.parse(json)) }),
   });
   return {
-    requests: new Map([[words.add, added], ['read', elements]]),
+    requests: new Map([
+      [words.add, added],
+      ['read', elements],
+    ]),
     stop: () => store.stop(),
   };
 }

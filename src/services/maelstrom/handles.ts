@@ -4,8 +4,8 @@
 // Invariants: an error that Maelstrom counts as definite is answered only for what did not and will not
 // happen; a change whose fate is unknown is a `timeout`. A read that failed has changed nothing, ever.
 import type { Outcome } from '../../base/errors.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { errorBody, fieldOf, type Fields } from '../../wire/maelstrom.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { errorBody, fieldOf, type Fields } from '../../wire/peers/maelstrom.ts';
 import type { SharedState } from './shared-state.ts';
 import type { Handle } from './workload.ts';
 

@@ -5,7 +5,7 @@
 // Invariant: an error that Maelstrom counts as definite is answered only when nothing happened.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
-import { errorBody, fieldOf, type Fields, type MaelstromBody } from '../../wire/maelstrom.ts';
+import { errorBody, fieldOf, type Fields, type MaelstromBody } from '../../wire/peers/maelstrom.ts';
 import { distinct, list, text } from '../../wire/schema.ts';
 import type { AnswerRequest, MaelstromDoors, Members, OpenWorkload, Workload } from './workload.ts';
 

@@ -7,7 +7,7 @@ import { Random } from '../../base/random.ts';
 import type { Group } from '../../runtime/group.ts';
 import type { Peers } from '../../runtime/ports.ts';
 import { GroupLoop } from '../../runtime/group-loop.ts';
-import type { PeerMessage } from '../../wire/peer.ts';
+import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { Feature } from '../../world/feature.ts';
 import { createGroupMachine } from '../../world/group-machine.ts';
 import { GroupRequestServer } from '../group-request-server.ts';

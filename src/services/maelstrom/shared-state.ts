@@ -9,9 +9,9 @@ import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { Logger, PeerListener } from '../../runtime/ports.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { encodeCommand, encodeQuery } from '../../wire/command.ts';
-import { decodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
+import { decodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { outcomeOf } from '../calls/group-calls.ts';
 import type { RouteAnswer } from '../calls/route.ts';
@@ -93,10 +93,7 @@ export class SharedState {
 }
 
 /** What can't be read is logged and not heard: the network is the harness's, and may carry anything. */
-export function hearing(
-  logger: Logger,
-  hear: (from: NodeId, message: PeerMessage) => void,
-): PeerListener['received'] {
+export function hearing(logger: Logger, hear: (from: NodeId, message: PeerMessage) => void): PeerListener['received'] {
   return (from, frame) => {
     let message: PeerMessage;
     try {

@@ -7,7 +7,7 @@ import { Random } from '../../base/random.ts';
 import type { CopyStorage } from '../../runtime/copy-journal.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
-import type { GroupAnswer } from '../../wire/peer.ts';
+import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import type { ConvergentFeature } from '../../world/convergent/feature.ts';
 import { ConvergentStates } from '../../world/convergent/states.ts';
 import { type Carrier, hearing, SharedState } from './shared-state.ts';
@@ -22,11 +22,7 @@ const OPENING_MS_MAX = 2_500;
 /** Asks that wait so; more are refused. */
 const WAITING_MAX = 1_000;
 
-export function openSharedStore(
-  feature: ConvergentFeature,
-  members: Members,
-  doors: MaelstromDoors,
-): SharedState {
+export function openSharedStore(feature: ConvergentFeature, members: Members, doors: MaelstromDoors): SharedState {
   const random = new Random(doors.entropy.bytes(SEED_BYTES).join('.'));
   return new SharedState(openStore(feature, members, doors), members, doors, random);
 }

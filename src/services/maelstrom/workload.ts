@@ -4,7 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { CopyStorage } from '../../runtime/copy-journal.ts';
 import type { Clock, Entropy, Logger, Peers } from '../../runtime/ports.ts';
-import type { Fields } from '../../wire/maelstrom.ts';
+import type { Fields } from '../../wire/peers/maelstrom.ts';
 
 /** The nodes of a run, numbered alike on all of them. */
 export interface Members {

@@ -1,5 +1,5 @@
 // The workloads that `bluemarble maelstrom` knows, by name, and the two that need no other node.
-import { fieldOf } from '../../wire/maelstrom.ts';
+import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { openGCounter, openPNCounter } from './counter.ts';
 import { openBroadcast, openGSet } from './grow-only-set.ts';
 import type { Handle, MaelstromDoors, Members, OpenWorkload, Workload } from './workload.ts';

@@ -2,8 +2,8 @@
 //
 // Gateways count that against daily limits, and `bluemarble confirm` shows it to the second person.
 import { shortened } from '../../base/shortened.ts';
-import type { Stack, Stacks } from '../../wire/goods.ts';
-import { SHOWN_ARGS_MAX } from '../../wire/staff-calls.ts';
+import type { Stack, Stacks } from '../../wire/economy/goods.ts';
+import { SHOWN_ARGS_MAX } from '../../wire/staff/staff-calls.ts';
 /** Above every limit a day, and far below what a number holds. */
 const AMOUNT_MAX = 1e12;
 

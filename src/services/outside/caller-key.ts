@@ -6,7 +6,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';
-import { isCallerKey, KEY_BEGINS } from '../../wire/outside-call.ts';
+import { isCallerKey, KEY_BEGINS } from '../../wire/staff/outside-call.ts';
 import { seal, unseal } from '../gateway/token.ts';
 import { toBase64Url } from '../../base/base64url.ts';
 

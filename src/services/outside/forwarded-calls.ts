@@ -4,7 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { isLinked } from '../../runtime/ports.ts';
 import { isTooDeep } from '../../wire/json-checks.ts';
-import type { OutsideCall, StaffAnswer } from '../../wire/outside-call.ts';
+import type { OutsideCall, StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { isLimitedGateway, OUTSIDE_CALL } from '../gateway-rights.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { type OutsideCalls, WHEREABOUTS } from './outside-calls.ts';

@@ -2,11 +2,11 @@
 //
 // `outside-calls.ts` calls it. Such a key has a secret and the log only its digest, so no folder can make it again.
 import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
-import { HAS_KEY, hasKey, ISSUED_KEYS, NOTE_KEY, noteKey } from '../../wire/issued-keys.ts';
+import { HAS_KEY, hasKey, ISSUED_KEYS, NOTE_KEY, noteKey } from '../../wire/staff/issued-keys.ts';
 import { ISSUED_KEYS_MAX } from '../../world/issued-keys-feature.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
-import { askMapGroup } from '../map/world-map.ts';
+import { askMapGroup } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
 import { refused } from './refusals.ts';

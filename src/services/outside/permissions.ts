@@ -2,10 +2,10 @@
 //
 // `outside-calls.ts` asks before it records or makes a call. A log doesn't tell operators from the world's own services, so this file must.
 // Invariant: no key opens a stock call for services. Those log in as any player, and return the hashes of passwords.
-import type { OutsideCall } from '../../wire/outside-call.ts';
+import type { OutsideCall } from '../../wire/staff/outside-call.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
-import { FIND_PLAYED } from '../../wire/played.ts';
-import type { StaffRole } from '../../wire/staff-calls.ts';
+import { FIND_PLAYED } from '../../wire/accounts/played.ts';
+import type { StaffRole } from '../../wire/staff/staff-calls.ts';
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { StaffRight } from '../../world/stock-traits.ts';
 import { isEngineCall, type NamedCall } from '../../world/named-calls.ts';

@@ -2,8 +2,8 @@
 //
 // `outside-calls.ts` returns them. What a log refuses by its own rules stays as it is.
 import { type Outcome, rejected } from '../../base/errors.ts';
-import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/outside-call.ts';
-import { PAUSED_KEY } from '../../wire/staff-calls.ts';
+import type { OutsideCall, OutsideRefusal, StaffAnswer } from '../../wire/staff/outside-call.ts';
+import { PAUSED_KEY } from '../../wire/staff/staff-calls.ts';
 import type { GroupCall } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';
 

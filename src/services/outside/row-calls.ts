@@ -4,11 +4,11 @@
 // `outside-calls.ts` finds them here. Their caller names the log, a group or a region. Staff correct only rows of the studio's own features,
 // and only if these are still as they were seen.
 import type { Clock } from '../../runtime/ports.ts';
-import { RELEASE_GOODS, releaseGoods } from '../../wire/held-goods.ts';
-import { STORE } from '../../wire/levels.ts';
+import { RELEASE_GOODS, releaseGoods } from '../../wire/economy/held-goods.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal, STORE_AS_LOG } from '../../wire/personal.ts';
-import { FIND_PLAYED, findPlayed } from '../../wire/played.ts';
-import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/skipped-events.ts';
+import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
+import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/events/skipped-events.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';

@@ -4,8 +4,8 @@
 // its caller dies. Whoever asks again under the same key learns what came of it.
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { decodeWith, type Schema } from '../../wire/schema.ts';
 import {
   type CallerOf,
@@ -18,7 +18,7 @@ import {
   type StaffOutcome,
   staffSteps,
   type WantedCall,
-} from '../../wire/staff-calls.ts';
+} from '../../wire/staff/staff-calls.ts';
 import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
 import { rowCallNamed } from './row-calls.ts';

@@ -7,8 +7,8 @@
 // A call first waits, is then under way, and is then done. We look in that order, so we miss none that moves on meanwhile.
 import { type Outcome, rejected } from '../../base/errors.ts';
 import type { SentGift } from '../../system/gifts.ts';
-import type { StaffAnswer } from '../../wire/outside-call.ts';
-import type { StaffOutcome } from '../../wire/staff-calls.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
+import type { StaffOutcome } from '../../wire/staff/staff-calls.ts';
 import type { Plan } from '../../system/undo.ts';
 import { deductedFrom, isHandWritten, rivalsOf } from './plan-causes.ts';
 import { refused } from './refusals.ts';

@@ -3,8 +3,8 @@
 // `outside-calls.ts` makes regional commands through it. Such a caller has no player whose answers could travel. So each
 // hop is a command of its own, and its log remembers that it has sent the caller on.
 // Invariant: a repeat begins at the same log and hears the same answers. So it takes the same way, and runs once.
-import type { StaffAnswer } from '../../wire/outside-call.ts';
-import { ELSEWHERE } from '../../wire/zones.ts';
+import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
+import { ELSEWHERE } from '../../wire/zones/zones.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { refused } from './refusals.ts';
 

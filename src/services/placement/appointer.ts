@@ -9,10 +9,15 @@ import { majority } from '../../base/quorum.ts';
 import { Lease } from '../../protocols/liveness/lease.ts';
 import type { Timing } from '../../protocols/liveness/timing.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
-import { type NodeStanding, type PlacedRegion, readMap } from '../../wire/placement.ts';
-import { type Panel, type PlacementChanges, readChanges, type StampedRegion } from '../../wire/placement-groups.ts';
-import type { WitnessedNode } from '../../wire/status.ts';
+import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
+import { type NodeStanding, type PlacedRegion, readMap } from '../../wire/topology/placement.ts';
+import {
+  type Panel,
+  type PlacementChanges,
+  readChanges,
+  type StampedRegion,
+} from '../../wire/topology/placement-groups.ts';
+import type { WitnessedNode } from '../../wire/status/status.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import type { PlacementCalls } from './calls-to.ts';
 

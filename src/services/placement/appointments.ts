@@ -9,7 +9,7 @@ import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import { BEAT_MS } from '../../protocols/liveness/detector.ts';
 import type { Logger } from '../../runtime/ports.ts';
-import type { PeerMessage } from '../../wire/peer.ts';
+import type { PeerMessage } from '../../wire/peers/peer.ts';
 import {
   type PlacedRegion,
   promiseEpoch,
@@ -17,8 +17,8 @@ import {
   reportDesertion,
   reportTail,
   reportWiped,
-} from '../../wire/placement.ts';
-import type { WitnessedNode } from '../../wire/status.ts';
+} from '../../wire/topology/placement.ts';
+import type { WitnessedNode } from '../../wire/status/status.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import { Appointers, type AppointersOptions, isOlder } from './appointers.ts';
 import type { PlacementCalls } from './calls-to.ts';

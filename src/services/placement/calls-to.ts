@@ -1,6 +1,6 @@
 // Sends the calls of `placement` to one of the groups that have this feature.
 import { invariant } from '../../base/errors.ts';
-import { serviceRequest } from '../../wire/command.ts';
+import { serviceRequest } from '../../wire/calls/command.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 
 export type PlacementCalls = Pick<GroupCalls, 'serve'>;

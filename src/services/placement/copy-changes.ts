@@ -8,10 +8,10 @@
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { changeCopies, leaveRegion, type PlacedRegion } from '../../wire/placement.ts';
+import { changeCopies, leaveRegion, type PlacedRegion } from '../../wire/topology/placement.ts';
 import { isCopyStep } from '../../world/placement/copy-steps.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import { StuckSteps } from '../map/stuck-steps.ts';
+import { StuckSteps } from '../changes/stuck-steps.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { hasMap } from '../topology/growth.ts';

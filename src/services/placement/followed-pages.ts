@@ -1,7 +1,7 @@
 // Describes a topology to one placement group, in commands that stay below 64 KiB.
 //
 // A witness sends them with `placement.follow` whenever its topology changes.
-import type { FollowedPage } from '../../wire/placement.ts';
+import type { FollowedPage } from '../../wire/topology/placement.ts';
 import { highestOf } from '../topology/growth.ts';
 import { foundationOf, type GroupPlan, type Topology } from '../topology/topology.ts';
 

@@ -7,7 +7,7 @@
 // second old, so that a node that has just started asks anew and waits a little before it gives up.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
-import { leaveRegion, type PlacedRegion, returnHome } from '../../wire/placement.ts';
+import { leaveRegion, type PlacedRegion, returnHome } from '../../wire/topology/placement.ts';
 import { isCopyStep } from '../../world/placement/copy-steps.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { PlacedCopy } from './placed-copy.ts';

@@ -13,7 +13,13 @@ import type { NodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import { DRIFT_PER_MILLE, LEASE_MS } from '../../protocols/liveness/lease.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { dismissPanels, enlist, type Enlistment, type Panels, readPanels } from '../../wire/placement-groups.ts';
+import {
+  dismissPanels,
+  enlist,
+  type Enlistment,
+  type Panels,
+  readPanels,
+} from '../../wire/topology/placement-groups.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 
 /** Regions go on for this long if their placement group loses its leader while its members change. */

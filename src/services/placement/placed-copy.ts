@@ -3,8 +3,8 @@
 // `appointments.ts` appoints and fences copies through it, `hand-overs.ts` asks it who else is how far,
 // `appointments.ts` whether they hear their primary.
 import type { NodeId } from '../../base/id.ts';
-import type { Appointment, PlacedRegion } from '../../wire/placement.ts';
-import type { Loss } from '../../wire/world-view.ts';
+import type { Appointment, PlacedRegion } from '../../wire/topology/placement.ts';
+import type { Loss } from '../../wire/status/world-view.ts';
 
 /** `runtime/replica-set` is one. */
 export interface PlacedCopy {

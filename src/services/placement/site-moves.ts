@@ -10,8 +10,8 @@
 import type { Outcome } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Group } from '../../runtime/group.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { handRegion, readChanges, takeRegion } from '../../wire/placement-groups.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { handRegion, readChanges, takeRegion } from '../../wire/topology/placement-groups.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { groupOfSite } from '../topology/sites.ts';

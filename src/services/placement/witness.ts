@@ -14,9 +14,9 @@ import {
   type NodeOpinion,
 } from '../../protocols/liveness/detector.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
-import { encodePeerMessage, type PeerMessage } from '../../wire/peer.ts';
-import { type FollowedPage, followMap, type Foundation, foundRegions, observe } from '../../wire/placement.ts';
-import { testify } from '../../wire/placement-groups.ts';
+import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
+import { type FollowedPage, followMap, type Foundation, foundRegions, observe } from '../../wire/topology/placement.ts';
+import { testify } from '../../wire/topology/placement-groups.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { Mandate } from './mandate.ts';

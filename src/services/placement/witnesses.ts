@@ -5,8 +5,8 @@
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum } from '../../base/quorum.ts';
 import type { Group } from '../../runtime/group.ts';
-import type { PeerMessage } from '../../wire/peer.ts';
-import { movePrimary } from '../../wire/placement.ts';
+import type { PeerMessage } from '../../wire/peers/peer.ts';
+import { movePrimary } from '../../wire/topology/placement.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
 import type { Operation } from '../calls/operation.ts';

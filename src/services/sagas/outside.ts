@@ -6,7 +6,7 @@ import type { Decision } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { REASON_MAX, STEP_BYTES_MAX, type StepAnswer, type StepToDo } from '../../wire/saga-calls.ts';
+import { REASON_MAX, STEP_BYTES_MAX, type StepAnswer, type StepToDo } from '../../wire/calls/saga-calls.ts';
 import { decodeWith, encodeExactly, nothing, type Schema } from '../../wire/schema.ts';
 import type { SagaFeature } from '../../world/sagas/feature.ts';
 

@@ -12,8 +12,8 @@ import {
   serviceCommand,
   serviceQuery,
   serviceValue,
-} from '../../wire/command.ts';
-import { isDeferred } from '../../wire/journeys.ts';
+} from '../../wire/calls/command.ts';
+import { isDeferred } from '../../wire/economy/journeys.ts';
 import {
   answersUpTo,
   REASON_MAX,
@@ -22,8 +22,8 @@ import {
   STEPS_TOLD_MAX,
   stepsUpTo,
   type StepToDo,
-} from '../../wire/saga-calls.ts';
-import { UNDER_WAY } from '../../wire/zones.ts';
+} from '../../wire/calls/saga-calls.ts';
+import { UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';

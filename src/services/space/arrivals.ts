@@ -13,9 +13,9 @@ import {
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
-import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/command.ts';
-import { LOOK, look } from '../../wire/live-queries.ts';
-import { REPORTED_MAX, reportVisits } from '../../wire/region-visits.ts';
+import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
+import { LOOK, look } from '../../wire/clients/live-queries.ts';
+import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import type { Part } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';

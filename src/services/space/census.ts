@@ -3,7 +3,7 @@
 // `overload.ts` takes a census each second while its primary is overloaded.
 import type { LatLon } from '../../base/earth.ts';
 import { smallestShift, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
-import { CROWD_PLAYERS } from '../../wire/status.ts';
+import { CROWD_PLAYERS } from '../../wire/status/status.ts';
 
 /** If one tile has this share of the players, a split would take too few of them away. */
 const ONE_TILE_SHARE = 0.9;

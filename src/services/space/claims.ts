@@ -9,7 +9,7 @@
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { PRESENT_MAX, type StayMark } from '../../wire/space.ts';
+import { PRESENT_MAX, type StayMark } from '../../wire/space/space.ts';
 import type { GatewaySearch } from '../links/gateway-search.ts';
 import type { Presences } from './presences.ts';
 

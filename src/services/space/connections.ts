@@ -4,11 +4,11 @@
 // quitters of its regions.
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Place } from '../../wire/calls.ts';
-import { type ConnectionNews, connectionNews, NO_REGION } from '../../wire/connections.ts';
-import { encodePeerMessage } from '../../wire/peer.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { type ConnectionNews, connectionNews, NO_REGION } from '../../wire/peers/connections.ts';
+import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
+import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import { Quitters } from '../../world/space/quitters.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';

@@ -4,9 +4,9 @@
 // Invariant: every place in an entry comes from the primary. It drops those that came with the command.
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { CommandEnvelope } from '../../wire/command.ts';
-import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/turns.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { CommandEnvelope } from '../../wire/calls/command.ts';
+import { NEAR_MAX, type NearPlayer, type OtherPlayers, WIDE_NEAR_MAX } from '../../wire/space/turns.ts';
 import type { WantedPlayers } from '../../world/looking.ts';
 
 /** A command that waits for the players of a former primary asks again after this time. */

@@ -5,8 +5,8 @@
 // Invariant: a player enters only a log that has both their stay and its plot.
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { isInside, TILE_SHIFT_MIN, tileAt, type TileOwner, type TileOwners } from '../../base/zone-tiles.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { SpaceMessage } from '../../wire/space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { SpaceMessage } from '../../wire/space/space.ts';
 import type { Terrain } from '../../world/maps/terrain.ts';
 import { REGION_PLAYERS_MAX } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';

@@ -2,13 +2,13 @@
 //
 // `presences.ts` has one for each player there. A client that has called `position.appear` gets `MAP_PUSH` and the reason
 // of each correction. A released client gets only `too-fast`, because it would ignore the other reasons.
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
-import { MAP_PUSH, type MapNews } from '../../wire/map-calls.ts';
-import { type Correction, encodeCorrection } from '../../wire/motion.ts';
-import { formatPush } from '../../wire/player.ts';
-import type { Placement } from '../../wire/space.ts';
-import type { ZoneMessageOf } from '../../wire/zone-space.ts';
+import { MAP_PUSH, type MapNews } from '../../wire/space/map-calls.ts';
+import { type Correction, encodeCorrection } from '../../wire/space/motion.ts';
+import { formatPush } from '../../wire/clients/player.ts';
+import type { Placement } from '../../wire/space/space.ts';
+import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { MapPresence } from '../../world/space/walking/map-presence.ts';
 import type { TilePages } from './tile-pages.ts';
 

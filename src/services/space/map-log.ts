@@ -2,7 +2,7 @@
 //
 // `region-copies.ts` makes one for each copy.
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { decodeReply, serviceCommand } from '../../wire/command.ts';
+import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { PLOTS, saveStays, type Terrain } from '../../world/maps/terrain.ts';
 import type { Part } from '../../world/parts.ts';
 import type { MapLog } from './map-space.ts';

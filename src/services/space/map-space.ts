@@ -4,8 +4,8 @@
 // Invariant: nobody enters before the log has applied an entry of this primary, so no player gets an outdated stay.
 import { invariant } from '../../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
-import { packTiles } from '../../wire/map-calls.ts';
-import type { SpaceMessage } from '../../wire/space.ts';
+import { packTiles } from '../../wire/space/map-calls.ts';
+import type { SpaceMessage } from '../../wire/space/space.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/terrain.ts';
 import { Residents } from '../../world/space/residents.ts';
 import { MapRegion, type MapZone } from '../../world/space/walking/map-region.ts';

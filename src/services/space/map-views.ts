@@ -6,8 +6,8 @@ import { toBase64Url } from '../../base/base64url.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
-import type { Place } from '../../wire/calls.ts';
-import { packTiles, PAGE_TILES } from '../../wire/map-calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { packTiles, PAGE_TILES } from '../../wire/space/map-calls.ts';
 import {
   type Figure,
   type ListedMap,
@@ -22,10 +22,10 @@ import {
   type SceneMap,
   type SceneTable,
   type SeenRow,
-} from '../../wire/map-views.ts';
+} from '../../wire/page/map-views.ts';
 import { placeAt } from '../../wire/spot.ts';
-import type { InstanceCount } from '../../wire/status.ts';
-import { type Thing, thingId } from '../../wire/things.ts';
+import type { InstanceCount } from '../../wire/status/status.ts';
+import { type Thing, thingId } from '../../wire/space/things.ts';
 import { INSTANCES_MAX } from '../../world/maps/instances.ts';
 import type { OpenMap, Terrain } from '../../world/maps/terrain.ts';
 import type { PlacedThings } from './placed-things.ts';

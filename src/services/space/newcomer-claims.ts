@@ -4,8 +4,8 @@
 // nobody would see the rows that move with the player.
 import type { PlayerId } from '../../base/id.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { decodeReply, serviceCommand } from '../../wire/command.ts';
-import { claimPlayers, ZONES } from '../../wire/zones.ts';
+import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
+import { claimPlayers, ZONES } from '../../wire/zones/zones.ts';
 
 /** One entry claims at most this many players. */
 const CLAIMED_MAX = 512;

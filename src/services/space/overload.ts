@@ -4,8 +4,8 @@
 // Invariant: a player never waits who is in the log, was there within a minute, or may be coming with a moved tile.
 import type { PlayerId } from '../../base/id.ts';
 import type { Logger } from '../../runtime/ports.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { LoadStage, SpaceLoad } from '../../wire/status.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { LoadStage, SpaceLoad } from '../../wire/status/status.ts';
 import { LoadStages } from '../../world/space/load-stages.ts';
 import { NewcomerLine } from '../../world/space/newcomer-line.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';

@@ -2,8 +2,8 @@
 //
 // `sights.ts` makes one for each question, and `map-views.ts` reads it.
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
-import { type Thing, thingId } from '../../wire/things.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { type Thing, thingId } from '../../wire/space/things.ts';
 import type { Things } from '../../world/space/things.ts';
 
 type PlayerRow = Omit<Thing, 'place'>;

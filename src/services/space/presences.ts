@@ -7,10 +7,10 @@
 import type { Decision } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { Entered } from '../../wire/position-calls.ts';
-import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/motion.ts';
-import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { Entered } from '../../wire/space/position-calls.ts';
+import { decodeServerMotion, decodeUpdate, encodeCorrection, encodeUpdate } from '../../wire/space/motion.ts';
+import { type InRegion, PRESENT_MAX, type SpaceMessage, type StayMark } from '../../wire/space/space.ts';
 import { MAPS_ORIGIN } from '../../world/maps/terrain.ts';
 import { type EnterRefusal, Presence, type PresenceEffect, type Unavailable } from '../../world/space/presence.ts';
 import { DEFAULT_TICK_MS, UNSEEN_MS } from '../../world/space/region.ts';

@@ -6,9 +6,9 @@
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { SpaceMessage } from '../../wire/space.ts';
-import { encodeThings, type Thing, thingId } from '../../wire/things.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { SpaceMessage } from '../../wire/space/space.ts';
+import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { nearestFirst } from '../../world/space/nearest-frames.ts';
 import { Scenes } from '../../world/space/scenes.ts';

@@ -4,9 +4,9 @@
 // once, they would never arrive whole, and the link would drop the messages of logs too.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { thingsMessages } from '../../wire/cell-parts.ts';
-import type { SpaceMessage } from '../../wire/space.ts';
-import type { CellNews } from '../../wire/things.ts';
+import { thingsMessages } from '../../wire/space/cell-parts.ts';
+import type { SpaceMessage } from '../../wire/space/space.ts';
+import type { CellNews } from '../../wire/space/things.ts';
 
 /** A gateway gets this many messages at once, which is 2 MiB at most. The next ones follow after a pause. */
 const BURST_MESSAGES = 8;

@@ -4,8 +4,8 @@
 import { toBase64Url } from '../../base/base64url.ts';
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { PAGE_TILES } from '../../wire/map-calls.ts';
-import type { SpaceMessage } from '../../wire/space.ts';
+import { PAGE_TILES } from '../../wire/space/map-calls.ts';
+import type { SpaceMessage } from '../../wire/space/space.ts';
 
 /** The gateway forgets the oldest beyond these. A page takes at most 44 KB. */
 const HASHES_MAX = 4_096;

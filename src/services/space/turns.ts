@@ -6,10 +6,10 @@ import { distanceMm, LON_TURN, mayBeWithin } from '../../base/earth.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import type { Place } from '../../wire/calls.ts';
-import { COMMAND_BYTES_MAX, decodeReply, serviceCommand } from '../../wire/command.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { COMMAND_BYTES_MAX, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { placeAt } from '../../wire/spot.ts';
-import { type Thing, thingId } from '../../wire/things.ts';
+import { type Thing, thingId } from '../../wire/space/things.ts';
 import {
   type LookedRow,
   NEAR_MAX,
@@ -20,7 +20,7 @@ import {
   turnsOf,
   WIDE_TURN,
   wideTurn,
-} from '../../wire/turns.ts';
+} from '../../wire/space/turns.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import type { MetRule, WantedLook } from '../../world/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';

@@ -6,11 +6,11 @@
 // 3. After either step, every copy exchanges its state with all again, and confirms that. Only then comes the next step.
 // Invariant: two copies never count by lists that differ in more than one node, so their majorities overlap.
 import type { NodeId } from '../../base/id.ts';
-import { StuckSteps } from '../map/stuck-steps.ts';
+import { StuckSteps } from '../changes/stuck-steps.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import type { Topology } from '../topology/topology.ts';
-import { leavingCopy, STORE_NAME } from './store-plan.ts';
+import { leavingCopy, STORE_NAME } from '../topology/store-plan.ts';
 
 const LOOK_MS = 250;
 

@@ -12,8 +12,8 @@ import {
   serviceCommand,
   serviceQuery,
   serviceValue,
-} from '../../wire/command.ts';
-import { STORE } from '../../wire/levels.ts';
+} from '../../wire/calls/command.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import {
   ERRANDS,
   ERRANDS_TOLD_MAX,

@@ -7,10 +7,10 @@ import type { NodeId } from '../../base/id.ts';
 import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
 import { WorkLine } from '../../runtime/work-line.ts';
-import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peer.ts';
-import { isFromPlayer } from '../../wire/senders.ts';
-import type { StoreStatus } from '../../wire/status.ts';
-import { STORE } from '../../wire/levels.ts';
+import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
+import { isFromPlayer } from '../../wire/calls/senders.ts';
+import type { StoreStatus } from '../../wire/status/status.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { ConvergentStates, type ConvergentStatesOptions } from '../../world/convergent/states.ts';
 import { Forwarding } from '../calls/forwarding.ts';
@@ -27,7 +27,14 @@ import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreChanges } from './store-changes.ts';
 import { StoreOutbox } from './store-outbox.ts';
-import { hasStore, servingCopies, STORE_NAME, storeCopies, storeFeatures, storeHolders } from './store-plan.ts';
+import {
+  hasStore,
+  servingCopies,
+  STORE_NAME,
+  storeCopies,
+  storeFeatures,
+  storeHolders,
+} from '../topology/store-plan.ts';
 import { TaskTargets } from './task-targets.ts';
 
 /** So many numbers there are for the copies of one node, one of which is drawn at a time. */

@@ -3,8 +3,8 @@
 // `presets/sound-features.ts` refuses a world file with them. Otherwise each node would end as it starts, every time.
 import { ByteReader, ByteWriter, joined } from '../../base/bytes.ts';
 import { atOnce } from '../../base/slices.ts';
-import { CALL_NAME_MAX } from '../../wire/player.ts';
-import { firstFeatures } from '../../wire/stock-facts.ts';
+import { CALL_NAME_MAX } from '../../wire/clients/player.ts';
+import { firstFeatures } from '../../wire/calls/stock-facts.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { ERRANDS } from '../../world/convergent/outbox-tasks.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';

@@ -1,7 +1,7 @@
 // Whether something is a feature at all: a list of features comes out of a person's module, unchecked.
 //
 // `feature-faults` asks, and looks further at what is one.
-import { ackLevels } from '../../wire/levels.ts';
+import { ackLevels } from '../../wire/calls/levels.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isIdle } from '../../world/idle-promise.ts';
 

@@ -5,9 +5,9 @@ import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
-import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/gateway-list.ts';
-import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
-import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/world-map.ts';
+import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
+import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
+import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { FORGEABLE } from './salts.ts';
 

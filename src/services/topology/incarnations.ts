@@ -20,8 +20,8 @@
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { Entropy } from '../../runtime/ports.ts';
-import { type Claim, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/incarnation.ts';
-import { encodePeerMessage } from '../../wire/peer.ts';
+import { type Claim, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
+import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import { hasMap, holdersOf } from './growth.ts';
 import { mapGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';

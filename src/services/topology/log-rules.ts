@@ -2,8 +2,8 @@
 //
 // Nodes pass the result to the state machines of their logs. Restores and fault tests replay logs with it.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { LogIns } from '../../wire/log-ins.ts';
-import type { CallAnswers } from '../../wire/world-description.ts';
+import type { LogIns } from '../../wire/accounts/log-ins.ts';
+import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
 import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
@@ -18,7 +18,7 @@ import type { Feature } from '../../world/feature.ts';
 import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts';
-import type { Skip } from '../../wire/hangs.ts';
+import type { Skip } from '../../wire/status/hangs.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {

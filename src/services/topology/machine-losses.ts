@@ -3,8 +3,8 @@
 // `status`, `up`, `topology --check` and the commands that choose nodes report it.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import type { MachineView } from '../../wire/world-view.ts';
-import { storeCopies } from '../store/store-plan.ts';
+import type { MachineView } from '../../wire/status/world-view.ts';
+import { storeCopies } from './store-plan.ts';
 import { hasPanels, placementGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 

@@ -1,10 +1,10 @@
 // Places features in the logs of a topology.
 //
 // The simulator and the host both use it, so a simulated world has the same layout as a real one.
-import type { PromiseKind } from '../../wire/feature-calls.ts';
-import { SHARDS } from '../../wire/journeys.ts';
-import { GOODS_SENDER } from '../../wire/mirrors.ts';
-import { firstFeatures } from '../../wire/stock-facts.ts';
+import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
+import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
+import { firstFeatures } from '../../wire/calls/stock-facts.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Feature } from '../../world/feature.ts';
 import { inOrderOfNeeds } from './feature-faults.ts';

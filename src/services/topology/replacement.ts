@@ -6,7 +6,7 @@
 // today's members for the first ones.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { REPLACED_IDS_MAX } from '../../wire/placement.ts';
+import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
 import { nextNodeId } from './growth.ts';
 import { hasPanels } from './sites.ts';
 import type { NodePlan, Topology } from './topology.ts';

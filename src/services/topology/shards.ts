@@ -4,8 +4,8 @@
 // features that use holdings. The others have only holdings, trade and the features that every log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import { SHARDS, SHARDS_MAX } from '../../wire/journeys.ts';
-import { GOODS_SENDER } from '../../wire/mirrors.ts';
+import { SHARDS, SHARDS_MAX } from '../../wire/economy/journeys.ts';
+import { GOODS_SENDER } from '../../wire/events/mirrors.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SETUP } from '../../world/world-setup.ts';

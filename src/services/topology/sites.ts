@@ -3,7 +3,7 @@
 // The group `world` appoints all regions that have no `site`. A site's own placement group appoints the others.
 import type { NodeId } from '../../base/id.ts';
 import { SITE_TIMING, type Timing, WORLD_TIMING } from '../../protocols/liveness/timing.ts';
-import { FOUNDED_REGIONS_MAX } from '../../wire/placement.ts';
+import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
 import { holdersOf, isSparse } from './growth.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 

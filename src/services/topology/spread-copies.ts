@@ -4,7 +4,7 @@
 // Invariant: a log's first node stays, because it's a region's preferred primary.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { storeCopies } from '../store/store-plan.ts';
+import { storeCopies } from './store-plan.ts';
 import { holdersOf } from './growth.ts';
 import { type NodePlan, nodePlan, type Topology } from './topology.ts';
 import { COPIES_MIN } from './topology-rules.ts';

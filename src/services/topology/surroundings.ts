@@ -3,7 +3,7 @@
 // Nodes pass this to the state machines of their groups and regions. Every copy must get the same answers at each
 // entry. So the answers depend on the code that decides the entry, and not on the world's newest code.
 import { invariant } from '../../base/errors.ts';
-import { SHARDS } from '../../wire/journeys.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
 import { defaultFeatureNames } from '../../system/released-features.ts';
 import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';

@@ -6,7 +6,7 @@ import type { NodeSetting } from '../node-role.ts';
 import type { Spaces } from '../space/spaces.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { TileMover, type TileMoverOptions } from './tile-mover.ts';
-import { ZoneRouting } from './zone-routing.ts';
+import { ZoneRouting } from '../calls/zone-routing.ts';
 
 export function openZoneRouting(setting: NodeSetting, { presences, sights }: Spaces, route: AskingRoute): ZoneRouting {
   return new ZoneRouting({

@@ -17,8 +17,8 @@ import {
   type ZoneTile,
 } from '../../base/zone-tiles.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/command.ts';
-import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones.ts';
+import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones/zones.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
@@ -26,7 +26,7 @@ import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
-import type { MapEdit } from '../map/world-map.ts';
+import type { MapEdit } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
@@ -35,7 +35,7 @@ import type { RegionPlan } from '../topology/topology.ts';
 import { atlasIn, choosePlots } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
-import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from './zone-edits.ts';
+import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from '../changes/zone-edits.ts';
 
 const BUSY_LOOK_MS = 100;
 const IDLE_LOOK_MS = 2_000;

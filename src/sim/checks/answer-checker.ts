@@ -7,9 +7,9 @@
 import { isEqual } from '../../base/bytes.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
-import { askedCommand, decodeReply, isSessionRefusal, type Reply } from '../../wire/command.ts';
-import { carriedReply, LATE_PUSH } from '../../wire/journeys.ts';
-import type { AckLevel } from '../../wire/levels.ts';
+import { askedCommand, decodeReply, isSessionRefusal, type Reply } from '../../wire/calls/command.ts';
+import { carriedReply, LATE_PUSH } from '../../wire/economy/journeys.ts';
+import type { AckLevel } from '../../wire/calls/levels.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { LogHistory } from './log-history.ts';
 import type { Asking, RegionHistory } from './region-history.ts';

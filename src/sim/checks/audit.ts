@@ -5,11 +5,11 @@
 // `run.ts` makes one per run and has it called for each entry that is applied for the first time. Where several shards
 // share the economy, their balances together are held to the same, with what is on its way between them.
 import type { StateMachine } from '../../protocols/state-machine.ts';
-import { serviceQuery, serviceValue } from '../../wire/command.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import type { Audit } from '../../wire/calls.ts';
-import { itemsAudit, itemShapes, type StackAudit } from '../../wire/goods.ts';
-import { auditShards, type ShardsAudit } from '../../wire/shard-calls.ts';
+import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import type { Audit } from '../../wire/calls/calls.ts';
+import { itemsAudit, itemShapes, type StackAudit } from '../../wire/economy/goods.ts';
+import { auditShards, type ShardsAudit } from '../../wire/economy/shard-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { land } from '../../demo/land.ts';
 import { rewards } from '../../stock/rewards.ts';

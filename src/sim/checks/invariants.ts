@@ -19,7 +19,7 @@ import { comparedMachine } from './watched-machine.ts';
 /** Every so many entries the whole state is compared between the members. */
 const HASH_EVERY = 64;
 const JOURNAL_PREFIX = 'journal-';
-// As in `wire/peer.ts` and `protocols/raft/codec.ts`: looked at without decoding the whole.
+// As in `wire/peers/peer.ts` and `protocols/raft/codec.ts`: looked at without decoding the whole.
 const RAFT_FRAME = 1;
 const VOTE = 2;
 const VOTE_REPLY = 3;
@@ -52,7 +52,16 @@ interface Member {
 }
 
 /** Nothing is as before: there is a look at all of it. */
-const UNSEEN: Standing = { term: 0, isLeader: false, membership: undefined, base: 0, snapshot: 0, applied: 0, commit: 0, last: -1 };
+const UNSEEN: Standing = {
+  term: 0,
+  isLeader: false,
+  membership: undefined,
+  base: 0,
+  snapshot: 0,
+  applied: 0,
+  commit: 0,
+  last: -1,
+};
 
 /** What checks an entry that was applied for the first time anywhere. */
 export type FirstApplied = (group: number, index: number, machine: StateMachine) => void;
@@ -100,12 +109,20 @@ export class Invariants {
   recovered(
     node: number,
     found: ReadonlyMap<number, Recovered>,
-    { machineDied, isDamaged, isOlder }: { readonly machineDied: boolean; readonly isDamaged: boolean; readonly isOlder: boolean },
+    {
+      machineDied,
+      isDamaged,
+      isOlder,
+    }: { readonly machineDied: boolean; readonly isDamaged: boolean; readonly isOlder: boolean },
   ): void {
     for (const [number, { history }] of this.#of(node)) {
       const recovered = found.get(number);
       const isHealing = (recovered?.healUntil ?? 0) > 0;
-      history.recovered(node, recovered, { machineDied, mayLack: isOlder || (isDamaged && isHealing), mayForget: isOlder });
+      history.recovered(node, recovered, {
+        machineDied,
+        mayLack: isOlder || (isDamaged && isHealing),
+        mayForget: isOlder,
+      });
     }
   }
 
@@ -226,14 +243,17 @@ export class Invariants {
     }
     // Members named behind it may have decided it, or have been named only after it was committed.
     const quorum: Quorum = (isSo) =>
-      [sequence, Infinity].some((upTo) => haveMajorities(configurations.votersOf(raft, upTo), (id) => this.#of(id).has(number) && isSo(id)));
+      [sequence, Infinity].some((upTo) =>
+        haveMajorities(configurations.votersOf(raft, upTo), (id) => this.#of(id).has(number) && isSo(id)),
+      );
     history.commits(node, { epoch, sequence }, { leading: isLeader ? term : undefined, quorum });
   }
 
   #leads({ configurations, history, node, number }: Member, { node: raft }: RaftGroup): void {
     const { base, term } = raft;
     // Its own disk may trail: others have voted for the log that it has in memory.
-    const has = ({ epoch, sequence }: LogPosition): boolean => sequence <= base || raft.entryAt(sequence)?.term === epoch;
+    const has = ({ epoch, sequence }: LogPosition): boolean =>
+      sequence <= base || raft.entryAt(sequence)?.term === epoch;
     if (!history.leads(node, term, has)) return;
     this.note?.(node, `leads ${history.name} in term ${term}`);
     const voters = configurations.votersOf(raft, Infinity);

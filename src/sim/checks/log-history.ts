@@ -9,9 +9,9 @@ import type { Entry, HardState, LogWrite, Recovered } from '../../protocols/raft
 import type { Applied, AppliedEntry, Notice } from '../../protocols/state-machine.ts';
 import { readChanges, recordAt } from '../../runtime/journal-record.ts';
 import { emptyRecovered } from '../../runtime/journal.ts';
-import { decodeCommand, decodeCommandHead, decodeReply, isSessionRefusal } from '../../wire/command.ts';
-import type { LostRange } from '../../wire/status.ts';
-import { isDeferred } from '../../wire/journeys.ts';
+import { decodeCommand, decodeCommandHead, decodeReply, isSessionRefusal } from '../../wire/calls/command.ts';
+import type { LostRange } from '../../wire/status/status.ts';
+import { isDeferred } from '../../wire/economy/journeys.ts';
 import { readable } from '../../world/replies.ts';
 import { EpochChain, type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { Replayed } from './replay.ts';

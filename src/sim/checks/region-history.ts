@@ -3,8 +3,8 @@
 // `region-invariants.ts` feeds one per region, and `answer-checker.ts` asks it of each answer.
 import type { LogWrite } from '../../protocols/raft/messages.ts';
 import { schemaOf } from '../../wire/columns.ts';
-import type { AckLevel } from '../../wire/levels.ts';
-import type { Job } from '../../wire/regional-calls.ts';
+import type { AckLevel } from '../../wire/calls/levels.ts';
+import type { Job } from '../../wire/calls/regional-calls.ts';
 import { job } from '../../demo/crafting.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import { type CopyDisk, LogHistory } from './log-history.ts';

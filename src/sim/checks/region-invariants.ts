@@ -9,10 +9,10 @@ import type { Recovered } from '../../protocols/raft/messages.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import { decodeCommand, decodeQuery } from '../../wire/command.ts';
-import { deliverEvents, openEvent } from '../../wire/events.ts';
-import { decodePeerMessage } from '../../wire/peer.ts';
-import { promiseEpoch } from '../../wire/placement.ts';
+import { decodeCommand, decodeQuery } from '../../wire/calls/command.ts';
+import { deliverEvents, openEvent } from '../../wire/events/events.ts';
+import { decodePeerMessage } from '../../wire/peers/peer.ts';
+import { promiseEpoch } from '../../wire/topology/placement.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { chatHeard } from '../../stock/chat.ts';
 import { haveMajorities } from './configurations.ts';
@@ -25,7 +25,7 @@ import { comparedMachine } from './watched-machine.ts';
 /** Every so many entries the whole state is compared between the copies. */
 const HASH_EVERY = 32;
 const TAIL_NAME = /^lost-(\d+)-(\d+)-(\d+)-(\d+)\.bin$/;
-// As in `wire/peer.ts`: looked at without decoding the whole.
+// As in `wire/peers/peer.ts`: looked at without decoding the whole.
 const ASK_COMMAND = 2;
 const ASK_QUERY = 3;
 const NOTICE = 8;

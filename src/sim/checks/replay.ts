@@ -5,7 +5,7 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { isEqual } from '../../base/bytes.ts';
 import type { AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
-import { decodeCommand, decodeReply, encodeQuery } from '../../wire/command.ts';
+import { decodeCommand, decodeReply, encodeQuery } from '../../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { RULES_CHANGE } from '../../world/feature-versions.ts';
 import type { Feature } from '../../world/feature.ts';

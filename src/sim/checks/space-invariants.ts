@@ -8,14 +8,14 @@ import type { Presence } from '../../world/space/presence.ts';
 import type { Residents, ResidentStay } from '../../world/space/residents.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { Place } from '../../wire/calls.ts';
-import { decodeUpdate } from '../../wire/motion.ts';
-import { decodePeerMessage } from '../../wire/peer.ts';
-import { decodeSpaceMessage, type SpaceMessage } from '../../wire/space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { decodeUpdate } from '../../wire/space/motion.ts';
+import { decodePeerMessage } from '../../wire/peers/peer.ts';
+import { decodeSpaceMessage, type SpaceMessage } from '../../wire/space/space.ts';
 import type { EventQueue } from '../machine/queue.ts';
 import type { Verdicts } from './violation.ts';
 
-// As in `wire/peer.ts`: looked at without decoding the whole.
+// As in `wire/peers/peer.ts`: looked at without decoding the whole.
 const SPACE = 20;
 /** The end of a stay is remembered for so long, by any clock. */
 const ENDED_US_MAX = 8_000_000;
@@ -238,11 +238,7 @@ export class SpaceInvariants {
     }
   }
 
-  #lookForGone(
-    living: Living,
-    opening: Opening,
-    at: { readonly node: number; readonly region: number },
-  ): void {
+  #lookForGone(living: Living, opening: Opening, at: { readonly node: number; readonly region: number }): void {
     for (const [player, gone] of opening.known) {
       if (opening.residents.has(playerId(player))) continue;
       opening.known.delete(player);

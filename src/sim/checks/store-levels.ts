@@ -3,7 +3,7 @@
 // `answer-checker.ts` asks it of each answer. What so many copies held when somebody was answered, nobody misses who asks
 // enough copies afterwards; and who asks one copy again finds there what he did and saw there.
 import { isEqual } from '../../base/bytes.ts';
-import type { AckLevel } from '../../wire/levels.ts';
+import type { AckLevel } from '../../wire/calls/levels.ts';
 import { Seen } from '../../world/convergent/seen.ts';
 import type { StoreInvariants } from './store-invariants.ts';
 import type { Verdicts } from './violation.ts';
@@ -91,7 +91,11 @@ export class StoreLevels {
     this.#knows(client, node, made);
   }
 
-  #isNewEnough({ name }: RecordedCall, { client, level }: StoredPart, o: StoreAsking & { readonly bytes: Uint8Array }): void {
+  #isNewEnough(
+    { name }: RecordedCall,
+    { client, level }: StoredPart,
+    o: StoreAsking & { readonly bytes: Uint8Array },
+  ): void {
     const read = this.#stores.readBy(o.bytes);
     if (read === undefined) return;
     const { node, seen } = read;

@@ -7,7 +7,7 @@ import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { Random } from '../../base/random.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Appointment } from '../../wire/placement.ts';
+import type { Appointment } from '../../wire/topology/placement.ts';
 import { MachineClock } from '../machine/queue.ts';
 import type { Drive } from '../machine/drive.ts';
 import { GlobalHost } from './global-host.ts';

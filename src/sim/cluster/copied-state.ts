@@ -3,8 +3,8 @@
 // The hosts of nodes wrap the state machines of such a world in it. The simulated log begins at its first entry, as every
 // simulated log does, while the features see it go on behind all orders of the real one: sessions, and what rules make of the
 // order, stay unique.
-import { decodeQuery, decodeReply, encodeQuery, encodeReply } from '../../wire/command.ts';
-import { pendingEvents } from '../../wire/events.ts';
+import { decodeQuery, decodeReply, encodeQuery, encodeReply } from '../../wire/calls/command.ts';
+import { pendingEvents } from '../../wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { EVENTS } from '../../world/events.ts';
 import { readable } from '../../world/replies.ts';

@@ -10,7 +10,7 @@ import { RaftGroup } from '../../runtime/raft-group.ts';
 import type { GlobalProbe } from '../../services/node-probe.ts';
 import type { Storage } from '../../services/node-role.ts';
 import type { GroupPlan } from '../../services/topology/topology.ts';
-import type { GroupAnswer } from '../../wire/peer.ts';
+import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import { Drive } from '../machine/drive.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { rottenMemory, SIM_HASH_EVERY } from '../machine/rotten-memory.ts';

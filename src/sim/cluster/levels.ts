@@ -2,8 +2,8 @@
 //
 // Runs and drills wait for it once faults have ended, and so does `simulate/game.ts`.
 import type { Cluster } from './cluster.ts';
-import type { NodeStatus } from '../../wire/status.ts';
-import { type Dot, dotOf } from '../../wire/watch.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import { type Dot, dotOf } from '../../wire/page/watch.ts';
 
 /** One member leads the group, and all that vote have applied its whole log. */
 export function isGroupLevel(cluster: Cluster, group: number): boolean {

@@ -2,7 +2,7 @@
 //
 // `run.ts` fills it in, `cluster.ts` adds the network, the hosts of nodes take what they need.
 import type { Random } from '../../base/random.ts';
-import type { PeerMessage } from '../../wire/peer.ts';
+import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { DrawDeed } from '../../world/deed.ts';

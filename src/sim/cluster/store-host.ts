@@ -8,7 +8,7 @@ import { ASK_DEADLINE_MS, type Ask, type RouteAnswer } from '../../services/call
 import { Arrival } from '../../services/gateway/arrival.ts';
 import type { NodeDoors } from '../../services/node-role.ts';
 import type { Store } from '../../services/store/store.ts';
-import { STORE } from '../../wire/levels.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import type { ConvergentStates } from '../../world/convergent/states.ts';
 import type { FoundOn } from '../checks/region-invariants.ts';
 import type { StoreInvariants } from '../checks/store-invariants.ts';

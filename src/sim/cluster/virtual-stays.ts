@@ -4,8 +4,8 @@
 import type { PlayerId } from '../../base/id.ts';
 import { GROUND } from '../../base/tile-grid.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
-import type { Place } from '../../wire/calls.ts';
-import { serviceCommand } from '../../wire/command.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { serviceCommand } from '../../wire/calls/command.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { PLOTS, saveStays, type Stay, type Terrain } from '../../world/maps/terrain.ts';
 import type { Cluster } from './cluster.ts';

@@ -3,9 +3,9 @@
 // `run.ts` calls it once no event waits anywhere. What workshops told their players stands in the regions'
 // logs, and what was consumed and minted in the economy's books: both must come to the same. Where a
 // studio's features mint and burn too, the books have at least as much.
-import type { Audit } from '../../wire/calls.ts';
-import { decodeReply, encodeQuery } from '../../wire/command.ts';
-import type { Job, Workshop } from '../../wire/regional-calls.ts';
+import type { Audit } from '../../wire/calls/calls.ts';
+import { decodeReply, encodeQuery } from '../../wire/calls/command.ts';
+import type { Job, Workshop } from '../../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import { crafting } from '../../demo/crafting.ts';

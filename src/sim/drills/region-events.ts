@@ -2,9 +2,9 @@
 //
 // `run.ts` calls it. The world's channel is the witness: each region has of each other one what was said
 // there, in that order, and all regions show the same.
-import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../../wire/command.ts';
-import { pendingEvents } from '../../wire/events.ts';
-import { type ChatMessage, chatHistory } from '../../wire/regional-calls.ts';
+import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { pendingEvents } from '../../wire/events/events.ts';
+import { type ChatMessage, chatHistory } from '../../wire/calls/regional-calls.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Verdicts } from '../checks/violation.ts';

@@ -1,9 +1,9 @@
 // Sagas and locks of a simulated world, when faults are over: all have ended, whole, and nobody struck in another's turn.
 //
 // `run.ts` calls it. Of a studio's sagas only their end is known; what those of `play/market-world.ts` come to is counted.
-import { serviceQuery, serviceValue } from '../../wire/command.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import { listSagas } from '../../wire/saga-calls.ts';
+import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import { listSagas } from '../../wire/calls/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import { bossBlows, wrongBlow } from '../play/boss.ts';
 import { allStock } from '../play/shop.ts';
@@ -13,12 +13,17 @@ import type { Verdicts } from '../checks/violation.ts';
 /** A saga that is not over, with its step; whatever could not be taken back stays, and waits for an operator. */
 export function openSaga(cluster: Cluster): string | undefined {
   for (const { name: feature } of cluster.world.features.filter(isSagaFeature)) {
-    const open = read(cluster, `${feature}.sagas`, listSagas)?.find(({ state }) => state === 'running' || state === 'undoing');
+    const open = read(cluster, `${feature}.sagas`, listSagas)?.find(
+      ({ state }) => state === 'running' || state === 'undoing',
+    );
     if (open === undefined) continue;
     const { saga, name, state, steps, reason } = open;
     const step = steps.findLast((each) => each.state !== 'undone' && each.state !== 'refused') ?? steps.at(-1);
     const said = [reason, step?.reason].filter((each) => each !== undefined && each !== '').join(', ');
-    const at = step === undefined ? 'before its first step' : `at its step "${step.name}", which is ${step.state} after ${step.tries + 1} tries`;
+    const at =
+      step === undefined
+        ? 'before its first step'
+        : `at its step "${step.name}", which is ${step.state} after ${step.tries + 1} tries`;
     return `the saga ${feature}/${saga} (${name}) is ${state} ${at}${said === '' ? '' : `: ${said}`}`;
   }
   return undefined;

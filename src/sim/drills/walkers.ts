@@ -4,8 +4,8 @@
 // have ended, everyone must stand in one region, the one of his place, and those near must see him there.
 // While it stays calm after that, he never vanishes for them, whatever edges he walks over.
 import { Random } from '../../base/random.ts';
-import type { Place } from '../../wire/calls.ts';
-import { FORGET_AFTER_MS } from '../../wire/motion.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { FORGET_AFTER_MS } from '../../wire/space/motion.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { UNNAMED_MS_MAX } from '../../world/space/residents.ts';
 import type { Cluster } from '../cluster/cluster.ts';

@@ -8,8 +8,8 @@ import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
-import { encodeCommand, OF_A_SERVICE } from '../../wire/command.ts';
-import { movePrimary } from '../../wire/placement.ts';
+import { encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
+import { movePrimary } from '../../wire/topology/placement.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 

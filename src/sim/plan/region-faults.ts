@@ -7,7 +7,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { drawCut, drawDiskError, drawKill, drawSlowDisk } from './draws.ts';
 import { pick } from './pick.ts';
 import { type CutShape, type DeposeDrill, DRIFT_PPM_MAX, type Fault, type StoreLoss, type Target } from './plan.ts';
-import { storeCopies } from '../../services/store/store-plan.ts';
+import { storeCopies } from '../../services/topology/store-plan.ts';
 
 const HOWS: readonly StoreLoss[] = ['blank', 'blank', 'older', 'older', 'journal', 'checkpoint'];
 /** Until then copies are new, and whoever lost his disk has lost nothing. */

@@ -7,8 +7,8 @@ import { playerId } from '../../base/id.ts';
 import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts';
 import { SeenPlaces } from '../../services/calls/region-calls.ts';
 import { ASK_DEADLINE_MS, type RouteAnswer } from '../../services/calls/route.ts';
-import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/command.ts';
-import { askedInstead } from '../../wire/journeys.ts';
+import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
+import { askedInstead } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -167,10 +167,7 @@ export class Asks {
   }
 
   /** The way to a node, what happens `there`, and the way back. */
-  #travel(
-    { node, call, settle }: Open & { readonly call: Call },
-    there: (open: Open) => void,
-  ): void {
+  #travel({ node, call, settle }: Open & { readonly call: Call }, there: (open: Open) => void): void {
     const { queue } = this.#cluster.world;
     let isSettled = false;
     const open: Open = {
@@ -233,8 +230,7 @@ function callsOf({ topology, features }: Pick<World, 'topology' | 'features'>): 
 
 /** The same call with arguments as another code has them; `undefined` where that can't have them. */
 function encodedAnew({ mode, body, shape }: Call, args: Schema<unknown>): Uint8Array | undefined {
-  const anew = (bytes: Uint8Array): Uint8Array =>
-    encodeWith(args, args.parse(decodeWith(shape.args, bytes), 'args'));
+  const anew = (bytes: Uint8Array): Uint8Array => encodeWith(args, args.parse(decodeWith(shape.args, bytes), 'args'));
   try {
     if (mode === 'query') {
       const asked = decodeQuery(body);

@@ -4,7 +4,7 @@
 // log, and whoever held it last may strike long after that: so it remembers the highest token that it has seen.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, rejected } from '../../base/errors.ts';
-import { type Shape, shape } from '../../wire/call-shape.ts';
+import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
 import { command, type Feature, query } from '../../world/feature.ts';
 

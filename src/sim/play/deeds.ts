@@ -2,7 +2,7 @@
 //
 // `client.ts` asks for one deed after the other. A studio's own world brings deeds of its own (`worlds.ts`).
 import type { Random } from '../../base/random.ts';
-import type { AckLevel } from '../../wire/levels.ts';
+import type { AckLevel } from '../../wire/calls/levels.ts';
 import { giveGold, giveItem, jobsOf, makeOffer, settleOffer } from '../../presets/stock-deeds.ts';
 import type { Deed, DrawDeed, Known } from '../../world/deed.ts';
 import { crafting, craftingBy } from '../../demo/crafting.ts';

@@ -3,7 +3,7 @@
 // `evolving-world.ts` makes worlds of them. An answer shows which rules decided, and no other version can read
 // it. In each version a thing weighs ten times what it did before: a state that is taken for another's is wrong.
 import { done } from '../../base/errors.ts';
-import { type Shape, shape } from '../../wire/call-shape.ts';
+import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, nothing } from '../../wire/schema.ts';
 import { command, type Feature, query } from '../../world/feature.ts';
 
@@ -72,7 +72,12 @@ export function hoard({ name, promise, version, rule, formerly, migrate }: Hoard
 /** The names of today's hoards, by all names that they have had. */
 export function hoardsAmong(features: readonly Feature[]): ReadonlyMap<string, string> {
   const hoards = features.filter(({ queries }) => queries['count']?.value === countThings.value);
-  return new Map(hoards.flatMap(({ name, formerly = name }) => [[formerly, name], [name, name]]));
+  return new Map(
+    hoards.flatMap(({ name, formerly = name }) => [
+      [formerly, name],
+      [name, name],
+    ]),
+  );
 }
 
 function weightIn(version: number): number {

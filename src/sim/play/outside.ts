@@ -7,7 +7,7 @@ import { ByteReader } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
 import { type Answer, type AskOutside, done, failed, refused, shapeOf } from '../../services/sagas/outside.ts';
-import type { StepToDo } from '../../wire/saga-calls.ts';
+import type { StepToDo } from '../../wire/calls/saga-calls.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import type { SagaFeature } from '../../world/sagas/feature.ts';
 import type { Network } from '../machine/network.ts';
@@ -19,9 +19,13 @@ const SILENCE_US = 300_000;
 /** So often nobody hears what came of one thing: more would only make a run longer. */
 const SILENCES_MAX = 2;
 /** Small numbers, and short texts with their lengths: most descriptions take some of them. */
-const LIKELY: readonly (readonly number[])[] = [0, 1, 2, 3, ...[3, 8, 20].map((length) => [length, ...Array<number>(length).fill(97)])].map(
-  (each) => (typeof each === 'number' ? [each] : each),
-);
+const LIKELY: readonly (readonly number[])[] = [
+  0,
+  1,
+  2,
+  3,
+  ...[3, 8, 20].map((length) => [length, ...Array<number>(length).fill(97)]),
+].map((each) => (typeof each === 'number' ? [each] : each));
 const SAMPLES_MAX = 200;
 const SAMPLE_PARTS = 20;
 

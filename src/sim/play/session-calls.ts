@@ -4,12 +4,18 @@
 import { InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
-import { encodeCommand, encodeQuery, OF_A_SERVICE, SERVICE_SESSION_END_MS, type Reply } from '../../wire/command.ts';
-import { CARRY } from '../../wire/journeys.ts';
-import { type AckLevel, STORE } from '../../wire/levels.ts';
-import type { CommonRefusal } from '../../wire/player.ts';
+import {
+  encodeCommand,
+  encodeQuery,
+  OF_A_SERVICE,
+  SERVICE_SESSION_END_MS,
+  type Reply,
+} from '../../wire/calls/command.ts';
+import { CARRY } from '../../wire/economy/journeys.ts';
+import { type AckLevel, STORE } from '../../wire/calls/levels.ts';
+import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
-import { settlePlayer } from '../../wire/shard-calls.ts';
+import { settlePlayer } from '../../wire/economy/shard-calls.ts';
 import type { StoredPart } from '../checks/store-levels.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Levels } from './deeds.ts';

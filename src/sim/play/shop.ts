@@ -4,7 +4,7 @@
 // counted, so that what was done twice, or only half, shows.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Decision, done, rejected } from '../../base/errors.ts';
-import { type Shape, shape } from '../../wire/call-shape.ts';
+import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, nothing, object, type Schema } from '../../wire/schema.ts';
 import { command, type Feature, query } from '../../world/feature.ts';
 import { type SagaFeature, type SagaFeatureDescription, sagaFeature } from '../../world/sagas/feature.ts';

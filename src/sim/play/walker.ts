@@ -8,8 +8,8 @@ import type { Random } from '../../base/random.ts';
 import type { EnterOutcome, Viewer } from '../../services/space/presences.ts';
 import type { SceneViewer } from '../../services/space/sights.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
-import type { Place } from '../../wire/calls.ts';
-import { type Correction, decodeServerMotion, encodeUpdate, REGION_STRAY_MM } from '../../wire/motion.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { type Correction, decodeServerMotion, encodeUpdate, REGION_STRAY_MM } from '../../wire/space/motion.ts';
 import { BURST_METRES, SPEED_METRES_PER_SECOND } from '../../world/space/footing.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -338,7 +338,13 @@ export class Walker {
     const gateway = random.pick([...cluster.regions.keys()]) ?? 0;
     const life = cluster.life(gateway);
     if (life === undefined) return;
-    const opened: Link = { gateway, life, isOpen: true, hasScene: false, scene: { offer: (frame) => this.#sees(opened, frame) } };
+    const opened: Link = {
+      gateway,
+      life,
+      isOpen: true,
+      hasScene: false,
+      scene: { offer: (frame) => this.#sees(opened, frame) },
+    };
     this.#link = opened;
     // A gateway has one link of a player: the one before ends with this one.
     this.#end(this.#link);

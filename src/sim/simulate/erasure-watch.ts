@@ -3,8 +3,8 @@
 // `game.ts` waits for that while time passes. Nodes erase with promises, which run only between turns of virtual time.
 // Without this wait, a long `pass` would leave an erasure at its first step.
 import { erasures, erasuresStanding } from '../../system/erasures.ts';
-import { serviceQuery, serviceValue } from '../../wire/command.ts';
-import { STORE } from '../../wire/levels.ts';
+import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import type { Infer } from '../../wire/schema.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { VirtualTime } from './virtual-time.ts';

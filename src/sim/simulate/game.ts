@@ -22,9 +22,9 @@ import {
   type Topology,
   withLogFeatures,
 } from '../../services/topology/topology.ts';
-import type { Place } from '../../wire/calls.ts';
-import { VISITS } from '../../wire/visit-calls.ts';
-import { worldFeatures } from '../../presets/catalogue.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { VISITS } from '../../wire/accounts/visit-calls.ts';
+import { worldFeatures } from '../../presets/registry.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
 import type { Feature } from '../../world/feature.ts';

@@ -3,7 +3,7 @@
 // `simulated-client.ts` opens one each time the client dials. No frame is lost while it's open. Pushes take no time,
 // so a test that has a call's answer has also heard the pushes that left the gateway with it.
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
-import { parseServerFrame } from '../../wire/player.ts';
+import { parseServerFrame } from '../../wire/clients/player.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { EventQueue } from '../machine/queue.ts';
 

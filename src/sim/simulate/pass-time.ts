@@ -6,10 +6,10 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import { COMPARE_MS } from '../../services/space/arrivals.ts';
-import { serviceQuery, serviceValue } from '../../wire/command.ts';
-import { pendingEvents } from '../../wire/events.ts';
-import { REGION_VISITS } from '../../wire/region-visits.ts';
-import { stepsToDo } from '../../wire/saga-calls.ts';
+import { serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { pendingEvents } from '../../wire/events/events.ts';
+import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
+import { stepsToDo } from '../../wire/calls/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import { NO_DOORS } from '../../base/tile-map.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Stay } from '../../world/maps/terrain.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';

@@ -2,8 +2,8 @@
 //
 // `game.ts` waits for that after an operator's call, so a test's next call already meets the sanction. It only reads.
 import type { NodeId } from '../../base/id.ts';
-import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/command.ts';
-import { decidedSanctions, MODERATION, type Sanction, sanctionsKnown } from '../../wire/sanction-calls.ts';
+import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/calls/command.ts';
+import { decidedSanctions, MODERATION, type Sanction, sanctionsKnown } from '../../wire/staff/sanction-calls.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

@@ -4,7 +4,7 @@
 // error: the log answers `faulty-call` alone.
 import type { Outcome } from '../../base/errors.ts';
 import { RuleError } from '../../base/rule-guard.ts';
-import type { GroupRefusal } from '../../wire/command.ts';
+import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Fault } from '../../world/entry-work.ts';

@@ -6,10 +6,10 @@ import type { Notice } from '../../protocols/state-machine.ts';
 import { logRules } from '../../services/topology/log-rules.ts';
 import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
-import type { Place } from '../../wire/calls.ts';
-import { type CommandEnvelope, decodeCommand, decodeReply, type Reply } from '../../wire/command.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { type CommandEnvelope, decodeCommand, decodeReply, type Reply } from '../../wire/calls/command.ts';
 import { placeAt } from '../../wire/spot.ts';
-import { thingId } from '../../wire/things.ts';
+import { thingId } from '../../wire/space/things.ts';
 import type { Feature } from '../../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { readable } from '../../world/replies.ts';
@@ -98,12 +98,15 @@ export class CommittedRegion {
 
   #apply(index: number, { timeMs, data, reply: given }: KnownEntry): void {
     const { reply, notices } = this.#machine.machine.apply({ index, timeMs, command: data });
-    if (given !== undefined && !isEqual(given, reply)) this.#history.broken('REPLAY', `entry ${index} is answered otherwise when it is replayed`);
+    if (given !== undefined && !isEqual(given, reply))
+      this.#history.broken('REPLAY', `entry ${index} is answered otherwise when it is replayed`);
     this.timeMs = timeMs;
     const before = this.#waiting;
     const due = this.#machine.space.looking(Number.MAX_SAFE_INTEGER).flatMap((looking) => looking.due);
     this.#waiting = new Set(due.map(({ at, key }) => `${at} ${key}`));
-    const changed = notices.flatMap(({ push, value }) => (push === SHOWN_PUSH ? (value as { readonly rows: readonly ShownRow[] }).rows : []));
+    const changed = notices.flatMap(({ push, value }) =>
+      push === SHOWN_PUSH ? (value as { readonly rows: readonly ShownRow[] }).rows : [],
+    );
     const gone = new Set(changed.flatMap(({ place, key }) => (place === null ? [JSON.stringify(key)] : [])));
     this.#judge({
       index,

@@ -3,11 +3,11 @@
 // `thing-invariants.ts` has one per region. Whoever is struck, bitten or has taken something stood there, as the entry itself says.
 import { distanceMm } from '../../base/earth.ts';
 import { decodeWith } from '../../wire/schema.ts';
-import { turn, TURN, type Turns } from '../../wire/turns.ts';
+import { turn, TURN, type Turns } from '../../wire/space/turns.ts';
 import type { Feature } from '../../world/feature.ts';
 import { wilds } from '../../demo/wilds.ts';
 import { callOf } from '../../world/named-calls.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { RegionHistory } from '../checks/region-history.ts';
 import type { CommittedEntry } from './committed-region.ts';
 

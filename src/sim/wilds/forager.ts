@@ -5,7 +5,7 @@ import { distanceMm } from '../../base/earth.ts';
 import type { Random } from '../../base/random.ts';
 import { ThingsInSight } from '../../client/things.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
-import { decodeThings, type SeenThing } from '../../wire/things.ts';
+import { decodeThings, type SeenThing } from '../../wire/space/things.ts';
 import { askUntilDecided, commandCall, type Identity, noteUndecided, RETRY_MS } from '../play/session-calls.ts';
 import type { Stage } from '../play/stage.ts';
 import type { Walker } from '../play/walker.ts';
@@ -56,7 +56,13 @@ export class Forager {
   begin(): void {
     const { stage } = this.#o;
     const call = this.#call('holdings.open', null);
-    if (call !== undefined) askUntilDecided(stage, () => this.#gateway, call, () => this.#step());
+    if (call !== undefined)
+      askUntilDecided(
+        stage,
+        () => this.#gateway,
+        call,
+        () => this.#step(),
+      );
   }
 
   sees(link: object, frame: Uint8Array): void {
@@ -119,6 +125,12 @@ export class Forager {
     if (plan === undefined) return undefined;
     this.#number += 1;
     const where = region && { region, ack: undefined, msOld: undefined };
-    return commandCall(this.#o.stage, this.#identity, { plan, args: plan.args.parse(args, name), where, number: this.#number, answeredBelow: this.#number });
+    return commandCall(this.#o.stage, this.#identity, {
+      plan,
+      args: plan.args.parse(args, name),
+      where,
+      number: this.#number,
+      answeredBelow: this.#number,
+    });
   }
 }

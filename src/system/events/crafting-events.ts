@@ -4,7 +4,7 @@
 // another. `holdings` decides, and answers with an event. Each event is handled exactly once, so nothing is lost,
 // consumed twice or made twice.
 import { schemaOf, t } from '../../wire/columns.ts';
-import { askedBy } from '../../wire/events.ts';
+import { askedBy } from '../../wire/events/events.ts';
 
 const asker = { player: t.player, job: t.int(1) };
 /** Says why the request was rejected. It's empty on success. */

@@ -1,6 +1,6 @@
 // Defines the event by which `moderation` reports a long ban to the stock guilds, if the world has them.
 import { schemaOf, t } from '../../wire/columns.ts';
-import type { EventShape } from '../../wire/events.ts';
+import type { EventShape } from '../../wire/events/events.ts';
 
 /** The feature of this name takes the event. */
 export const SUCCESSION = 'succession';

@@ -2,8 +2,8 @@
 //
 // Gold exists only in the ledger of `holdings`. Its vault holds the gold of all guilds, and each guild's treasury
 // records its share. `guilds` asks, `holdings` decides and answers, and the treasury follows.
-import { GOLD_MAX } from '../../wire/calls.ts';
-import { askedBy, type CommandId, type EventShape } from '../../wire/events.ts';
+import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import { askedBy, type CommandId, type EventShape } from '../../wire/events/events.ts';
 import { type Infer, integer, object, text } from '../../wire/schema.ts';
 
 const id = integer(1, Number.MAX_SAFE_INTEGER);

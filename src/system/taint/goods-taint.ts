@@ -4,7 +4,7 @@
 // 1. The `Taint` of a kind sees that kind as gold. So all rules for gold hold for it, and it learns prices in that kind.
 // 2. It sees real gold and all other stacks as parcels (`parcels.ts`), which can be bought and sold like items.
 // 3. Audit logs without stacks reach the `Taint` of gold unchanged.
-import type { Move } from '../../wire/audit-log.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
 import { Parcels } from './parcels.ts';
 import { paidToMint, StackPayments } from './stack-payments.ts';
 import { type Cause, GOLD, type LoggedMoves, type StackExcess, Taint } from './taint.ts';

@@ -1,7 +1,7 @@
 // Merges the findings about gold and about each kind of stack into one loss for each player.
 //
 // `host/staff/undo/follow.ts` calls it. Without stacks in the audit logs, it returns the findings of `verdicts.ts`. Pure.
-import type { Stacks } from '../../wire/goods.ts';
+import type { Stacks } from '../../wire/economy/goods.ts';
 import type { GoodsTaint, KindTaint } from './goods-taint.ts';
 import type { StackPayments } from './stack-payments.ts';
 import { GOLD, type Trail } from './taint.ts';

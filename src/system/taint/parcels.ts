@@ -3,7 +3,7 @@
 // `goods-taint.ts` has one for each `Taint`. A parcel is an amount of one kind that changes hands in one line. Pure.
 // 1. Players give their own goods first. A move splits into a clean parcel and a tainted one.
 // 2. Parcels have numbers below 0, and last for one line. Then each player's tainted goods of a kind become one heap.
-import type { Move } from '../../wire/audit-log.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
 import { GOLD, type TaintedItem } from './taint.ts';
 import type { SeenMove } from './usual-prices.ts';
 

@@ -2,8 +2,8 @@
 //
 // `goods-taint.ts` notes the payments, and `goods-verdicts.ts` reads the refunds. Pure.
 // A payment is shared evenly among the items and the kinds of stacks that its line has made.
-import type { Move } from '../../wire/audit-log.ts';
-import type { Stack, Stacks } from '../../wire/goods.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
+import type { Stack, Stacks } from '../../wire/economy/goods.ts';
 import { partOf } from './taint.ts';
 
 /** Names a numbered item by its ID, or a stack by its kind. */

@@ -8,7 +8,7 @@
 // 4. A tainted thing that is sold is clean again, and its price is tainted.
 // 5. The treasury of a guild is a player like any other, whose number is that of the guild below 0.
 // 6. Stacks reach it only as gold, or as parcels (`parcels.ts`). A swap with a parcel is a sale, and no gift.
-import type { AuditLine, Move } from '../../wire/audit-log.ts';
+import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
 import { type SeenMove, unitsOf, UsualPrices } from './usual-prices.ts';
 
 /** Stands for gold where a kind is expected. No kind has an empty name. */

@@ -1,7 +1,7 @@
 // What items usually cost: the median of the latest sales.
 //
 // `taint.ts` notes the sales, and tells with it a price from a gift. Pure.
-import type { Move } from '../../wire/audit-log.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
 
 /** Of one kind; older ones say little about today. */
 const SALES_KEPT = 101;

@@ -1,9 +1,9 @@
 // Follows the audit logs of an economy with a catalogue, and compares the result with its ledgers.
 //
 // `economy-replay.ts` feeds it. It finds goods that changed past the ledger's methods, even if all sums still balance.
-import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/audit-log.ts';
-import { PROPS_FACT, SLOTS_FACT } from '../../wire/goods.ts';
-import type { Props } from '../../wire/item-catalogue.ts';
+import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
+import { PROPS_FACT, SLOTS_FACT } from '../../wire/economy/goods.ts';
+import type { Props } from '../../wire/economy/item-catalogue.ts';
 import type { ItemLedger } from '../ledger/item-ledger.ts';
 
 /** Counts what happened to goods. An item counts once, however often it travels between shards. */

@@ -3,8 +3,8 @@
 // `sim` and `chaos` feed it the committed entries of each log. It also counts what happened, because every check
 // passes in a run without loot. It reads the states of its own machines, so it never changes a run.
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
-import { decodeCommandHead, decodeReply } from '../../wire/command.ts';
-import { awaitsReply, REPLIES, REQUESTS } from '../../wire/requests.ts';
+import { decodeCommandHead, decodeReply } from '../../wire/calls/command.ts';
+import { awaitsReply, REPLIES, REQUESTS } from '../../wire/events/requests.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
 import type { Command, Feature, Surroundings } from '../feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../group-machine.ts';

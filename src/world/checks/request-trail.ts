@@ -3,8 +3,8 @@
 // `economy-replay.ts` feeds it. A request's rule runs in one entry at most, and the request gets exactly one reply.
 // A request may be refused before its rule runs, such as by a ban or by the player's shard.
 import type { LateAnswer } from '../../protocols/state-machine.ts';
-import { decodeReply } from '../../wire/command.ts';
-import type { CommandId } from '../../wire/events.ts';
+import { decodeReply } from '../../wire/calls/command.ts';
+import type { CommandId } from '../../wire/events/events.ts';
 
 export interface RequestActivity {
   readonly requestsDone: number;

@@ -2,8 +2,8 @@
 //
 // `sim`, `chaos` and the rehearsal of `publish` use it. A regional feature with `joined` refuses players who stand
 // nowhere, so a test without them would show nothing of its rules.
-import type { Place } from '../../wire/calls.ts';
-import { REGION_VISITS } from '../../wire/region-visits.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import type { Feature } from '../feature.ts';
 import { type Meridians, within } from '../space/region-map.ts';
 

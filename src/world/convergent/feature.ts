@@ -8,9 +8,9 @@ import { CorruptionError, type Decision } from '../../base/errors.ts';
 import { decode, encode } from '../../protocols/crdt/codec.ts';
 import type { AnyKind } from '../../protocols/crdt/or-map.ts';
 import { State } from '../../protocols/crdt/state.ts';
-import type { Shape } from '../../wire/call-shape.ts';
-import type { EventShape } from '../../wire/events.ts';
-import type { PromiseKind } from '../../wire/feature-calls.ts';
+import type { Shape } from '../../wire/calls/call-shape.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import {
   type Caller,

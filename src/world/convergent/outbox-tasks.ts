@@ -9,7 +9,7 @@ import { branchOf } from '../../protocols/crdt/dot-store.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { MVRegister } from '../../protocols/crdt/registers.ts';
 import type { Key } from '../../protocols/crdt/scalars.ts';
-import { shape } from '../../wire/call-shape.ts';
+import { shape } from '../../wire/calls/call-shape.ts';
 import { encodeExactly, type Infer, integer, list, nothing, object, octets, text } from '../../wire/schema.ts';
 import { query } from '../feature.ts';
 import { type ConvergentFeature, convergentFeature, type ErrandCall, update, type UpdateContext } from './feature.ts';

@@ -4,8 +4,8 @@
 // The first page has only the list. Each later page has one feature, so a read waits only for that feature's updates.
 import { done, InvalidInputError } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
-import type { QueryEnvelope } from '../../wire/command.ts';
-import { MOTION_PLAYER_MAX } from '../../wire/motion.ts';
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
+import { MOTION_PLAYER_MAX } from '../../wire/space/motion.ts';
 import {
   FIND_PERSONAL,
   findPersonal,
@@ -13,7 +13,7 @@ import {
   type PersonalPlace,
   type PersonalRow,
 } from '../../wire/personal.ts';
-import { FIND_PLAYED, findPlayed } from '../../wire/played.ts';
+import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import type { QueryContext } from '../feature.ts';
 import { pageOf } from '../personal/pages.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';

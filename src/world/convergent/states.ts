@@ -27,9 +27,9 @@ import {
   decodeCommandHead,
   decodeQuery,
   type QueryEnvelope,
-} from '../../wire/command.ts';
-import { deliverEvents, openEvent } from '../../wire/events.ts';
-import { mustBeNotice } from '../../wire/peer.ts';
+} from '../../wire/calls/command.ts';
+import { deliverEvents, openEvent } from '../../wire/events/events.ts';
+import { mustBeNotice } from '../../wire/peers/peer.ts';
 import { ERASE_PLAYER, FIND_PERSONAL } from '../../wire/personal.ts';
 import { EntryChance } from '../chance.ts';
 import type { Fault } from '../entry-work.ts';

@@ -1,7 +1,7 @@
 // Lets the audit log attribute work done for another log to the player's original command.
 //
 // The sending feature puts the command into its event. `holdings` and `freight` name it when they handle the event.
-import type { CommandId } from '../../wire/events.ts';
+import type { CommandId } from '../../wire/events/events.ts';
 import type { EntryContext, EventContext } from '../feature.ts';
 import { nestedContextOf } from '../nested-context.ts';
 

@@ -5,8 +5,8 @@
 //
 // Shards must all take a catalogue or all refuse it, so they don't look at their goods. The trial before a publish does.
 // Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.
-import { CatalogueIndex } from '../../wire/item-catalogue.ts';
-import { HUB_MARK, SHARDS } from '../../wire/journeys.ts';
+import { CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
+import { HUB_MARK, SHARDS } from '../../wire/economy/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { catalogueOf } from '../world-setup.ts';
 import { ItemLedger } from './item-ledger.ts';

@@ -3,7 +3,7 @@
 // `catalogue-change.ts` calls it. An item stores its values by position, and no change rewrites an item. So a position
 // keeps its meaning for good. A catalogue may leave out the last properties, or allow fewer values. The ledger then
 // remembers the widest form of each position in `storedProps`.
-import type { Catalogue, ItemProp, PropValue } from '../../wire/item-catalogue.ts';
+import type { Catalogue, ItemProp, PropValue } from '../../wire/economy/item-catalogue.ts';
 import type { Form } from '../../wire/schema.ts';
 
 /** Returns why `after` would misread items of `before`. A log that isn't revised can only add and widen properties. */

@@ -2,7 +2,7 @@
 //
 // `item-ledger.ts` owns it, and takes an item off before the item is locked, changes hands or leaves the log.
 // Invariant: a slot holds one item. An equipped item isn't locked, so staff and undo can take it.
-import { SLOTS_FACT } from '../../wire/goods.ts';
+import { SLOTS_FACT } from '../../wire/economy/goods.ts';
 import { integer, text } from '../../wire/schema.ts';
 import type { RowChanges } from '../row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';

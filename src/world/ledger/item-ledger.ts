@@ -7,8 +7,8 @@
 import { ByteReader, ByteWriter, octetsOf, octetText } from '../../base/bytes.ts';
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { atOnce, type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
-import type { Fact } from '../../wire/audit-log.ts';
-import { HELD_ITEMS_MAX } from '../../wire/calls.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
+import { HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import {
   type ItemsAudit,
   NO_STACKS,
@@ -18,8 +18,8 @@ import {
   type Stacks,
   STACKS_FACT,
   summedStacks,
-} from '../../wire/goods.ts';
-import { type Catalogue, CatalogueIndex, type Props } from '../../wire/item-catalogue.ts';
+} from '../../wire/economy/goods.ts';
+import { type Catalogue, CatalogueIndex, type Props } from '../../wire/economy/item-catalogue.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 import type { Counting } from '../counting.ts';
 import type { NeededStates } from '../feature.ts';

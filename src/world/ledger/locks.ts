@@ -2,7 +2,7 @@
 //
 // The ledger stores only that something is locked. A stock feature owns what its rows name, and a studio's feature owns
 // what its record names (`held-rows.ts`). So the locks of stored worlds have owners too, and no saved byte changes.
-import { NO_STACKS, summedStacks } from '../../wire/goods.ts';
+import { NO_STACKS, summedStacks } from '../../wire/economy/goods.ts';
 import type { Surroundings } from '../feature.ts';
 import { GOLD, STACKS } from '../held-rows.ts';
 import { partsOf } from '../log-parts.ts';

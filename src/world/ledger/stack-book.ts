@@ -4,8 +4,8 @@
 // 1. For each kind, minted equals held plus locked. What leaves for another shard goes back to the mint.
 // 2. A kind keeps its number for good, because records of held goods name it by that.
 import { invariant } from '../../base/errors.ts';
-import type { Move } from '../../wire/audit-log.ts';
-import { NO_STACKS, type StackAudit, type Stacks } from '../../wire/goods.ts';
+import type { Move } from '../../wire/staff/audit-log.ts';
+import { NO_STACKS, type StackAudit, type Stacks } from '../../wire/economy/goods.ts';
 import { integer, text } from '../../wire/schema.ts';
 import { type Counting, eachInSlices } from '../counting.ts';
 import { compoundKey } from '../tables/compound-key.ts';

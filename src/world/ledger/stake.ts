@@ -1,6 +1,6 @@
 // Names the goods that a call moves, why a move can be refused, and what the ledger asks of other shards.
-import type { EventShape } from '../../wire/events.ts';
-import type { Stacks } from '../../wire/goods.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import type { Stacks } from '../../wire/economy/goods.ts';
 
 /** A holder can't give up a stake for one of these reasons. */
 export const stakeRefusals = ['not-enough-gold', 'not-yours', 'item-locked'] as const;

@@ -4,7 +4,7 @@
 // has players and instances.
 import type { LatLon } from '../../base/earth.ts';
 import type { TileGrid } from '../../base/tile-grid.ts';
-import type { DoorColumn } from '../../wire/map-calls.ts';
+import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import type { Visitors } from '../region-visits.ts';
 import type { Table } from '../tables/table.ts';

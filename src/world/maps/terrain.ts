@@ -5,9 +5,9 @@
 import type { LatLon } from '../../base/earth.ts';
 import type { TileGrid } from '../../base/tile-grid.ts';
 import type { ClosedTiles, TileMap } from '../../base/tile-map.ts';
-import { type Shape, shape } from '../../wire/call-shape.ts';
+import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
-import type { DoorColumn } from '../../wire/map-calls.ts';
+import type { DoorColumn } from '../../wire/space/map-calls.ts';
 
 export const PLOTS = '$plots';
 /** All plots lie in the region that holds this place. */

@@ -5,7 +5,7 @@
 // name is still free is decided by what it looks like: `name-forms`.
 // Source: UTS 39, Unicode Security Mechanisms, sections 3 and 5; UAX 31, on joiners.
 import { InvalidInputError } from '../../base/errors.ts';
-import { nameText } from '../../wire/calls.ts';
+import { nameText } from '../../wire/calls/calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { type Character, characterOf } from './characters.ts';
 import { JOINERS, SEPARATORS } from './name-forms.ts';

@@ -4,10 +4,10 @@
 // release would look for. Gold and items aren't rows here: only the ledger moves them.
 // Invariant: an edit that doesn't fit its table changes nothing.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { CommandEnvelope } from '../../wire/command.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { CommandEnvelope } from '../../wire/calls/command.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import { areEdits, EDIT_ROWS, editRows, ERASED, type RowEdit } from '../../wire/personal.ts';
-import { ZONES } from '../../wire/zones.ts';
+import { ZONES } from '../../wire/zones/zones.ts';
 import type { Value } from '../tables/slots.ts';
 import { argsOf, mayCommand } from '../replies.ts';
 import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';

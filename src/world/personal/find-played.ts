@@ -2,10 +2,10 @@
 //
 // `feature-reads.ts` asks here for the query `$played`. It goes through the same places as an export, for many guests at once.
 import { done, InvalidInputError } from '../../base/errors.ts';
-import type { QueryEnvelope } from '../../wire/command.ts';
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
 import type { PersonalPlace, RowValues } from '../../wire/personal.ts';
-import { findPlayed, type PlayedPage } from '../../wire/played.ts';
+import { findPlayed, type PlayedPage } from '../../wire/accounts/played.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import { zoneStateIn } from '../zones/zoned-rule-changes.ts';

@@ -3,10 +3,10 @@
 // `group-machine` asks here for the query `$personal`. Only the copy that is asked looks, so no entry waits for it. Tables whose players have an index
 // or are the key are asked for these rows alone. Others are read a page at a time, in the order of their keys.
 import { done, InvalidInputError } from '../../base/errors.ts';
-import type { QueryEnvelope } from '../../wire/command.ts';
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import { blankedIn, isAbout, readableBy } from '../../wire/personal-marks.ts';
 import { findPersonal, type PersonalPage, type PersonalPlace, type PersonalRow } from '../../wire/personal.ts';
-import { STAFF_CALLS } from '../../wire/staff-records.ts';
+import { STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { argsOf, mayAsk, refusal, valueReply } from '../replies.ts';
 import { keyName, keysOf } from '../tables/plan.ts';

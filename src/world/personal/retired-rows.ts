@@ -4,7 +4,7 @@
 // An edit names such a table with `RETIRED` in front. Earlier releases ignored edits of removed tables, and wrote no such name.
 // The first use after a start loads the feature's rows, which then stay in memory.
 import { ForeignDataError } from '../../base/errors.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import type { RowEdit } from '../../wire/personal.ts';
 import type { DisabledFeature } from '../disabled-feature.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';

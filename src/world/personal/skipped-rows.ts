@@ -6,7 +6,7 @@ import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { type EventShape, openEvent } from '../../wire/events.ts';
+import { type EventShape, openEvent } from '../../wire/events/events.ts';
 import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import type { PersonalRow, RowEdit, RowValues } from '../../wire/personal.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';

@@ -2,7 +2,7 @@
 //
 // `find-rows.ts` asks here, because the marks of columns can't describe arguments that are kept as JSON.
 import type { PersonalRow, RowValues } from '../../wire/personal.ts';
-import { blankedRecord, playersOf, readableCall, STAFF_CALLS } from '../../wire/staff-records.ts';
+import { blankedRecord, playersOf, readableCall, STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 
 const NOTHING: Uint8Array = new Uint8Array(0);
 

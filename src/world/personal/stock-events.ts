@@ -1,7 +1,7 @@
 // Says where the events of stock features name players.
 //
 // `skipped-rows.ts` asks here. A studio's event says it by its columns, but stock events are older than such marks.
-import type { EventShape } from '../../wire/events.ts';
+import type { EventShape } from '../../wire/events/events.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import { formOf } from '../../wire/schema.ts';
 import { PLAYER_MARK } from './personal-rules.ts';

@@ -7,7 +7,7 @@
 // Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 4.1.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import type { Search } from '../../wire/placement.ts';
+import type { Search } from '../../wire/topology/placement.ts';
 
 type Fence = Pick<Search, 'cause' | 'to'>;
 

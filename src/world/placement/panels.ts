@@ -4,7 +4,7 @@
 // Invariant: panel 0 stays until most of its witnesses have enlisted, because the others acknowledge without a mandate.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { type Enlistment, FORMER_PANELS_MAX } from '../../wire/placement-groups.ts';
+import { type Enlistment, FORMER_PANELS_MAX } from '../../wire/topology/placement-groups.ts';
 import type { Placement } from './state.ts';
 
 /** Returns whether the group has another panel now. */

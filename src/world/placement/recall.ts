@@ -3,7 +3,7 @@
 // `system/placement.ts` calls it with what a copy of the region still knows. Copies refuse older epochs, so the region
 // would otherwise never get another primary.
 // Invariant: a record only moves on to one that has followed from it. So an appointment made after the loss stays.
-import type { PlacedRegion, SoughtRegion } from '../../wire/placement.ts';
+import type { PlacedRegion, SoughtRegion } from '../../wire/topology/placement.ts';
 
 /** Returns the region as the copy knows it, or `undefined` unless that is a later state of this record. */
 export function recalled(

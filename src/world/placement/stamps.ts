@@ -1,7 +1,7 @@
 // The regions of a placement group, each with the stamp of its last change.
 //
 // `state.ts` has one. Nodes ask for the changes after a stamp, so nobody has to fetch all regions.
-import type { SoughtRegion } from '../../wire/placement.ts';
+import type { SoughtRegion } from '../../wire/topology/placement.ts';
 
 export class StampedRegions extends Map<number, SoughtRegion> {
   /** The stamp of the last change. */

@@ -14,7 +14,7 @@ import {
   placementState,
   type SoughtRegion,
   type Statement,
-} from '../../wire/placement.ts';
+} from '../../wire/topology/placement.ts';
 import {
   groupState,
   type GroupState,
@@ -24,9 +24,9 @@ import {
   type PlacementChanges,
   REGIONS_PER_PAGE_MAX,
   type StampedRegion,
-} from '../../wire/placement-groups.ts';
+} from '../../wire/topology/placement-groups.ts';
 import { StampedRegions } from './stamps.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 
 /** Added to the saved version if a group's state follows. Other features' bytes may follow too, so the length can't tell. */
 const WITH_GROUP: number = 2 ** 40;

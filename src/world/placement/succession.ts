@@ -27,7 +27,7 @@ import {
   type Position,
   type Search,
   type SoughtRegion,
-} from '../../wire/placement.ts';
+} from '../../wire/topology/placement.ts';
 import { copiesAgreed, isCopyStep, promisersOf } from './copy-steps.ts';
 
 /** After so long a region that was meant for one copy goes to the freshest, whoever that is. */

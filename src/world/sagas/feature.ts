@@ -15,7 +15,7 @@ import {
   startedSaga,
   stepsToDo,
   describeSaga,
-} from '../../wire/saga-calls.ts';
+} from '../../wire/calls/saga-calls.ts';
 import { type Command, command, type EntryContext, type Feature, query } from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
 import type { Saga } from './saga.ts';

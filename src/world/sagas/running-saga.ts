@@ -18,7 +18,7 @@ import {
   type StepToDo,
   type StepState,
   stepStates,
-} from '../../wire/saga-calls.ts';
+} from '../../wire/calls/saga-calls.ts';
 import { decodeWith, encodeExactly, type Schema } from '../../wire/schema.ts';
 import type { Saga, Step } from './saga.ts';
 

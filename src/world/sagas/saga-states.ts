@@ -9,7 +9,7 @@ import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { ForeignDataError } from '../../base/errors.ts';
 import { noteLimit, textWithin } from '../../base/reached-limits.ts';
 import type { Loading } from '../../base/slices.ts';
-import { SERVICE_SESSIONS } from '../../wire/command.ts';
+import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import {
   REASON_MAX,
   type SagaStory,
@@ -18,7 +18,7 @@ import {
   STEPS_TOLD_MAX,
   STEPS_MAX,
   type StepToDo,
-} from '../../wire/saga-calls.ts';
+} from '../../wire/calls/saga-calls.ts';
 import { boolean, integer } from '../../wire/schema.ts';
 import type { FeatureRegistry, FeatureVersion } from '../feature-versions.ts';
 import type { Surroundings } from '../feature.ts';

@@ -3,7 +3,7 @@
 // A studio describes one with `saga(...).step(...)` and gives it to `sagaFeature`. A saga is data in a log: which steps
 // are done and what they said. No code of it is ever replayed, so it may be changed while sagas run.
 import { InvalidInputError } from '../../base/errors.ts';
-import { SAGA_NAME_MAX, STEPS_MAX } from '../../wire/saga-calls.ts';
+import { SAGA_NAME_MAX, STEPS_MAX } from '../../wire/calls/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { Caller } from '../feature.ts';
 

@@ -6,7 +6,7 @@
 // one without an answer, so that here questions wait in line for theirs.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { Queue } from '../../base/queue.ts';
-import { SERVICE_OUTSTANDING_MAX } from '../../wire/command.ts';
+import { SERVICE_OUTSTANDING_MAX } from '../../wire/calls/command.ts';
 import type { Undoable, UndoLog } from '../tables/undo-log.ts';
 import { UndoableMap } from '../undoable-map.ts';
 

@@ -3,9 +3,9 @@
 // `.on(…, { spends })` calls it before the handler. The event comes back with the goods, addressed to that handler
 // alone. So each of several handlers runs once.
 import { InvalidInputError } from '../../base/errors.ts';
-import { GOLD_MAX } from '../../wire/calls.ts';
-import { addressedEvent, encodeEvent, type EventShape } from '../../wire/events.ts';
-import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../wire/journeys.ts';
+import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import { addressedEvent, encodeEvent, type EventShape } from '../../wire/events/events.ts';
+import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../wire/economy/journeys.ts';
 import { integer, list } from '../../wire/schema.ts';
 import type { EventContext, Travel } from '../feature.ts';
 import { partsOf } from '../log-parts.ts';

@@ -3,12 +3,12 @@
 // `feature.ts` emits and takes them. Each that brings goods also says how much its origin ever sent this way before,
 // so that a lost or doubled coin shows with the next event, and not in a nightly count. The types also have the optional
 // fields of `item-events.ts`.
-import { GOLD_MAX } from '../../wire/calls.ts';
-import type { EventShape } from '../../wire/events.ts';
-import type { Stack, Stacks } from '../../wire/goods.ts';
-import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields } from '../../wire/journeys.ts';
+import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import type { Stack, Stacks } from '../../wire/economy/goods.ts';
+import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields } from '../../wire/economy/journeys.ts';
 import { boolean, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
-import { widened } from '../../wire/wide-events.ts';
+import { widened } from '../../wire/events/wide-events.ts';
 import type { PurseItem, Stake } from '../ledger/stake.ts';
 
 const id = integer(0, Number.MAX_SAFE_INTEGER);
@@ -17,7 +17,7 @@ const item = object({ id, kind: text(1, 128) });
 const items = list(item, CARRIED_ITEMS_MAX);
 const MANY = Number.MAX_SAFE_INTEGER;
 
-/** The wide forms of the events have these fields (`wire/wide-events.ts`). */
+/** The wide forms of the events have these fields (`wire/events/wide-events.ts`). */
 export const widerFields = {
   remoteCommand: { gold: id },
   goodsReturned: { gold: id, goldStands: id },

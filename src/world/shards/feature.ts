@@ -7,8 +7,8 @@
 // 3. The player's log has the answer. A repeat of the command finds it, or waits for it; nothing is decided twice.
 // Events carry all of it, exactly once and in order, so no time limit ever frees what may still be spent.
 import { done } from '../../base/errors.ts';
-import type { Audit } from '../../wire/calls.ts';
-import { carry, firstHomeOf, SHARDS } from '../../wire/journeys.ts';
+import type { Audit } from '../../wire/calls/calls.ts';
+import { carry, firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
 import {
   auditPlainShards,
   MOVED_AT_ONCE,
@@ -17,8 +17,8 @@ import {
   type ShardsAudit,
   underWay,
   whereLives,
-} from '../../wire/shard-calls.ts';
-import { type Piece, widePiece } from '../../wire/wide-events.ts';
+} from '../../wire/economy/shard-calls.ts';
+import { type Piece, widePiece } from '../../wire/events/wide-events.ts';
 import { command, type EntryContext, type EventContext, type Feature, query, taker } from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
 import { ledgerOf } from '../ledger/ledger.ts';

@@ -2,11 +2,11 @@
 //
 // `item-shards.ts` sends them in place of those in `events.ts`. They have other names, so a shard that doesn't have the
 // catalogue yet leaves them with their sender (`early-events.ts`).
-import type { EventShape } from '../../wire/events.ts';
-import { NO_STACKS } from '../../wire/goods.ts';
-import { carriedFields } from '../../wire/journeys.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import { NO_STACKS } from '../../wire/economy/goods.ts';
+import { carriedFields } from '../../wire/economy/journeys.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
-import { type Piece, widened, widePiece } from '../../wire/wide-events.ts';
+import { type Piece, widened, widePiece } from '../../wire/events/wide-events.ts';
 import { packedProps } from '../ledger/item-ledger.ts';
 import { eventFields, goodsBrought, goodsReturned, goodsWanted, remoteCommand, widerFields } from './events.ts';
 

@@ -3,8 +3,8 @@
 // `presets/catalogue-versions.ts` puts it in place of version 1. It still takes that version's events, because a publish
 // reaches the shards one by one.
 import { done } from '../../base/errors.ts';
-import { auditShards } from '../../wire/shard-calls.ts';
-import type { Piece } from '../../wire/wide-events.ts';
+import { auditShards } from '../../wire/economy/shard-calls.ts';
+import type { Piece } from '../../wire/events/wide-events.ts';
 import { type EntryContext, type EventTaker, type Feature, query, taker } from '../feature.ts';
 import { vouched } from '../idle-promise.ts';
 import { Ledger, ledgerOf } from '../ledger/ledger.ts';

@@ -4,12 +4,12 @@
 // 1. For each kind, what all shards have sent and not yet taken is under way.
 // 2. Travel changes no property.
 // 3. Goods that come home are never refused. So a bag's places count travelling goods too.
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
-import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/goods.ts';
-import type { Carried } from '../../wire/journeys.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
+import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/economy/goods.ts';
+import type { Carried } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
-import type { StackTraffic } from '../../wire/shard-calls.ts';
-import { wideFormOf } from '../../wire/wide-events.ts';
+import type { StackTraffic } from '../../wire/economy/shard-calls.ts';
+import { wideFormOf } from '../../wire/events/wide-events.ts';
 import type { EntryContext, Travel } from '../feature.ts';
 import type { ItemLedger } from '../ledger/item-ledger.ts';
 import type { Holder, Ledger } from '../ledger/ledger.ts';

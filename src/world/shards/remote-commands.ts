@@ -3,8 +3,15 @@
 // `feature.ts` hands in the commands that gateways carry, and the events by which shards send commands and answers.
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
-import { type Carried, CARRIED_ITEMS_MAX, carryReply, type Journey, LATER, SHARDS } from '../../wire/journeys.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
+import {
+  type Carried,
+  CARRIED_ITEMS_MAX,
+  carryReply,
+  type Journey,
+  LATER,
+  SHARDS,
+} from '../../wire/economy/journeys.ts';
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
 import { partsOf } from '../log-parts.ts';
 import { type NestedCommand, nestedContextOf } from '../nested-context.ts';

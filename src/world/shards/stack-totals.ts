@@ -1,8 +1,8 @@
 // Adds up the stacks of all shards, with those that are under way between them.
 //
 // `status` and the simulator call it. Shards may be counted at different moments, as `inAllShards` explains. It's pure.
-import type { StackAudit } from '../../wire/goods.ts';
-import type { StackTraffic } from '../../wire/shard-calls.ts';
+import type { StackAudit } from '../../wire/economy/goods.ts';
+import type { StackTraffic } from '../../wire/economy/shard-calls.ts';
 import { lead, wrappedSum } from './flow-totals.ts';
 
 /** One shard's answers to `holdings.audit` and `shards.audit`. */

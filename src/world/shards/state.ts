@@ -6,11 +6,11 @@ import { InvalidInputError, rejected } from '../../base/errors.ts';
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { playerId } from '../../base/id.ts';
 import { type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
-import { GOLD_MAX } from '../../wire/calls.ts';
-import { encodeReply } from '../../wire/command.ts';
-import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events.ts';
-import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/goods.ts';
-import type { Carried } from '../../wire/journeys.ts';
+import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import { encodeReply } from '../../wire/calls/command.ts';
+import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
+import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/economy/goods.ts';
+import type { Carried } from '../../wire/economy/journeys.ts';
 import {
   decodeWith,
   encodeWith,
@@ -22,7 +22,7 @@ import {
   type Schema,
   text,
 } from '../../wire/schema.ts';
-import { type Piece, PIECE_BYTES_MAX, wideFormOf, widePiece } from '../../wire/wide-events.ts';
+import { type Piece, PIECE_BYTES_MAX, wideFormOf, widePiece } from '../../wire/events/wide-events.ts';
 import type { EntryContext, Surroundings, Travel } from '../feature.ts';
 import { type Holder, type Ledger, type Needed, type OtherShards, type Purse, wireKind } from '../ledger/ledger.ts';
 import type { Stake } from '../ledger/stake.ts';

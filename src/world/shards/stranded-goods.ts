@@ -3,7 +3,7 @@
 // In those releases, one event that couldn't be sent stopped all returns, and the shard forgot which were due.
 // `group-machine.ts` runs this once, in the entry that revises the log.
 import { done } from '../../base/errors.ts';
-import { SHARDS } from '../../wire/journeys.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
 import { changeRules } from '../feature-versions.ts';
 import { type Command, command, type EntryContext } from '../feature.ts';
 import { nestedContextOf } from '../nested-context.ts';

@@ -8,8 +8,8 @@
 //    so that nothing else can spend them meanwhile. What is left returns.
 import { playerId } from '../../base/id.ts';
 import { inBatches } from '../../base/in-batches.ts';
-import { GOLD_MAX } from '../../wire/calls.ts';
-import { CARRIED_ITEMS_MAX } from '../../wire/journeys.ts';
+import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import { CARRIED_ITEMS_MAX } from '../../wire/economy/journeys.ts';
 import type { EntryContext, EventContext, Surroundings, Travel } from '../feature.ts';
 import type { Purse } from '../ledger/ledger.ts';
 import { redeliverOf, nestedContextOf } from '../nested-context.ts';

@@ -4,7 +4,7 @@
 // 1. A shard numbers the goods that it sends home, and keeps a row for each number.
 // 2. Home's view of a bag names the last number that it includes. The deciding shard adds the later rows to that view.
 // 3. Home counts the goods that its open commands took along, because they may come back.
-import { NO_STACKS, type Stacks, summedStacks } from '../../wire/goods.ts';
+import { NO_STACKS, type Stacks, summedStacks } from '../../wire/economy/goods.ts';
 import { integer, list, object, text } from '../../wire/schema.ts';
 import type { PlacesElsewhere } from '../ledger/stake.ts';
 import { compoundKey } from '../tables/compound-key.ts';

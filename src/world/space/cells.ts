@@ -5,7 +5,7 @@
 // Invariants: (1) two places within sight of each other lie in cells that see each other, also across
 // the antimeridian and over a pole; (2) seeing is mutual; (3) a cell's key is one safe integer.
 import { invariant } from '../../base/errors.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import {
   cosine,
   distanceMm,

@@ -7,8 +7,8 @@
 // `SPARE_MM` once.
 import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
 import { distanceMm, normalLon } from '../../base/earth.ts';
-import type { Place } from '../../wire/calls.ts';
-import { SILENT_MS } from '../../wire/motion.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { SILENT_MS } from '../../wire/space/motion.ts';
 import { SPEED_METRES_PER_SECOND } from './footing.ts';
 
 /** Runners on a stalling link are seldom farther off: they stand where others see them. */

@@ -5,7 +5,7 @@
 // Invariant: over any stretch of time the ways that were taken are together at most `BURST_METRES` plus
 // `SPEED_METRES_PER_SECOND` times that stretch. To put him back costs nothing, and gives nothing back.
 import { distanceMm, normalPlace } from '../../base/earth.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 
 /** The fastest a player may go for long: a sprint on foot. */
 export const SPEED_METRES_PER_SECOND = 12;

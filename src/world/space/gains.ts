@@ -3,8 +3,8 @@
 // `zone-edges.ts` has one. Rules don't look around a new tile before that, or a creature would forget whom it hunts.
 // The world's map tells the other nodes later. Time is the primary's monotonic clock.
 import type { TileOwner } from '../../base/zone-tiles.ts';
-import type { Place } from '../../wire/calls.ts';
-import { OWNERS_MAX, type ZoneMessage } from '../../wire/zone-space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { OWNERS_MAX, type ZoneMessage } from '../../wire/zones/zone-space.ts';
 import { boxAt, widened } from './cells.ts';
 import { touches } from './tile-index.ts';
 

@@ -12,7 +12,7 @@ import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import {
   HEARTBEAT_MS,
   REGION_STRAY_MM,
@@ -20,8 +20,8 @@ import {
   TICK_AVATARS_MAX,
   writeAvatar,
   writeTickHead,
-} from '../../wire/motion.ts';
-import type { NearPlayer } from '../../wire/turns.ts';
+} from '../../wire/space/motion.ts';
+import type { NearPlayer } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
 
 /** A tick is turned in so many steps. */

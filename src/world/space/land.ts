@@ -6,7 +6,7 @@
 // Invariants: (1) the lines together are closed; then an odd number of crossings is land (even-odd rule,
 // Shimrat 1962), lakes and islands in them included; (2) integers only, so every machine agrees.
 import { invariant } from '../../base/errors.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { LON_HALF_TURN, LON_TURN, normalLon } from '../../base/earth.ts';
 
 /** Of 0.1 degree each: a question looks at 35 edges (at most 174), about 1.5 us; the index is 0.5 MB. */

@@ -2,7 +2,7 @@
 //
 // `services/space/overload.ts` feeds it. It counts samples and not time, so one long pause counts only once.
 // Invariant: the stage changes by one step at a time, so a primary recovers in the reverse order.
-import { type LoadStage, loadStages } from '../../wire/status.ts';
+import { type LoadStage, loadStages } from '../../wire/status/status.ts';
 
 /** From this share of a core on, a sample is hot. */
 export const HOT_LOAD = 0.85;

@@ -3,9 +3,9 @@
 // `scenes.ts` calls it. Players share frames, so a crowd costs a gateway little more than a few players.
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
-import { encodeThings, type NumberedThing, type ThingsShown } from '../../wire/things.ts';
+import { encodeThings, type NumberedThing, type ThingsShown } from '../../wire/space/things.ts';
 
 /** More rows than this take a link long enough that players notice. */
 export const MANY_THINGS = 400;

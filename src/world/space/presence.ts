@@ -17,8 +17,8 @@
 // A crash of either side at any point needs no case of its own: who does not answer is asked again, who
 // has forgotten him says so, and what nobody claims any more a region lets go (`residents.ts`).
 import { type Decision, done, rejected } from '../../base/errors.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { Entered } from '../../wire/position-calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { Entered } from '../../wire/space/position-calls.ts';
 import { Footing } from './footing.ts';
 
 /** An entry that is not answered is repeated after so long: messages between nodes may be lost. */

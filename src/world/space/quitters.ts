@@ -4,8 +4,8 @@
 // players don't, and `left` doesn't wait for them. Time is the primary's monotonic clock.
 // Invariant: rules see a quitter for `QUIT_MS` at most, and never once they see the player again.
 import { distanceMm, mayBeWithin, UNITS_PER_METRE } from '../../base/earth.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { NearPlayer } from '../../wire/turns.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { NearPlayer } from '../../wire/space/turns.ts';
 import { REGION_PLAYERS_MAX } from './region.ts';
 
 /** Rules see a player for this long after they have left. */

@@ -2,7 +2,7 @@
 //
 // Regions refuse what lies outside their own stretch; the crowd asks whom to connect to. A stretch holds
 // its western meridian and not its eastern one, so that a row of stretches leaves no place to two.
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { normalLon } from '../../base/earth.ts';
 import type { Cells } from './cells.ts';
 
@@ -27,10 +27,7 @@ export function overlaps(one: Meridians, other: Meridians): boolean {
 }
 
 /** The first of `regions` that holds the place; `undefined` when none does. */
-export function regionAt<Region extends Meridians>(
-  regions: readonly Region[],
-  place: Place,
-): Region | undefined {
+export function regionAt<Region extends Meridians>(regions: readonly Region[], place: Place): Region | undefined {
   return regions.find((region) => within(region, place.lon));
 }
 
@@ -46,13 +43,7 @@ export interface Neighbour extends Meridians {
  * answer for a cell never changes and is kept while the cell is occupied.
  * The numbers of those `others` that reach into a cell which is seen from this one.
  */
-export function lookersInto(
-  key: number,
-  cells: Cells,
-  others: readonly Neighbour[],
-): readonly number[] {
+export function lookersInto(key: number, cells: Cells, others: readonly Neighbour[]): readonly number[] {
   const seen = cells.around(key).map((near) => cells.meridians(near));
-  return others
-    .filter((other) => seen.some((stretch) => overlaps(stretch, other)))
-    .map(({ number }) => number);
+  return others.filter((other) => seen.some((stretch) => overlaps(stretch, other))).map(({ number }) => number);
 }

@@ -13,18 +13,18 @@ import { distanceMm, normalPlace } from '../../base/earth.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
-import type { Place } from '../../wire/calls.ts';
-import type { Entered } from '../../wire/position-calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { Entered } from '../../wire/space/position-calls.ts';
 import {
   type CorrectionReason,
   decodeServerMotion,
   FORGET_AFTER_MS,
   MOTION_PLAYER_MAX,
   type MotionUpdate,
-} from '../../wire/motion.ts';
-import type { InRegion } from '../../wire/space.ts';
-import { NEAR_MAX, type NearPlayer } from '../../wire/turns.ts';
-import type { Sighting } from '../../wire/zone-space.ts';
+} from '../../wire/space/motion.ts';
+import type { InRegion } from '../../wire/space/space.ts';
+import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
+import type { Sighting } from '../../wire/zones/zone-space.ts';
 import { widened } from './cells.ts';
 import { BURST_METRES, Footing, SPEED_METRES_PER_SECOND } from './footing.ts';
 import { Follower } from './follower.ts';

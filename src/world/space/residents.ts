@@ -12,9 +12,9 @@
 //  R3 a stay that was ended does not begin again, even if its beginning arrives after its end.
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import { playerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
-import { decodeUpdate, encodeCorrection } from '../../wire/motion.ts';
-import type { SpaceMessage, StayMark } from '../../wire/space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { decodeUpdate, encodeCorrection } from '../../wire/space/motion.ts';
+import type { SpaceMessage, StayMark } from '../../wire/space/space.ts';
 import { type Found, Region, REMEMBERED_MS } from './region.ts';
 import type { MapRegion } from './walking/map-region.ts';
 

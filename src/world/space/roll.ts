@@ -2,7 +2,7 @@
 //
 // `zone-edges.ts` has one, and fills it on the primary of the region's own log. All logs name their players regularly.
 // So a player who leaps into another zone is no newcomer there, and rules don't see them at once.
-import type { StayMark } from '../../wire/space.ts';
+import type { StayMark } from '../../wire/space/space.ts';
 import { REMEMBERED_MS } from './region.ts';
 import { UNNAMED_MS_MAX } from './residents.ts';
 

@@ -9,8 +9,8 @@
 // 3. A thing is shown once and keeps its number, whichever logs of its region show it.
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
-import { CellParts } from '../../wire/cell-parts.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { CellParts } from '../../wire/space/cell-parts.ts';
 import { placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
 import {
   type CellNews,
@@ -21,7 +21,7 @@ import {
   type ThingsShown,
   WATCHED_CELLS_MAX,
   type WatchedCell,
-} from '../../wire/things.ts';
+} from '../../wire/space/things.ts';
 import { type Box, Cells, widened } from './cells.ts';
 import { MANY_THINGS, nearestFrames, type SceneFrames } from './nearest-frames.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';

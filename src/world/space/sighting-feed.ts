@@ -3,9 +3,9 @@
 // `zone-edges.ts` has one. Each step is shown once, and each player at least once a second, because messages may be lost.
 // Invariant: a player is shown to every log that owns a place within `metres` of them.
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
-import { HEARTBEAT_MS } from '../../wire/motion.ts';
-import { NAMED_MAX, type Sighting, type ZoneMessageOf } from '../../wire/zone-space.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { HEARTBEAT_MS } from '../../wire/space/motion.ts';
+import { NAMED_MAX, type Sighting, type ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { Cells, widened } from './cells.ts';
 import type { TileIndex } from './tile-index.ts';
 

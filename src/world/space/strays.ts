@@ -3,7 +3,7 @@
 // `zone-edges.ts` has one. A log keeps a player for some steps beyond its edge, so that a walk along the edge causes no
 // hand-overs. Time is the primary's monotonic clock.
 import type { PlayerId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { boxAt, widened } from './cells.ts';
 import type { TileIndex } from './tile-index.ts';
 

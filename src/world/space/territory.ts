@@ -4,7 +4,7 @@
 // logs that this node leads, and from other nodes.
 // Invariant: all news say that a log has opened a tile. So no player is handed to a log before the tile's rows are there.
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Box } from './cells.ts';
 import { type Neighbour, regionAt } from './region-map.ts';
 import { TileIndex } from './tile-index.ts';

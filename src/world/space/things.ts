@@ -6,9 +6,9 @@
 // 2. Changes name the version that they follow, so that a gateway notices a message that was lost.
 // 3. Every row with a place is shown. Only the size of the log's state limits their number.
 import type { NodeId } from '../../base/id.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, spotFrom } from '../../wire/spot.ts';
-import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/things.ts';
+import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/space/things.ts';
 import { Cells } from './cells.ts';
 
 /** Gateways name the cells that they look at each second: after so long without it they look away. */

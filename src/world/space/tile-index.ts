@@ -13,7 +13,7 @@ import {
   type TileOwners,
   type ZoneTile,
 } from '../../base/zone-tiles.ts';
-import type { Place } from '../../wire/calls.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Box } from './cells.ts';
 
 /** The owners of this many of the smallest tiles are remembered. Then all are forgotten. */

@@ -1,7 +1,7 @@
 // What a feature gets from its tables: everything of `Feature` but its calls and their rules.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { type Loading, savedTogether, type Slices } from '../../base/slices.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import type { Feature, NeededStates } from '../feature.ts';
 import type { SingleRow } from './single-row.ts';
 import { Table } from './table.ts';

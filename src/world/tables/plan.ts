@@ -1,5 +1,5 @@
 // The plan of a table: its columns, key and indexes, said once. Everything else follows from it.
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import type { RowRank } from '../../wire/personal.ts';
 import type { PersonalMarks } from '../../wire/personal-marks.ts';
 import type { Infer, Schema } from '../../wire/schema.ts';

@@ -9,7 +9,7 @@ import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError } from '../../base/errors.ts';
 import { flatCopy } from '../../base/flat-copy.ts';
 import { atOnce, type Loading, type Slices } from '../../base/slices.ts';
-import type { Fact } from '../../wire/audit-log.ts';
+import type { Fact } from '../../wire/staff/audit-log.ts';
 import { areSameRows, type ChangedColumn, changedColumns, changedRow, columnFaults } from './changed-columns.ts';
 import { type Column, deepFrozen } from './row-form.ts';
 import { ComingIndexes, type RowSlots } from './coming-indexes.ts';

@@ -8,9 +8,9 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { readSession } from '../../protocols/session-table.ts';
 import { OUTSTANDING_MAX, type SessionMachine, type SessionRefusal, WIDE_LIMITS } from '../../protocols/sessions.ts';
-import { type CommandEnvelope, decodeReply, encodeReply, SERVICE_SESSIONS } from '../../wire/command.ts';
+import { type CommandEnvelope, decodeReply, encodeReply, SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import { isTextOfJson, layoutOf, type Schema } from '../../wire/schema.ts';
-import type { KeptAnswer, KeptSession, LetterBody } from '../../wire/zone-letters.ts';
+import type { KeptAnswer, KeptSession, LetterBody } from '../../wire/zones/zone-letters.ts';
 import { describedVersion } from '../feature-versions.ts';
 import { refusal } from '../replies.ts';
 import { post } from './letters.ts';

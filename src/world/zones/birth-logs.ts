@@ -2,8 +2,8 @@
 //
 // A row's ID names the log that made it. That log has the row, or a pointer that leads to it, or else the row is gone.
 // A log remembers which rows of other logs have ended here. So a call that follows a pointer to such a row ends too.
-import { logOfId } from '../../wire/journeys.ts';
-import { LOG_NUMBER_MAX } from '../../wire/world-map.ts';
+import { logOfId } from '../../wire/economy/journeys.ts';
+import { LOG_NUMBER_MAX } from '../../wire/topology/topology-calls.ts';
 import type { Zone } from './zone.ts';
 
 /** Other logs check their pointers three times meanwhile. */

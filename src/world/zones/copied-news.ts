@@ -3,7 +3,7 @@
 // Zones tell only the region's own log, which passes the news on. Players' slots take the same way, and so do stray rows.
 // Invariant: a log hears of a row before it gets a player or a row that refers to it.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
-import type { LetterBody } from '../../wire/zone-letters.ts';
+import type { LetterBody } from '../../wire/zones/zone-letters.ts';
 import { isRevised } from '../revision.ts';
 import { post } from './letters.ts';
 import type { Zone } from './zone.ts';

@@ -3,7 +3,7 @@
 // 1. A claim may move a player only if no older claim names them. So the oldest claim never waits for another, and no
 //    two logs can deadlock or starve each other.
 // 2. A claim is granted once each of its players is here or already with the claimant.
-import type { PlayerSlot } from '../../wire/zone-letters.ts';
+import type { PlayerSlot } from '../../wire/zones/zone-letters.ts';
 import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from './moving-rows.ts';

@@ -2,8 +2,8 @@
 //
 // `zone-log.ts` calls it after the entry's command, and before features report what players see.
 // A letter is read whole or not at all. One that throws stays, holds back later letters of its sender, and is tried again.
-import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zone-letters.ts';
-import { ZONES } from '../../wire/zones.ts';
+import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zones/zone-letters.ts';
+import { ZONES } from '../../wire/zones/zones.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
 import { expireEnded } from './birth-logs.ts';
 import { takeNews } from './copied-news.ts';

@@ -4,14 +4,14 @@
 // 2. Sending never fails. Pieces for which the outbox has no room wait in the backlog.
 // 3. Taking a piece only stores it, so it can't fail, and no piece ends among the skipped events.
 import { joined } from '../../base/bytes.ts';
-import { encodeEvent } from '../../wire/events.ts';
+import { encodeEvent } from '../../wire/events/events.ts';
 import {
   encodeLetter,
   type LetterBody,
   type LetterKind,
   letterPiece,
   PIECE_BYTES_MAX,
-} from '../../wire/zone-letters.ts';
+} from '../../wire/zones/zone-letters.ts';
 import type { EventContext } from '../feature.ts';
 import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
 import { peerIn, type ZoneState } from './zone-state.ts';

@@ -2,8 +2,8 @@
 //
 // A log that forgets a move has rows that another log has too, or loses rows that no other log keeps. So `restore` and
 // `promote --accept-loss` ask here before they change anything.
-import type { LetterCounts } from '../../wire/status.ts';
-import { isLetterPiece } from '../../wire/zone-letters.ts';
+import type { LetterCounts } from '../../wire/status/status.ts';
+import { isLetterPiece } from '../../wire/zones/zone-letters.ts';
 import { EVENTS, type EventState } from '../events.ts';
 import type { Part } from '../parts.ts';
 import { zoneStateIn } from './zoned-rule-changes.ts';

@@ -5,8 +5,8 @@
 //    while any of their rows are kept.
 // 3. A row of newer code is kept until this log has that code. Converting it back would lose its new columns.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { MovingRow, PlayerSlot } from '../../wire/zone-letters.ts';
-import { ZONES } from '../../wire/zones.ts';
+import type { MovingRow, PlayerSlot } from '../../wire/zones/zone-letters.ts';
+import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature } from '../feature.ts';
 import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';

@@ -5,7 +5,7 @@
 // 1. A claim names all players that a rule needs, also those who are here. They are granted together.
 // 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
 // 3. A slot travels in one letter. If it's large, it leaves and enters the tables in several entries.
-import type { LetterBody, PlayerSlot } from '../../wire/zone-letters.ts';
+import type { LetterBody, PlayerSlot } from '../../wire/zones/zone-letters.ts';
 import { putSessions, takeSessions } from './answers.ts';
 import { post } from './letters.ts';
 import { putOrKeep, SENT_ROWS_PER_ENTRY_MAX, setAside, takeRows } from './moving-rows.ts';

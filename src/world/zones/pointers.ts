@@ -3,7 +3,7 @@
 // 1. A pointer is written in the entry that sends its row. It stays while that row exists anywhere.
 // 2. A row that comes back deletes its pointer, and those of the rows that belonged to it. So pointers form no circle.
 // The log asks now and then whether a row still exists. That bounds the pointers by the rows.
-import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
+import type { LetterBody, MovingRow } from '../../wire/zones/zone-letters.ts';
 import { hasId, noteEnded } from './birth-logs.ts';
 import { post } from './letters.ts';
 import { firstDueMs, type Pointer } from './zone-state.ts';

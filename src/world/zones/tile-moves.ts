@@ -6,7 +6,7 @@
 // 3. Only its own seals and openings change which tiles a log serves.
 import { type Decision, done, InvalidInputError, rejected } from '../../base/errors.ts';
 import { isInside, quartersOf, type TileOwner, type TileOwners, type ZoneTile } from '../../base/zone-tiles.ts';
-import type { LetterBody, MovingRow } from '../../wire/zone-letters.ts';
+import type { LetterBody, MovingRow } from '../../wire/zones/zone-letters.ts';
 import { afterOpening, beforeSeal } from './copied-news.ts';
 import { isBehind, post } from './letters.ts';
 import { putPlaced, takeRows } from './moving-rows.ts';

@@ -4,9 +4,9 @@
 // 2. An event follows its thing behind the letter that carries that thing, so it never arrives first.
 // 3. An event doesn't overtake an older one that waits for one of its players.
 import { InvalidInputError } from '../../base/errors.ts';
-import { openEvent } from '../../wire/events.ts';
-import { SKIPPED_EVENTS_MAX } from '../../wire/skipped-events.ts';
-import type { MovingEvent } from '../../wire/zone-letters.ts';
+import { openEvent } from '../../wire/events/events.ts';
+import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
+import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
 import { EVENTS, type EventsFeature } from '../events.ts';
 import { ANSWERED_EVENTS_MAX } from '../outboxes.ts';
 import type { Part } from '../parts.ts';

@@ -2,7 +2,7 @@
 //
 // `group-machine.ts` attaches one holder to its surroundings, and fills it while the log has `$zones`.
 import type { TileOwners } from '../../base/zone-tiles.ts';
-import type { QueryEnvelope } from '../../wire/command.ts';
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { Surroundings } from '../feature.ts';
 import type { ZoneGuard, ZoneLink } from './zoning.ts';
 

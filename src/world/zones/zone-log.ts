@@ -4,10 +4,10 @@
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
-import type { CommandEnvelope, QueryEnvelope } from '../../wire/command.ts';
+import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
 import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
-import { PREVIEW } from '../../wire/preview.ts';
-import { ZONES } from '../../wire/zones.ts';
+import { PREVIEW } from '../../wire/calls/preview.ts';
+import { ZONES } from '../../wire/zones/zones.ts';
 import { type FeatureRegistry, versionOfFeature } from '../feature-versions.ts';
 import type { Command, Feature, Surroundings } from '../feature.ts';
 import type { Parts } from '../parts.ts';

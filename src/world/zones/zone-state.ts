@@ -10,9 +10,9 @@ import {
   movingRows,
   sessionFields,
   outdatedVersions,
-} from '../../wire/zone-letters.ts';
+} from '../../wire/zones/zone-letters.ts';
 import { boolean, list, nullable } from '../../wire/schema.ts';
-import { tileOwner } from '../../wire/zones.ts';
+import { tileOwner } from '../../wire/zones/zones.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { Fields, Plan, RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';

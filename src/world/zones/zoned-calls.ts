@@ -6,9 +6,9 @@
 // A call for a row that this log knows nothing of goes to the log that made the row: `birth-logs.ts`.
 // Invariant: a log sends a player's command after a thing that has left at most `BOUNCES_MAX` times. Then it refuses for good.
 import { rejected } from '../../base/errors.ts';
-import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS } from '../../wire/command.ts';
+import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import type { Schema } from '../../wire/schema.ts';
-import { ACROSS_ZONES, ELSEWHERE, UNDER_WAY } from '../../wire/zones.ts';
+import { ACROSS_ZONES, ELSEWHERE, UNDER_WAY } from '../../wire/zones/zones.ts';
 import { refusal } from '../replies.ts';
 import { askEarlier, hasEnded, remember, replyWithoutRunning, sessionOf } from './answers.ts';
 import { isPaused } from './letters.ts';

@@ -2,7 +2,7 @@
 //
 // Commands ask before they split a region. `$zones`, gateways and tables ask which features are zoned.
 // Invariant: the answer depends only on the features, so every node and every copy gets the same.
-import { REGION_VISITS } from '../../wire/region-visits.ts';
+import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import type { Feature } from '../feature.ts';
 import { PLOTS } from '../maps/terrain.ts';
 import { traitsOf } from '../stock-mark.ts';

@@ -5,8 +5,8 @@
 // 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its slot or name.
 import { TileOwners } from '../../base/zone-tiles.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';
-import type { OutdatedVersion } from '../../wire/zone-letters.ts';
-import { ZONES } from '../../wire/zones.ts';
+import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';
+import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
 import { type Part, type Parts, RulesRefused } from '../parts.ts';

@@ -1,10 +1,10 @@
 // The feature `$zones`, by which the logs of a region share its tiles and players: its state and its calls.
 //
-// It joins a region's log by `rules.join`, and a zone's log has it from its first entry. The calls are in `wire/zones.ts`.
+// It joins a region's log by `rules.join`, and a zone's log has it from its first entry. The calls are in `wire/zones/zones.ts`.
 // `zone-log.ts` does its work within other features' rules, and docs/internals/zones.md explains the protocol.
 import { done, invariant } from '../../base/errors.ts';
-import { letterPiece } from '../../wire/zone-letters.ts';
-import * as calls from '../../wire/zones.ts';
+import { letterPiece } from '../../wire/zones/zone-letters.ts';
+import * as calls from '../../wire/zones/zones.ts';
 import { command, type Feature, query, type QueryContext, taker } from '../feature.ts';
 import { isIdle } from '../idle-promise.ts';
 import { ofTables } from '../tables/of-tables.ts';

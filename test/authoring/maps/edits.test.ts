@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, type PlainGrid, t, table, takes, tilemaps, type TilemapsOptions, world } from 'bluemarble';
 import { Random } from '../../../src/base/random.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { REVISE } from '../../../src/world/revision.ts';
 import { ChangingLog } from '../../support/changing-log.ts';
 import { EU, StoredWorld } from '../../support/stored-world.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { feature, reject, t, takes, tilemaps, world } from 'bluemarble';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { AskedGroup } from '../../support/asked-group.ts';
 
 const [ANN, BOB] = [1, 2];

@@ -15,12 +15,12 @@ import {
   world,
 } from 'bluemarble';
 import { playerId } from '../../../src/base/id.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
-import { reportVisits } from '../../../src/wire/region-visits.ts';
+import { reportVisits } from '../../../src/wire/accounts/region-visits.ts';
 import type { Plots } from '../../../src/world/maps/plots.ts';
 import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
 import { MapRegion } from '../../../src/world/space/walking/map-region.ts';

@@ -10,7 +10,7 @@ import { type RemoteLogSources, LogsInFolder, openAuditLogs } from '../../../src
 import { follow, type Followed } from '../../../src/host/staff/undo/follow.ts';
 import type { World } from '../../../src/host/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { type AuditLine, encodeLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
+import { type AuditLine, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
 import { exploit } from '../../support/exploit.ts';
 

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
-import { openFolder } from '../../../src/adapters/node/disk.ts';
+import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';
 import { world } from '../../../src/index.ts';
 import { freight, stash } from '../../../src/presets/stock.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
-import type { HoldingsView } from '../../../src/wire/calls.ts';
+import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 

@@ -4,8 +4,8 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { loadKept } from '../../../src/adapters/node/kept-module.ts';
-import { systemEntropy as entropy } from '../../../src/adapters/node/secrets.ts';
+import { loadKept } from '../../../src/adapters/node/code/kept-module.ts';
+import { systemEntropy as entropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { API_LEVEL } from '../../../src/base/api-level.ts';
 import {
   commonLevel,

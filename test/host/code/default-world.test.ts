@@ -4,11 +4,11 @@ import { copyFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import demo from '../../../examples/demo.ts';
-import { systemEntropy } from '../../../src/adapters/node/secrets.ts';
+import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { defaultFileFor } from '../../../src/host/code/default-world.ts';
 import { type PlannedWorld, planUp, type UpWish } from '../../../src/host/up.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';
-import { stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { SETUP } from '../../../src/world/world-setup.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 

@@ -4,7 +4,7 @@ import type { ByteReader } from '../../../src/base/bytes.ts';
 import { done } from '../../../src/base/errors.ts';
 import { Random } from '../../../src/base/random.ts';
 import { ChangeRefused, type LogTrial, tryLog } from '../../../src/host/code/log-trial.ts';
-import { encodeCommand } from '../../../src/wire/command.ts';
+import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, type Schema, text } from '../../../src/wire/schema.ts';
 import { versionOfFeature } from '../../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../../src/world/feature.ts';

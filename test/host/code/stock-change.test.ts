@@ -11,7 +11,7 @@ import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/h
 import { proveKept, readWorldFile, type WorldFile } from '../../../src/host/code/world-file.ts';
 import { findWorld, publishWorld } from '../../../src/host/world-folder.ts';
 import { feature, t as type, table, world } from '../../../src/index.ts';
-import { listableFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { listableFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';

@@ -4,7 +4,7 @@ import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { planChange, type FormerWorld, type NamedFeatures } from '../../../src/host/code/world-change.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { describedVersion } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { names } from '../../../src/system/names.ts';

@@ -6,7 +6,7 @@ import { parsePartition } from '../../../src/host/faults/partition.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { placesOf, wanDelays } from '../../../src/host/faults/wan.ts';
-import type { LinkFaults } from '../../../src/wire/link-faults.ts';
+import type { LinkFaults } from '../../../src/wire/peers/link-faults.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
 const SILENT = { ...HEALTHY, cut: 'silent' } as const;

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync } from 'node:fs';
 import test from 'node:test';
-import { openFolder } from '../../../src/adapters/node/disk.ts';
+import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { holderNames } from '../../../src/host/hangs/finished-entries.ts';
 import { MachineSkips, type SkipStep, type SkipStepAnswer } from '../../../src/host/hangs/machine-skips.ts';
 import { NodeSkips } from '../../../src/host/hangs/node-skips.ts';
 import { type HangingWorld, skipRule } from '../../../src/host/hangs/skipping.ts';
 import { COPIES_FOLDER } from '../../../src/runtime/copy-journal.ts';
 import { writeRestored } from '../../../src/runtime/copy-restore.ts';
-import type { Hang } from '../../../src/wire/hangs.ts';
+import type { Hang } from '../../../src/wire/status/hangs.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 import { storedSkips } from '../../../src/host/hangs/stored-skips.ts';

@@ -1,7 +1,7 @@
 // A machine that learns from others which nodes were replaced, while it runs.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { ControlAnswer } from '../../../src/adapters/node/control.ts';
+import type { ControlAnswer } from '../../../src/adapters/node/processes/control.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { Machines } from '../../../src/host/machines/machines.ts';

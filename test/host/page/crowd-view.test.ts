@@ -4,7 +4,7 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { CrowdMap } from '../../../src/dashboard/crowd-map.ts';
 import { CrowdView } from '../../../src/host/page/page-stream.ts';
-import { decodeCrowd, type Dot } from '../../../src/wire/watch.ts';
+import { decodeCrowd, type Dot } from '../../../src/wire/page/watch.ts';
 
 const dot = (player: number, region: number, east = 1_000 * player): Dot => {
   return { player, north: 40_000, east, region, walks: false };

@@ -6,9 +6,18 @@ import { CrowdView } from '../../../src/host/page/page-stream.ts';
 import { Happenings } from '../../../src/host/page/happenings.ts';
 import { PageStream, type Question } from '../../../src/host/page/page-stream.ts';
 import type { PlayerLink } from '../../../src/runtime/ports.ts';
-import type { FromWorld, WorldFacts } from '../../../src/wire/watch.ts';
+import type { FromWorld, WorldFacts } from '../../../src/wire/page/watch.ts';
 
-const facts: WorldFacts = { kind: 'world', build: 'b', world: 'w', regions: [], nodes: [], features: [], calls: [], engines: {} };
+const facts: WorldFacts = {
+  kind: 'world',
+  build: 'b',
+  world: 'w',
+  regions: [],
+  nodes: [],
+  features: [],
+  calls: [],
+  engines: {},
+};
 
 class Link implements PlayerLink {
   readonly number = 1;
@@ -48,11 +57,17 @@ test('a page is told the facts once, then a numbered look a second with what hap
   page.said('{"seen":1}');
   happenings.add('back', 'eu is ready', 6);
   look();
-  assert.deepEqual(link.texts.map(({ kind }) => kind), ['world', 'look', 'look']);
+  assert.deepEqual(
+    link.texts.map(({ kind }) => kind),
+    ['world', 'look', 'look'],
+  );
   const [, first, second] = link.texts;
   assert.ok(first?.kind === 'look' && second?.kind === 'look');
   assert.deepEqual([first.number, second.number], [1, 2]);
-  assert.deepEqual([...first.happenings, ...second.happenings].map(({ text }) => text), ['eu is killed', 'eu is ready']);
+  assert.deepEqual(
+    [...first.happenings, ...second.happenings].map(({ text }) => text),
+    ['eu is killed', 'eu is ready'],
+  );
 });
 
 test('a page that has not seen two looks is sent nothing until it has, and then misses nothing that lasts', () => {
@@ -70,7 +85,10 @@ test('a page that has not seen two looks is sent nothing until it has, and then 
   look();
   const last = link.texts.at(-1);
   assert.ok(last?.kind === 'look');
-  assert.deepEqual(last.happenings.map(({ text }) => text), ['links are cut']);
+  assert.deepEqual(
+    last.happenings.map(({ text }) => text),
+    ['links are cut'],
+  );
   assert.equal(link.binaries.at(-1)?.length, 2 + 9);
 });
 
@@ -99,10 +117,25 @@ test('one question of a page is answered at a time', async () => {
   look();
   page.said('{"who":[7,8]}');
   page.said('{"find":"ada"}');
-  assert.deepEqual(asked.map(({ question }) => question), [{ who: [7, 8] }]);
-  asked[0]?.answer({ kind: 'named', names: [[7, 'Ada'], [8, null]] });
+  assert.deepEqual(
+    asked.map(({ question }) => question),
+    [{ who: [7, 8] }],
+  );
+  asked[0]?.answer({
+    kind: 'named',
+    names: [
+      [7, 'Ada'],
+      [8, null],
+    ],
+  });
   await setImmediate();
-  assert.deepEqual(link.texts.at(-1), { kind: 'named', names: [[7, 'Ada'], [8, null]] });
+  assert.deepEqual(link.texts.at(-1), {
+    kind: 'named',
+    names: [
+      [7, 'Ada'],
+      [8, null],
+    ],
+  });
   page.said('{"find":"ada"}');
   assert.deepEqual(asked.at(-1)?.question, { find: 'ada' });
 });

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { standingsOf } from '../../../src/host/page/page-facts.ts';
-import type { CopyStatus, NodeStatus } from '../../../src/wire/status.ts';
-import type { FeatureFacts } from '../../../src/wire/watch.ts';
+import type { CopyStatus, NodeStatus } from '../../../src/wire/status/status.ts';
+import type { FeatureFacts } from '../../../src/wire/page/watch.ts';
 import { founded, sampleOf, topology } from '../../support/world-views.ts';
 
 const features: readonly FeatureFacts[] = [
@@ -17,8 +17,24 @@ const led = { economy: { leader: 1, term: 1 }, guild: { leader: 3, term: 1 } };
 const idOf = (name: string) => topology.nodes.find((node) => node.name === name)?.id ?? 0;
 
 function serving(region: string): CopyStatus {
-  const places = { last: 9, durable: 9, committed: 9, applied: 9, checkpoint: 0, waiting: 0, stateHash: 0, hashedSequence: 0 };
-  const role = { role: 'primary', epoch: 1, primary: undefined, isServing: true, isDeserted: false, isHealthy: true } as const;
+  const places = {
+    last: 9,
+    durable: 9,
+    committed: 9,
+    applied: 9,
+    checkpoint: 0,
+    waiting: 0,
+    stateHash: 0,
+    hashedSequence: 0,
+  };
+  const role = {
+    role: 'primary',
+    epoch: 1,
+    primary: undefined,
+    isServing: true,
+    isDeserted: false,
+    isHealthy: true,
+  } as const;
   return { region, ...role, ...places, copies: [], lostTails: [] };
 }
 

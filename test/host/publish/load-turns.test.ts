@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { forecastLoad, type LoadTurn, nextTurn } from '../../../src/host/publish/load-turns.ts';
-import type { NodeCondition, WorldView } from '../../../src/wire/world-view.ts';
+import type { NodeCondition, WorldView } from '../../../src/wire/status/world-view.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 
 const topology = smallTopology({ basePort: 7_400, gateways: 1 });

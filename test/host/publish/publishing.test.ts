@@ -15,7 +15,7 @@ import { findWorld, publishWorld, type World } from '../../../src/host/world-fol
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import { studioFolder } from '../../support/studio-folder.ts';
 
 const RULES = (reply: string, more = ''): string => `

@@ -14,7 +14,7 @@ import {
 import type { WorldView } from '../../../src/host/status/view.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import type { NodeStatus } from '../../../src/wire/status.ts';
+import type { NodeStatus } from '../../../src/wire/status/status.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 import { skippingClock } from '../../support/skipping-clock.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { NodeProcess } from '../../../src/host/node-process.ts';
-import type { PlacedView } from '../../../src/wire/world-view.ts';
+import type { PlacedView } from '../../../src/wire/status/world-view.ts';
 import { lonePrimaries } from '../../../src/host/status/lone-primaries.ts';
 import { promoteCopy, type Promotion } from '../../../src/host/repair/promoting.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';

@@ -4,7 +4,7 @@ import { appendFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
+import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { textOf, withStaff } from '../../../src/host/staff/audit.ts';
 import {
   type GroupAuditLine,
@@ -15,10 +15,10 @@ import {
 } from '../../../src/host/audit/audit-lines.ts';
 import { StaffHistory } from '../../../src/host/audit/staff-history.ts';
 import { LOT_MS_MIN, type Lot } from '../../../src/stock/auctions.ts';
-import { decodeLines, encodeLine } from '../../../src/wire/audit-log.ts';
-import type { HoldingsView } from '../../../src/wire/calls.ts';
-import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS } from '../../../src/wire/command.ts';
-import type { StepToDo } from '../../../src/wire/saga-calls.ts';
+import { decodeLines, encodeLine } from '../../../src/wire/staff/audit-log.ts';
+import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
+import { decodeReply, encodeCommand, SERVICE_SESSION_END_MS } from '../../../src/wire/calls/command.ts';
+import type { StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { systemClock } from '../../../src/adapters/node/clock.ts';
-import { loadOrCreateWorldKey } from '../../../src/adapters/node/world-key.ts';
+import { loadOrCreateWorldKey } from '../../../src/adapters/node/keys/world-key.ts';
 import { callAsOperator } from '../../../src/host/staff/calls.ts';
 import { KEY_FILE } from '../../../src/host/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import type { StaffAnswer } from '../../../src/wire/outside-call.ts';
+import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
 
 /** So that nobody tries for longer than once. */
 const HASTY = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 1e6 };

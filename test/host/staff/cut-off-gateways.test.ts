@@ -7,7 +7,7 @@ import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
-import { closings } from '../../../src/wire/player.ts';
+import { closings } from '../../../src/wire/clients/player.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { findSaga, idOf, type SagaSources, sagasIn, stuckSagas } from '../../../src/host/status/audits.ts';
-import type { SagaState, SagaStory, SagaView } from '../../../src/wire/saga-calls.ts';
-import type { GroupAudit } from '../../../src/wire/status.ts';
+import type { SagaState, SagaStory, SagaView } from '../../../src/wire/calls/saga-calls.ts';
+import type { GroupAudit } from '../../../src/wire/status/status.ts';
 
 function view(saga: number, state: SagaState, startedAtMs: number): SagaView {
   return { saga, name: 'buy', version: 1, player: 7, state, reason: '', startedAtMs, steps: [] };

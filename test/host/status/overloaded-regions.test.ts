@@ -3,8 +3,8 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { renderScreen } from '../../../src/host/status/screen.ts';
 import { viewOf, type WorldView } from '../../../src/host/status/view.ts';
-import type { SpaceStatus } from '../../../src/wire/status.ts';
-import { problemsOf } from '../../../src/wire/troubles.ts';
+import type { SpaceStatus } from '../../../src/wire/status/status.ts';
+import { problemsOf } from '../../../src/wire/status/troubles.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
 const HOT = { players: 9_000, load: 0.97, stage: 'newcomers-wait', waiting: 12 } as const;

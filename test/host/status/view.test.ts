@@ -5,7 +5,7 @@ import { storeLines } from '../../../src/host/status/region-lines.ts';
 import { storeView, viewOf } from '../../../src/host/status/view.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import type { NodeStatus, StoreStatus } from '../../../src/wire/status.ts';
+import type { NodeStatus, StoreStatus } from '../../../src/wire/status/status.ts';
 
 const groups = {
   auth: { leader: 1, term: 3 },

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { waitingGifts } from '../../../src/host/status/waiting-gifts.ts';
-import type { GroupAudit } from '../../../src/wire/status.ts';
+import type { GroupAudit } from '../../../src/wire/status/status.ts';
 
 const gift = {
   gift: 7,

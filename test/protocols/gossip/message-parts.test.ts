@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { MessageParts } from '../../../src/protocols/gossip/codec.ts';
-import { FRAME_BYTES_MAX } from '../../../src/wire/frame.ts';
+import { FRAME_BYTES_MAX } from '../../../src/wire/peers/frame.ts';
 
 const [EU, ASIA] = [nodeId(8), nodeId(9)];
 const message = (length: number): Uint8Array => Uint8Array.from({ length }, (_, i) => (i * 7) % 251);
@@ -28,7 +28,12 @@ test('a message of which a part was lost is lost, and the next one arrives', () 
     const heard = from.split(whole).map((part, i) => (i === lost ? undefined : to.join(EU, part)));
     assert.ok(heard.every((each) => each === undefined));
     // Another node's parts come between.
-    assert.ok(from.split(whole).flatMap((part) => [to.join(EU, part), to.join(ASIA, part)]).filter(Boolean).length === 2);
+    assert.ok(
+      from
+        .split(whole)
+        .flatMap((part) => [to.join(EU, part), to.join(ASIA, part)])
+        .filter(Boolean).length === 2,
+    );
   }
 });
 

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { LINE_CALLS_MAX } from '../../../src/runtime/waiting-line.ts';
 import type { RouteAnswer } from '../../../src/services/calls/route.ts';
-import { encodePeerMessage, overloaded } from '../../../src/wire/peer.ts';
+import { encodePeerMessage, overloaded } from '../../../src/wire/peers/peer.ts';
 import { answeredBy, GATEWAY, GROUP, RouteWorld } from '../../support/route-world.ts';
 import { commandOf } from '../../support/sent-commands.ts';
 

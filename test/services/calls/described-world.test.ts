@@ -5,7 +5,7 @@ import { describedWorld } from '../../../src/services/calls/described-world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { feature, push, reject, t, table, takes, world } from '../../../src/index.ts';
-import { stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 
 const shop = feature('linearizable', {

@@ -4,11 +4,11 @@ import test from 'node:test';
 import type { OperatedGroup } from '../../../src/runtime/group.ts';
 import { operate } from '../../../src/services/calls/operation.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { decodeCommand } from '../../../src/wire/command.ts';
-import { SHARDS } from '../../../src/wire/journeys.ts';
-import type { GroupAnswer } from '../../../src/wire/peer.ts';
+import { decodeCommand } from '../../../src/wire/calls/command.ts';
+import { SHARDS } from '../../../src/wire/economy/journeys.ts';
+import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
-import { MOVED_AT_ONCE, movePlayers } from '../../../src/wire/shard-calls.ts';
+import { MOVED_AT_ONCE, movePlayers } from '../../../src/wire/economy/shard-calls.ts';
 import { IDLE_GROUP } from '../../support/idle-group.ts';
 
 test('players move to another shard some at a time, also if the log that is asked moves meanwhile', () => {
@@ -33,7 +33,10 @@ test('players move to another shard some at a time, also if the log that is aske
   const topology = { ...seedTopology({ world: 'sharded' }), groups: shards };
   const groups = new Map([[2, groupAt('here')]]);
   const upTo = MOVED_AT_ONCE + 1;
-  operate({ kind: 'move-players', from: 1, upTo, shard: 'economy-9' }, { topology, groups, witness: { promote: () => assert.fail() } });
+  operate(
+    { kind: 'move-players', from: 1, upTo, shard: 'economy-9' },
+    { topology, groups, witness: { promote: () => assert.fail() } },
+  );
   groups.set(2, groupAt('there'));
   for (const place of [0, 1]) answers[place]?.({ kind: 'answered', reply: new Uint8Array() });
   assert.deepEqual(asked, [`1 to ${MOVED_AT_ONCE} into 9, here`, `${upTo} to ${upTo} into 9, there`]);

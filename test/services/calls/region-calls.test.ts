@@ -6,8 +6,8 @@ import type { PlaceAtOne } from '../../../src/base/acked-at-one.ts';
 import type { GroupCall } from '../../../src/services/calls/group-calls.ts';
 import { RegionCalls, SeenPlaces } from '../../../src/services/calls/region-calls.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import type { AckLevel, ReadBound } from '../../../src/wire/levels.ts';
-import type { PlayerFrame } from '../../../src/wire/player.ts';
+import type { AckLevel, ReadBound } from '../../../src/wire/calls/levels.ts';
+import type { PlayerFrame } from '../../../src/wire/clients/player.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 
 const { regions } = seedTopology({ world: 'calls' });
@@ -88,7 +88,10 @@ test('a call goes to the region that it names, else to where the player stands, 
   bench.stands = 'asia';
   bench.ask('command');
   bench.ask('command', { region: 'na-west' });
-  assert.deepEqual(bench.asked.map(({ log }) => log), [EU, ASIA, 101]);
+  assert.deepEqual(
+    bench.asked.map(({ log }) => log),
+    [EU, ASIA, 101],
+  );
   assert.equal(bench.ask('command', { region: 'atlantis' }), false);
   assert.equal(bench.asked.length, 3);
   assert.equal(bench.regional.hears(playerId(7)), ASIA);
@@ -98,7 +101,10 @@ test('a command is as safe as its feature declares, unless the player asks for a
   const bench = new Bench();
   bench.ask('command');
   bench.ask('command', { ack: 'one' });
-  assert.deepEqual(bench.asked.map(({ level }) => level), ['quorum', 'one']);
+  assert.deepEqual(
+    bench.asked.map(({ level }) => level),
+    ['quorum', 'one'],
+  );
 });
 
 test('who has seen nothing of a region is served by its primary, then by any copy that is as far', () => {
@@ -128,7 +134,12 @@ test('what a player did he reads, whether it was done or refused; what is uncert
 
 test('what a session has seen never goes back, and a new epoch counts for more than a high place', () => {
   const bench = new Bench();
-  for (const [order, epoch] of [[50, 2], [49, 2], [90, 1], [48, 3]] as const) {
+  for (const [order, epoch] of [
+    [50, 2],
+    [49, 2],
+    [90, 1],
+    [48, 3],
+  ] as const) {
     bench.ask('command');
     bench.answer(order, epoch);
   }
@@ -182,13 +193,20 @@ test('a place that a caller states is read at any copy that has it, once it is k
 
 test('a place that is not known to exist is asked of the primary, whatever it is', () => {
   const bench = new Bench();
-  for (const [epoch, order] of [[2, 60], [Number.MAX_SAFE_INTEGER, 1]] as const) {
+  for (const [epoch, order] of [
+    [2, 60],
+    [Number.MAX_SAFE_INTEGER, 1],
+  ] as const) {
     bench.ask('query', at(epoch, order));
     assert.deepEqual(bench.last.bound, { kind: 'primary' });
     assert.equal(bench.last.prefer, undefined);
   }
   proven(bench, 60, 2);
-  for (const [epoch, order] of [[2, 61], [1, 61], [3, 5]] as const) {
+  for (const [epoch, order] of [
+    [2, 61],
+    [1, 61],
+    [3, 5],
+  ] as const) {
     bench.ask('query', at(epoch, order));
     assert.deepEqual(bench.last.bound, { kind: 'primary' }, `${epoch}, ${order}`);
   }
@@ -218,7 +236,11 @@ test('what a session has seen is not undone by an older place that it states', (
   const bench = new Bench();
   bench.ask('command');
   bench.answer(70, 2);
-  for (const [epoch, order] of [[2, 60], [1, 900], [2, 70]] as const) {
+  for (const [epoch, order] of [
+    [2, 60],
+    [1, 900],
+    [2, 70],
+  ] as const) {
     bench.ask('query', at(epoch, order));
     assert.deepEqual(bench.last.bound, { kind: 'atLeast', epoch: 2, sequence: 70 });
   }

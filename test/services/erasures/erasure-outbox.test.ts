@@ -4,7 +4,7 @@ import test from 'node:test';
 import type { LedLog } from '../../../src/services/dispatcher.ts';
 import { ErasureOutbox } from '../../../src/services/erasures/erasure-outbox.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
-import { STORE } from '../../../src/wire/levels.ts';
+import { STORE } from '../../../src/wire/calls/levels.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { chat } from '../../../src/stock/chat.ts';
@@ -16,7 +16,7 @@ import { names } from '../../../src/system/names.ts';
 import { proofs, proofs1 } from '../../../src/system/proofs.ts';
 import { AskedCopies } from '../../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 
 const [AUTH, GUILD, EU] = [1, 3, 103];
 

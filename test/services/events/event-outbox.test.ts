@@ -3,8 +3,8 @@ import test from 'node:test';
 import type { Published } from '../../../src/runtime/ports.ts';
 import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
 import { EventOutbox, toLogs } from '../../../src/services/events/event-outbox.ts';
-import type { EventBatch } from '../../../src/wire/events.ts';
-import type { GroupAnswer } from '../../../src/wire/peer.ts';
+import type { EventBatch } from '../../../src/wire/events/events.ts';
+import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
 import type { AskedGroup } from '../../support/asked-group.ts';
 import { ASIA, EU, LinkedLogs } from '../../support/linked-logs.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
@@ -105,15 +105,17 @@ test('one batch is under way to a destination; what comes meanwhile follows in i
   bench.say();
   bench.say();
   bench.clock.advance(60);
-  assert.deepEqual(bench.forAsia.map(({ events }) => events.length), [1, 2]);
+  assert.deepEqual(
+    bench.forAsia.map(({ events }) => events.length),
+    [1, 2],
+  );
   assert.deepEqual(bench.heard(), ['1', '2', '3']);
 });
 
 test('a log that does not answer is asked more and more rarely, and holds up no other one', () => {
   const bench = new Bench();
   const { fate } = bench;
-  bench.fate = (batch) =>
-    batch.to === ASIA ? { kind: 'unknown' } : { kind: 'taken', upTo: Number.MAX_SAFE_INTEGER };
+  bench.fate = (batch) => (batch.to === ASIA ? { kind: 'unknown' } : { kind: 'taken', upTo: Number.MAX_SAFE_INTEGER });
   bench.say();
   bench.clock.advance(1_000);
   const first = bench.forAsia.length;
@@ -121,7 +123,10 @@ test('a log that does not answer is asked more and more rarely, and holds up no 
   const before = bench.forAsia.length;
   bench.clock.advance(10_000);
   const later = bench.forAsia.length - before;
-  assert.ok(first >= 5 && later >= 9 && later <= 10, `${first} times in the first second, ${later} times in the last ten`);
+  assert.ok(
+    first >= 5 && later >= 9 && later <= 10,
+    `${first} times in the first second, ${later} times in the last ten`,
+  );
   assert.equal(bench.published.filter(({ to }) => to !== ASIA).length, 2);
   bench.fate = fate;
   bench.clock.advance(1_100);

@@ -8,7 +8,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { logFeaturesOf } from '../../../src/services/topology/topology.ts';
 import type { Columns } from '../../../src/wire/columns.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { done } from '../../../src/base/errors.ts';
 import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
 import { EventOutbox, PeerEvents, toLogs } from '../../../src/services/events/event-outbox.ts';
-import type { EventShape } from '../../../src/wire/events.ts';
+import type { EventShape } from '../../../src/wire/events/events.ts';
 import { integer, nothing, object } from '../../../src/wire/schema.ts';
 import { command, type Feature, query, taker } from '../../../src/world/feature.ts';
 import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
@@ -54,13 +54,14 @@ const quiz: Feature<{ asked: number; answered: number }> = {
   },
 };
 
-for (const [size, title] of [[2, 'two logs'], [3, 'three logs in a circle']] as const) {
+for (const [size, title] of [
+  [2, 'two logs'],
+  [3, 'three logs in a circle'],
+] as const) {
   test(`${title} that have filled all ways to each other go on, and every question is answered`, () => {
     const clock = new VirtualClock();
     const numbers = Array.from({ length: size }, (_, place) => place + 1);
-    const logs = new Map(
-      numbers.map((number) => [number, new AskedGroup([quiz], { ...NOWHERE, number })]),
-    );
+    const logs = new Map(numbers.map((number) => [number, new AskedGroup([quiz], { ...NOWHERE, number })]));
     for (const [number, log] of logs) {
       for (const to of numbers) if (to !== number) log.ask(1, 'quiz.askAll', { to });
     }
@@ -71,12 +72,14 @@ for (const [size, title] of [[2, 'two logs'], [3, 'three logs in a circle']] as 
         clock.wakeAt(clock.monotonicMs() + 1, () => notify({ kind: 'answered', reply }));
       },
     });
-    const outboxes = [...logs].map(([number, log]): LedLog => ({
-      number,
-      leadership: () => ({ term: 1, committed: log.index }),
-      read: (request) => log.machine.query(request, log.index, log.timeMs),
-      propose: (trim, notify) => notify({ kind: 'answered', reply: log.apply(trim) }),
-    })).map((log) => new EventOutbox(log, toLogs(events)));
+    const outboxes = [...logs]
+      .map(([number, log]): LedLog => ({
+        number,
+        leadership: () => ({ term: 1, committed: log.index }),
+        read: (request) => log.machine.query(request, log.index, log.timeMs),
+        propose: (trim, notify) => notify({ kind: 'answered', reply: log.apply(trim) }),
+      }))
+      .map((log) => new EventOutbox(log, toLogs(events)));
     const dispatcher = new Dispatcher(clock, outboxes);
     dispatcher.start();
     clock.advance(60_000);

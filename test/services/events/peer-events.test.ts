@@ -5,7 +5,7 @@ import { GroupRequestServer } from '../../../src/services/group-request-server.t
 import { BatchedSender } from '../../../src/services/calls/batched-sender.ts';
 import { PeerEvents } from '../../../src/services/events/event-outbox.ts';
 import { Route } from '../../../src/services/calls/route.ts';
-import { decodePeerMessage } from '../../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { type EventsBench, testEventsContract } from '../../support/events-contract.ts';
 import { MemoryNetwork } from '../../support/memory-peers.ts';
 import { SoloGroup } from '../../support/tiny-world.ts';
@@ -24,9 +24,7 @@ testEventsContract('events over peers', (logs) => {
     members: [nodeId(number)],
     features: [],
   }));
-  const solos = new Map(
-    [...logs].map(([number, machine]) => [number, serve(network, clock, number, machine)]),
-  );
+  const solos = new Map([...logs].map(([number, machine]) => [number, serve(network, clock, number, machine)]));
   const peers = network.join(SENDER);
   const route = new Route({ clock, peers, sender: new BatchedSender(clock, peers), groups, firstNumber: 1 });
   peers.listen({

@@ -1,7 +1,7 @@
 // How a link becomes a player's link: registering, logging in and resuming, at the gateway of a tiny world.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decodeCommand, encodeReply } from '../../../src/wire/command.ts';
+import { decodeCommand, encodeReply } from '../../../src/wire/calls/command.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 
 const NONCE = 'sixteen or more characters';
@@ -27,7 +27,8 @@ test('a player logs in by password while the log still has the rules of an earli
   const world = new TinyWorld();
   await world.link().call('account.register', CREDENTIALS, NONCE);
   const reply = encodeReply({ kind: 'rejected', order: 2, reason: 'unknown-call' });
-  world.group('auth').conduct = (command) => (decodeCommand(command).call === 'proofs.open' ? { kind: 'answered', reply } : 'apply');
+  world.group('auth').conduct = (command) =>
+    decodeCommand(command).call === 'proofs.open' ? { kind: 'answered', reply } : 'apply';
   const loggedIn = await world.link().call('account.logIn', CREDENTIALS);
   assert.equal(loggedIn['kind'], 'done');
 });
@@ -80,7 +81,8 @@ test('five refused log-ins close the link', async () => {
 
 test('a link that waits in the line of log-ins stays open, as long as its player asks again', async () => {
   const world = new TinyWorld({ ...plainSecrets(), verifyPassword: () => new Promise(() => {}) });
-  for (let other = 0; other < 40; other++) world.link().send({ call: 'account.logIn', args: { ...CREDENTIALS, name: `bob${other}` } });
+  for (let other = 0; other < 40; other++)
+    world.link().send({ call: 'account.logIn', args: { ...CREDENTIALS, name: `bob${other}` } });
   const link = world.link();
   for (let time = 0; time < 2; time++) {
     const id = link.send({ call: 'account.logIn', args: CREDENTIALS });
@@ -101,10 +103,17 @@ test('a player with a token resumes at once, however many wait to log in, and th
   const { link } = await world.loggedIn('ada');
   const token = (link.frames[0]?.['outcome'] as { value: { token: string } }).value.token;
   isStormed = true;
-  for (let other = 0; other < 150; other++) world.link().send({ call: 'account.logIn', args: { ...CREDENTIALS, name: `bob${other}` } });
+  for (let other = 0; other < 150; other++)
+    world.link().send({ call: 'account.logIn', args: { ...CREDENTIALS, name: `bob${other}` } });
   await world.clock.live(1_100);
   assert.equal((await world.link().call('account.resume', { token }))['kind'], 'done');
-  assert.match(world.troubles.list().map(({ text }) => text).join(), /^134 players wait in line to log in/);
+  assert.match(
+    world.troubles
+      .list()
+      .map(({ text }) => text)
+      .join(),
+    /^134 players wait in line to log in/,
+  );
   assert.equal(world.node.gateway()?.logInsWaiting, 134);
   // Their calls are answered with a place, and nobody asks again.
   for (const ms of [6_000, 12_000, 2_000]) {
@@ -125,7 +134,9 @@ test('one who registers a name that is taken is told so without a hash', async (
   };
   const world = new TinyWorld({ ...secrets, hashPassword });
   await world.link().call('account.register', CREDENTIALS, NONCE);
-  const other = await world.link().call('account.register', { ...CREDENTIALS, password: 'another one' }, `${NONCE}, others`);
+  const other = await world
+    .link()
+    .call('account.register', { ...CREDENTIALS, password: 'another one' }, `${NONCE}, others`);
   assert.equal(other['reason'], 'name-taken');
   assert.deepEqual(hashed, [CREDENTIALS.password]);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import { DailyPlayers, TOGETHER_MS } from '../../../src/services/gateway/daily-players.ts';
-import { dayOf, type Reported } from '../../../src/wire/attendance-calls.ts';
+import { dayOf, type Reported } from '../../../src/wire/accounts/attendance-calls.ts';
 import { playersIn } from '../../../src/wire/player-sets.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -40,7 +40,10 @@ test('players who come within seconds are reported together, each once a day', (
   clock.advance(TOGETHER_MS);
   enter(8);
   clock.advance(TOGETHER_MS);
-  assert.deepEqual(reports, [[today, [7, 8]], [today, [9]]]);
+  assert.deepEqual(reports, [
+    [today, [7, 8]],
+    [today, [9]],
+  ]);
 });
 
 test('a player who stays past midnight is there on both days', () => {
@@ -49,7 +52,10 @@ test('a player who stays past midnight is there on both days', () => {
   clock.advance(TOGETHER_MS);
   here.delete(8);
   clock.advance(DAY_MS / 2 + 2 * TOGETHER_MS);
-  assert.deepEqual(reports, [[today, [7, 8]], [today + 1, [7]]]);
+  assert.deepEqual(reports, [
+    [today, [7, 8]],
+    [today + 1, [7]],
+  ]);
 });
 
 test('a report is repeated until the log has it, and nothing is reported where no log keeps it', () => {

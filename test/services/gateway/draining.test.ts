@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import { closings } from '../../../src/wire/player.ts';
+import { closings } from '../../../src/wire/clients/player.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 
 test('a draining gateway sends its players away, names other gateways to newcomers, and says when it is empty', async () => {

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { usableGateways } from '../../../src/client/named-gateways.ts';
 import { type NodePlan, seedTopology } from '../../../src/services/topology/topology.ts';
-import type { GatewayList } from '../../../src/wire/gateway-list.ts';
+import type { GatewayList } from '../../../src/wire/clients/gateway-list.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
 

@@ -7,9 +7,9 @@ import { Random } from '../../../src/base/random.ts';
 import type { GroupCall } from '../../../src/services/calls/group-calls.ts';
 import { LiveQueries } from '../../../src/services/gateway/live-queries.ts';
 import type { Watcher } from '../../../src/services/gateway/live-requests.ts';
-import { patched } from '../../../src/wire/differences.ts';
-import { decodeQuery } from '../../../src/wire/command.ts';
-import { look, type Looked, RULES_PART, type WatchedFrame } from '../../../src/wire/live-queries.ts';
+import { patched } from '../../../src/wire/clients/differences.ts';
+import { decodeQuery } from '../../../src/wire/calls/command.ts';
+import { look, type Looked, RULES_PART, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { decodeWith, integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, t, table, takes, world } from 'bluemarble';
-import { patched } from '../../../src/wire/differences.ts';
-import type { WatchedFrame } from '../../../src/wire/live-queries.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { patched } from '../../../src/wire/clients/differences.ts';
+import type { WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 

@@ -7,7 +7,7 @@ import { feature, t, table, world } from '../../../src/index.ts';
 import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import { type GroupCall, type GroupCalls, outcomeOf } from '../../../src/services/calls/group-calls.ts';
 import { Visits } from '../../../src/services/gateway/visits.ts';
-import { serviceCommand } from '../../../src/wire/command.ts';
+import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { AuthoredGroup } from '../../support/authored-group.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -47,9 +47,12 @@ class Town {
         const fate = this.isLossy ? this.#random.integer(1, 10) : 10;
         const answered = fate === 1 ? undefined : this.#apply(body);
         // It arrives once more, after whatever was said meanwhile.
-        if (fate === 2) this.clock.wakeAt(this.clock.monotonicMs() + this.#random.integer(1, 20_000), () => void this.#apply(body));
+        if (fate === 2)
+          this.clock.wakeAt(this.clock.monotonicMs() + this.#random.integer(1, 20_000), () => void this.#apply(body));
         const isHeard = answered !== undefined && fate > 3;
-        this.clock.defer(() => settle(isHeard ? outcomeOf({ kind: 'answered', reply: answered }, shape.value) : { kind: 'uncertain' }));
+        this.clock.defer(() =>
+          settle(isHeard ? outcomeOf({ kind: 'answered', reply: answered }, shape.value) : { kind: 'uncertain' }),
+        );
       },
     };
     const visits = new Visits({ clock: this.clock, node, calls });
@@ -106,7 +109,11 @@ test('features hear of each player by turns, and know who is there whenever it i
       town.pass(40_000);
       town.isLossy = true;
       const there = new Set([...town.gateways.values()].flatMap(({ players }) => [...players]));
-      assert.deepEqual(town.heard, [...there].toSorted((a, b) => a - b), `seed ${seed}, step ${step}`);
+      assert.deepEqual(
+        town.heard,
+        [...there].toSorted((a, b) => a - b),
+        `seed ${seed}, step ${step}`,
+      );
     }
     assert.deepEqual(town.log.faults, [], `seed ${seed}`);
   }

@@ -3,7 +3,7 @@ import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
 import type { PlayerLink } from '../../../src/runtime/ports.ts';
-import { decodeServerMotion, encodeUpdate } from '../../../src/wire/motion.ts';
+import { decodeServerMotion, encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 
@@ -107,11 +107,23 @@ test('a client that asks for the world’s calls is sent them before its log-in 
   const [pushed, answered, ...more] = link.frames;
   assert.deepEqual([pushed?.['push'], more.length], ['calls', 0]);
   const { version, features } = pushed?.['value'] as { version: string; features: Record<string, unknown> };
-  assert.deepEqual(features['trade'], { guarantee: 'linearizable', commands: ['give', 'offer', 'accept', 'withdraw'], queries: ['offers'] });
-  assert.deepEqual(features['holdings'], { guarantee: 'linearizable', commands: ['open'], queries: ['mine'] }, 'none of a service or an operator');
+  assert.deepEqual(features['trade'], {
+    guarantee: 'linearizable',
+    commands: ['give', 'offer', 'accept', 'withdraw'],
+    queries: ['offers'],
+  });
+  assert.deepEqual(
+    features['holdings'],
+    { guarantee: 'linearizable', commands: ['open'], queries: ['mine'] },
+    'none of a service or an operator',
+  );
 
   const { token } = (answered?.['outcome'] as { value: { token: string } }).value;
-  for (const [calls, pushes] of [[version, 0], ['another', 1], [undefined, 0]] as const) {
+  for (const [calls, pushes] of [
+    [version, 0],
+    ['another', 1],
+    [undefined, 0],
+  ] as const) {
     const next = world.link();
     next.send({ call: 'account.resume', args: { token }, calls });
     assert.equal(next.frames.length, 1 + pushes, `it has ${calls}`);

@@ -5,7 +5,7 @@ import type { GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
 import { Profiles } from '../../../src/services/gateway/profiles.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
-import type { Whereabouts } from '../../../src/wire/position-calls.ts';
+import type { Whereabouts } from '../../../src/wire/space/position-calls.ts';
 
 const clock = { monotonicMs: () => 0, wallMs: () => 1_000, wakeAt: () => () => {}, defer() {} };
 

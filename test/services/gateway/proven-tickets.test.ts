@@ -1,14 +1,14 @@
 // A ticket goes to its service once, however often and wherever its log-in is repeated.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { openSecrets } from '../../../src/adapters/node/secrets.ts';
+import { openSecrets } from '../../../src/adapters/node/keys/secrets.ts';
 import { done, type Outcome, rejected } from '../../../src/base/errors.ts';
 import { memoryStore } from '../../../src/client/device-store.ts';
 import { connect } from '../../../src/client/index.ts';
 import type { Identity } from '../../../src/runtime/ports.ts';
 import { KEPT_MS } from '../../../src/services/gateway/log-in-line.ts';
 import { DECIDED_MS, ProvenTickets } from '../../../src/services/gateway/proven-tickets.ts';
-import { SLIP_MAX } from '../../../src/wire/player.ts';
+import { SLIP_MAX } from '../../../src/wire/clients/player.ts';
 import { socketTo } from '../../support/tiny-socket.ts';
 import { type Json, plainSecrets, TinyWorld } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';

@@ -9,7 +9,7 @@ import { done, type Outcome } from '../../../src/base/errors.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { withLost } from '../../../src/host/repair/promoting.ts';
 import { groupCalls } from '../../../src/services/calls/group-calls.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { ACCOUNTS_MAX, JUMP_NUMBERS, openSession } from '../../../src/system/accounts.ts';
 import { TinyWorld } from '../../support/tiny-world.ts';
 

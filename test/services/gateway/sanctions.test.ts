@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
-import { serviceCommand } from '../../../src/wire/command.ts';
-import { closings } from '../../../src/wire/player.ts';
+import { serviceCommand } from '../../../src/wire/calls/command.ts';
+import { closings } from '../../../src/wire/clients/player.ts';
 import { callOf } from '../../../src/world/named-calls.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import type { Feature } from '../../../src/world/feature.ts';

@@ -4,9 +4,9 @@ import test from 'node:test';
 import { feature, t, takes, world } from 'bluemarble';
 import { cellOf, PARCEL_RESOLUTION } from '../../../src/adapters/earth/land.ts';
 import { openSurvey } from '../../../src/services/gateway/survey.ts';
-import type { Surveyed } from '../../../src/wire/land-calls.ts';
+import type { Surveyed } from '../../../src/wire/calls/land-calls.ts';
 import type { SaidOf } from '../../../src/wire/columns.ts';
-import { placesFor } from '../../../src/wire/parcel-arguments.ts';
+import { placesFor } from '../../../src/wire/calls/parcel-arguments.ts';
 import { formOf, nothing } from '../../../src/wire/schema.ts';
 
 const surveyBy = openSurvey({

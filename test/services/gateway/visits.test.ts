@@ -5,7 +5,7 @@ import { done, type Outcome } from '../../../src/base/errors.ts';
 import { playerId } from '../../../src/base/id.ts';
 import type { GroupCall, GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { Visits } from '../../../src/services/gateway/visits.ts';
-import { TELL_VISITS, type VisitNews } from '../../../src/wire/visit-calls.ts';
+import { TELL_VISITS, type VisitNews } from '../../../src/wire/accounts/visit-calls.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const [ANN, BOB] = [playerId(1), playerId(2)];
@@ -14,7 +14,10 @@ const [ANN, BOB] = [playerId(1), playerId(2)];
 function openGateway() {
   const clock = new VirtualClock();
   const reported: VisitNews[] = [];
-  const log = { isThere: true, answer: (news: VisitNews): Outcome<unknown> | 'silence' => done({ isKnown: true, run: news.run }) };
+  const log = {
+    isThere: true,
+    answer: (news: VisitNews): Outcome<unknown> | 'silence' => done({ isKnown: true, run: news.run }),
+  };
   const calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'> = {
     find: (name) => (log.isThere && name === TELL_VISITS ? ({} as GroupCall) : undefined),
     isInForce: () => false,
@@ -114,7 +117,10 @@ test('a gateway that the log took for dead tells it of everybody again, in a lat
   clock.advance(1_000);
   const last = reported.at(-1);
   assert.deepEqual([last?.run, last?.number], [run + 6, 1]);
-  assert.deepEqual(last?.changes.map(({ player }) => player), [ANN, BOB]);
+  assert.deepEqual(
+    last?.changes.map(({ player }) => player),
+    [ANN, BOB],
+  );
 });
 
 test('a gateway without news gives a sign of life every few seconds', () => {

@@ -5,16 +5,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 
-import { AuditHistoryFiles, noteRestore } from '../../../src/adapters/node/audit-history.ts';
-import { forgetErased, hasErasures } from '../../../src/adapters/node/audit-log-erasures.ts';
-import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
+import { AuditHistoryFiles, noteRestore } from '../../../src/adapters/node/audit/audit-history.ts';
+import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
+import { auditFileOf, readAuditLog, trimAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { HistoryExchange } from '../../../src/services/history/history-exchange.ts';
-import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
-import { ReadSpans } from '../../../src/wire/audit-spans.ts';
+import { type AuditLine, COVERED, encodeLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
+import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 import { EDIT_ROWS, ERASED } from '../../../src/wire/personal.ts';
-import { LOOKS } from '../../../src/wire/staff-records.ts';
+import { LOOKS } from '../../../src/wire/staff/staff-records.ts';
 
 const LOG = 'economy';
 const gap = (order: number): AuditLine => markOf(RESUMED, order, order);

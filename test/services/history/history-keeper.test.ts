@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-import { AuditHistoryFiles } from '../../../src/adapters/node/audit-history.ts';
-import { readAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
+import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
+import { readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { withLost } from '../../../src/host/repair/promoting.ts';
-import { unfinishedChanges } from '../../../src/services/map/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../../src/services/map/wishes.ts';
-import { type AuditLine, markOf, RESUMED } from '../../../src/wire/audit-log.ts';
+import { unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
+import { type MapWish, withWish } from '../../../src/services/changes/changes.ts';
+import { type AuditLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { PATIENCE_MS } from '../../support/wait-until.ts';
 

@@ -5,7 +5,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { Pushes } from '../../../src/services/links/pushes.ts';
-import { decodePeerMessage } from '../../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { REGION } from '../../support/seed-world.ts';
 import { EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';

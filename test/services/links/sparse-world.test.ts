@@ -4,15 +4,15 @@ import test from 'node:test';
 import { feature, t, table, world as worldOf } from 'bluemarble';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { UNUSED_MS } from '../../../src/services/links/on-demand-links.ts';
 import { LiveFeatures } from '../../../src/services/topology/live-features.ts';
 import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { soundTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { neighboursIn } from '../../../src/services/links/neighbours.ts';
-import { decodePeerMessage } from '../../../src/wire/peer.ts';
-import { LOGS_MAX, NODES_MAX } from '../../../src/wire/world-map.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
+import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
 import {
   addGateways,
   changeMap,

@@ -5,7 +5,7 @@ import type { PeerListener } from '../../../src/runtime/ports.ts';
 import { openLinKv } from '../../../src/services/maelstrom/workloads.ts';
 import type { MaelstromDoors } from '../../../src/services/maelstrom/workload.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
-import type { Fields } from '../../../src/wire/maelstrom.ts';
+import type { Fields } from '../../../src/wire/peers/maelstrom.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
-import type { PlacedRegion } from '../../../src/wire/placement.ts';
+import type { PlacedRegion } from '../../../src/wire/topology/placement.ts';
 import { type DummyCopy, PlacedWorld } from '../../support/placed-world.ts';
 
 /** Its copies are on nodes 8, 9 and 6; node 7 has none. */

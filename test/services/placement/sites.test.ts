@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { withWish } from '../../../src/services/map/wishes.ts';
+import { withWish } from '../../../src/services/changes/changes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { beforeSite, EU_COPIES, EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
-import { decodePeerMessage } from '../../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { REGION } from '../../support/seed-world.ts';

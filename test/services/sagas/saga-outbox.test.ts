@@ -9,8 +9,8 @@ import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
 import { openOutside } from '../../../src/services/sagas/outside.ts';
 import { SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
 import { Bank, shopOf, swords, titles } from '../../../src/sim/play/shop.ts';
-import type { GroupAnswer } from '../../../src/wire/peer.ts';
-import type { SagaView } from '../../../src/wire/saga-calls.ts';
+import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
+import type { SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import { nothing, text } from '../../../src/wire/schema.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';
@@ -81,7 +81,9 @@ class Logs {
   }
 
   #ask(group: number, asked: Uint8Array, answer: (answer: GroupAnswer) => void): void {
-    this.clock.wakeAt(this.clock.monotonicMs() + 1, () => answer({ kind: 'answered', reply: this.log(group).apply(asked) }));
+    this.clock.wakeAt(this.clock.monotonicMs() + 1, () =>
+      answer({ kind: 'answered', reply: this.log(group).apply(asked) }),
+    );
   }
 }
 
@@ -97,7 +99,10 @@ test('all steps of a saga are done, each in its log or outside', async () => {
   const number = logs.start(1, 'shop.buySword', { cents: 300 });
   await logs.pass(1_000);
   assert.deepEqual(states(logs.see(1, number)), ['done', ['done', 'done', 'done']]);
-  assert.deepEqual([bank.earned, logs.log(2).query(0, 'swords.of', { player: 1 })], [300, { kind: 'done', order: 1, value: { now: 1 } }]);
+  assert.deepEqual(
+    [bank.earned, logs.log(2).query(0, 'swords.of', { player: 1 })],
+    [300, { kind: 'done', order: 1, value: { now: 1 } }],
+  );
   assert.equal(reasonOf(logs.log(1).query(2, 'shop.saga', { saga: number })), 'no-such-saga');
 });
 
@@ -148,7 +153,9 @@ test('a log may refuse at length and answer much, also to many sagas at once', a
     version: 1,
     needs: [],
     commands: {
-      refuse: command('service', { args: nothing, value: nothing, refusals: ['no'] }, () => rejected('no', 'because '.repeat(60))),
+      refuse: command('service', { args: nothing, value: nothing, refusals: ['no'] }, () =>
+        rejected('no', 'because '.repeat(60)),
+      ),
       tell: command('service', { args: nothing, value: text(0, 9_000), refusals: [] }, () => done('x'.repeat(4_000))),
       throw: command('service', { args: nothing, value: nothing, refusals: [] }, () => {
         throw new Error('nobody has tried this');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, reject, t, table, takes, world } from '../../../src/index.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
 import type { TestLink } from '../../support/tiny-world.ts';
 import { METRE, PARIS, WorldWalker } from '../../support/world-walker.ts';
@@ -31,8 +31,17 @@ test.before(async () => {
 const edge = (metres: number): Place => ({ lat: 0, lon: 600_000_000 + metres * METRE });
 
 /** Gateways ask again for some seconds before they say that a call is unavailable. */
-async function pick({ link, session }: { readonly link: TestLink; readonly session: number }, find: unknown, region?: string): Promise<unknown> {
-  const id = link.send({ call: 'finds.pick', args: { find }, commandId: `${session}.${++picks}`, ...(region && { region }) });
+async function pick(
+  { link, session }: { readonly link: TestLink; readonly session: number },
+  find: unknown,
+  region?: string,
+): Promise<unknown> {
+  const id = link.send({
+    call: 'finds.pick',
+    args: { find },
+    commandId: `${session}.${++picks}`,
+    ...(region && { region }),
+  });
   for (let waits = 0; waits < 100 && link.outcome(id) === undefined; waits++) await seed.clock.live(100);
   return link.outcome(id)?.['reason'] ?? link.outcome(id)?.['kind'];
 }
@@ -55,7 +64,10 @@ test('a player who appears beside a thing waits for it ten seconds, also if they
   await seed.clock.live(500);
   await ann.goTo(edge(-2));
   await seed.clock.live(500);
-  assert.ok(ann.link.frames.some((frame) => frame['push'] === 'position.entered'), 'she walks into eu');
+  assert.ok(
+    ann.link.frames.some((frame) => frame['push'] === 'position.entered'),
+    'she walks into eu',
+  );
   assert.equal(await pick(ann, herb), 'unavailable');
   await seed.clock.live(10_000);
   assert.equal(await pick(ann, herb), 'done');

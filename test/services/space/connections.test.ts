@@ -7,7 +7,7 @@ import { type NodeId, playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import { wilds } from '../../../src/demo/wilds.ts';
 import { findPlayers } from '../../../src/services/space/find-players.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { QUIT_MS } from '../../../src/world/space/quitters.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { SeedWorld } from '../../support/seed-world.ts';

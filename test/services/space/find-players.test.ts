@@ -6,7 +6,13 @@ import { nodeId, playerId } from '../../../src/base/id.ts';
 import { type PlayerPlaces, withPlaces } from '../../../src/services/space/find-players.ts';
 import { Space } from '../../../src/services/space/space.ts';
 import { Turns } from '../../../src/services/space/turns.ts';
-import { askedCommand, decodeCommand, encodeCommand, OF_A_SERVICE, serviceCommand } from '../../../src/wire/command.ts';
+import {
+  askedCommand,
+  decodeCommand,
+  encodeCommand,
+  OF_A_SERVICE,
+  serviceCommand,
+} from '../../../src/wire/calls/command.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';

@@ -4,9 +4,9 @@ import test from 'node:test';
 import { nodeId, playerId } from '../../../src/base/id.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
 import { Sights } from '../../../src/services/space/sights.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../../src/wire/space.ts';
-import { decodeThings } from '../../../src/wire/things.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import { decodeSpaceMessage, encodeSpaceMessage, type SpaceMessage } from '../../../src/wire/space/space.ts';
+import { decodeThings } from '../../../src/wire/space/things.ts';
 import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 

@@ -7,8 +7,8 @@ import { type NodeId, playerId } from '../../../src/base/id.ts';
 import type { Point } from '../../../src/base/tile-grid.ts';
 import type { Presences } from '../../../src/services/space/presences.ts';
 import { drawnMap, DrawnTerrain } from '../../support/drawn-terrain.ts';
-import { type MapNews, PAGE_TILES } from '../../../src/wire/map-calls.ts';
-import { decodeServerMotion, encodeUpdate } from '../../../src/wire/motion.ts';
+import { type MapNews, PAGE_TILES } from '../../../src/wire/space/map-calls.ts';
+import { decodeServerMotion, encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet } from '../../support/planet.ts';
 
 const ANN = playerId(1);

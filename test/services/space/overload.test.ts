@@ -5,7 +5,7 @@ import { playerId } from '../../../src/base/id.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import type { SpacesOptions } from '../../../src/services/space/spaces.ts';
 import { drawnMap, DrawnTerrain } from '../../support/drawn-terrain.ts';
-import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status.ts';
+import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status/status.ts';
 import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
 import { REMEMBERED_MS } from '../../../src/world/space/region.ts';
 import { ASIA, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId, playerId } from '../../../src/base/id.ts';
 import { Sights } from '../../../src/services/space/sights.ts';
 import { ThingsInSight } from '../../../src/client/things.ts';
-import { decodeThings } from '../../../src/wire/things.ts';
+import { decodeThings } from '../../../src/wire/space/things.ts';
 import { type ShownRow, shownNotice } from '../../../src/world/shown-rows.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -27,10 +27,18 @@ function shown(clock: VirtualClock, isHere = () => true): Sights {
 test('a region with very many rows is shown whole', () => {
   const clock = new VirtualClock();
   const sights = shown(clock);
-  const rows = Array.from({ length: 130_000 }, (_, at): ShownRow => ({ of: 'avatars.avatars', key: at + 1, place: at + 1, row: { cloak: at } }));
+  const rows = Array.from({ length: 130_000 }, (_, at): ShownRow => ({
+    of: 'avatars.avatars',
+    key: at + 1,
+    place: at + 1,
+    row: { cloak: at },
+  }));
   assert.deepEqual(sights.ofLog(EU, [shownNotice(rows, true)]), []);
   clock.advance(100);
-  assert.deepEqual(sights.around(EU, HERE).map(({ key }) => key), [String(ANN)]);
+  assert.deepEqual(
+    sights.around(EU, HERE).map(({ key }) => key),
+    [String(ANN)],
+  );
   sights.stop();
 });
 
@@ -66,7 +74,8 @@ test('a row that is where its player is comes and goes with them', () => {
 
 test('a player sees all of a crowded place, also over a link that takes one frame at once', () => {
   const clock = new VirtualClock();
-  const loop = (_to: unknown, region: number, message: Parameters<Sights['received']>[2]): void => sights.received(nodeId(1), region, message);
+  const loop = (_to: unknown, region: number, message: Parameters<Sights['received']>[2]): void =>
+    sights.received(nodeId(1), region, message);
   const sights: Sights = new Sights({
     clock,
     regions: [{ number: EU, name: 'eu', copies: [nodeId(1)], features: [], westLon: 0, eastLon: 0 }],
@@ -76,7 +85,12 @@ test('a player sees all of a crowded place, also over a link that takes one fram
     playersIn: () => [],
     placeOf: () => HERE,
   });
-  const herbs = Array.from({ length: 400 }, (_, key): ShownRow => ({ of: 'woods.herbs', key, place: HERE, row: { kind: 'sage' } }));
+  const herbs = Array.from({ length: 400 }, (_, key): ShownRow => ({
+    of: 'woods.herbs',
+    key,
+    place: HERE,
+    row: { kind: 'sage' },
+  }));
   sights.ofLog(EU, [shownNotice(herbs, true)]);
   const things = new ThingsInSight();
   let takenAtMs = -1;

@@ -5,8 +5,8 @@ import test from 'node:test';
 import { distanceMm, normalLon } from '../../../src/base/earth.ts';
 import { type NodeId, playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { encodeCorrection, FORGET_AFTER_MS } from '../../../src/wire/motion.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import { encodeCorrection, FORGET_AFTER_MS } from '../../../src/wire/space/motion.ts';
 import { UNNAMED_MS_MAX } from '../../../src/world/space/residents.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { degrees } from '../../world/space/earth.ts';
@@ -149,7 +149,10 @@ test('a leap that was refused is not made good by another primary', () => {
   const atlantic = degrees(45, -20);
   who.walkTo(atlantic);
   planet.clock.advance(1_000);
-  assert.deepEqual(who.corrections.map(({ reason }) => reason), ['too-fast']);
+  assert.deepEqual(
+    who.corrections.map(({ reason }) => reason),
+    ['too-fast'],
+  );
   planet.appoint('eu', ASIA);
   who.walkTo(atlantic);
   planet.clock.advance(1_000);
@@ -241,7 +244,10 @@ test('of two links that begin in the same millisecond the end of one leaves the 
   const links = [NA_WEST, ASIA].map((gateway) => new Traveller(planet, 1, gateway));
   for (const link of links) link.enter(degrees(50, 10));
   planet.clock.advance(50);
-  assert.deepEqual(links.map(({ outcome }) => outcome?.kind), ['done', 'done']);
+  assert.deepEqual(
+    links.map(({ outcome }) => outcome?.kind),
+    ['done', 'done'],
+  );
   links[0]?.leave();
   planet.clock.advance(50);
   assert.deepEqual(planet.standing(), { eu: 1 });
@@ -262,7 +268,10 @@ test('a link begins above those that ended at its gateway, though they were ahea
   first.leave();
   entered(planet, { player, gateway: NA_WEST, place: degrees(50, -60) });
   const { stays = [] } = presences?.presenceOf(player) ?? {};
-  assert.deepEqual(stays.map((stay) => stay.epoch), [ahead + 2]);
+  assert.deepEqual(
+    stays.map((stay) => stay.epoch),
+    [ahead + 2],
+  );
 });
 
 /** Who dies, by what the dying node does in the hand-over. */

@@ -6,7 +6,7 @@ import { distanceMm } from '../../../src/base/earth.ts';
 import { issueKey } from '../../../src/services/outside/service-key.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { decodeServerMotion } from '../../../src/wire/motion.ts';
+import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
 import { SeedWorld, REGION } from '../../support/seed-world.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 import { METRE, PARIS, WorldWalker } from '../../support/world-walker.ts';

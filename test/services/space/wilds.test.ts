@@ -4,7 +4,7 @@ import test from 'node:test';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { placeAt } from '../../../src/wire/spot.ts';
-import type { SeenThing } from '../../../src/wire/things.ts';
+import type { SeenThing } from '../../../src/wire/space/things.ts';
 import { SeedWorld } from '../../support/seed-world.ts';
 import tame from '../../support/tame-world.ts';
 import { plant, seeThing, walkTo } from '../../support/wild-walks.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { playerId } from '../../../src/base/id.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { decodeThings, type SeenThing } from '../../../src/wire/things.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import { decodeThings, type SeenThing } from '../../../src/wire/space/things.ts';
 import { shownNotice, type ShownRow } from '../../../src/world/shown-rows.ts';
 import { LINGER_MS } from '../../../src/world/space/scenes.ts';
 import { ASIA } from '../../support/planet.ts';

@@ -5,7 +5,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import { rewardOnce } from '../../../src/feature.ts';
 import { waitingErrands } from '../../../src/host/status/waiting-errands.ts';
 import { crdt, eventTo, feature, t, table, world } from '../../../src/index.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import { rewards } from '../../../src/presets/stock.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { mapOf, type ORMap } from '../../../src/protocols/crdt/or-map.ts';
@@ -13,10 +13,16 @@ import { ORSet } from '../../../src/protocols/crdt/or-set.ts';
 import type { Ask } from '../../../src/services/calls/route.ts';
 import { Dispatcher } from '../../../src/services/dispatcher.ts';
 import { StoreOutbox } from '../../../src/services/store/store-outbox.ts';
-import { storeFeatures } from '../../../src/services/store/store-plan.ts';
+import { storeFeatures } from '../../../src/services/topology/store-plan.ts';
 import { TaskTargets } from '../../../src/services/store/task-targets.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { decodeCommand, decodeReply, encodeCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
+import {
+  decodeCommand,
+  decodeReply,
+  encodeCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../../src/wire/calls/command.ts';
 import { object } from '../../../src/wire/schema.ts';
 import { pendingTasks } from '../../../src/world/convergent/outbox-tasks.ts';
 import { ConvergentStates } from '../../../src/world/convergent/states.ts';

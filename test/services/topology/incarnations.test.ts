@@ -6,15 +6,13 @@ import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import type { Incarnations } from '../../../src/services/topology/incarnations.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { decodePeerMessage } from '../../../src/wire/peer.ts';
+import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { bornIn, memoryStore } from '../../support/incarnations.ts';
 
 const { groups, ...rest } = seedTopology({ world: 'w' });
 /** Only the economy, of five. */
 const FIVE: Topology = { ...rest, groups: groups.filter(({ name }) => name === 'economy') };
-const [ONE, TWO, THREE, FOUR, FIFTH] = [1, 2, 3, 4, 5].map(nodeId) as [
-  NodeId, NodeId, NodeId, NodeId, NodeId,
-];
+const [ONE, TWO, THREE, FOUR, FIFTH] = [1, 2, 3, 4, 5].map(nodeId) as [NodeId, NodeId, NodeId, NodeId, NodeId];
 
 /** What happens when two nodes meet for the first time: each is told what the other knows. */
 function meet(a: NodeId, one: Incarnations, b: NodeId, other: Incarnations): readonly string[] {
@@ -129,8 +127,13 @@ test('a region node with a folder of the time before a backup is refused, and en
     // Twice, since it dials again.
     return [old.isRefused(id, message.known), old.isRefused(id, message.known)];
   });
-  const isMajority = members.map((_, place) => 2 * (place + 1) > new Set(FIVE.groups.flatMap((group) => group.members)).size);
-  assert.deepEqual(hears, isMajority.map((each) => [each, each]));
+  const isMajority = members.map(
+    (_, place) => 2 * (place + 1) > new Set(FIVE.groups.flatMap((group) => group.members)).size,
+  );
+  assert.deepEqual(
+    hears,
+    isMajority.map((each) => [each, each]),
+  );
   assert.ok(isMajority.at(-1));
   assert.equal(bornIn(FIVE, FOUR, 4).admits(region, old.own), true, 'a world that never began again refuses nobody');
 });

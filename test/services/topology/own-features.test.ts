@@ -6,7 +6,7 @@ import { refuseUnsound } from '../../../src/presets/sound-features.ts';
 import { withOwnFeatures } from '../../../src/services/topology/own-features.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { stockFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { isOwnFeature } from '../../../src/world/stock-mark.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import { convergentFeature, update } from '../../../src/world/convergent/feature.ts';

@@ -5,7 +5,7 @@ import { readOperation } from '../../../src/services/calls/operation.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, seedTopology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 
 const seed = seedTopology({ world: 'w' });
 

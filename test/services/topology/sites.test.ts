@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
-import { withWish } from '../../../src/services/map/wishes.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
+import { withWish } from '../../../src/services/changes/changes.ts';
 import { followedPages } from '../../../src/services/placement/followed-pages.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { followMap } from '../../../src/wire/placement.ts';
-import { testify } from '../../../src/wire/placement-groups.ts';
+import { followMap } from '../../../src/wire/topology/placement.ts';
+import { testify } from '../../../src/wire/topology/placement-groups.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
-import { LOGS_MAX, NODES_MAX } from '../../../src/wire/world-map.ts';
+import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
 import { beforeSite, withSite } from '../../support/site-world.ts';
 
 const RUNNING = { running: beforeSite().nodes.map(({ name }) => name) };

@@ -6,7 +6,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import { VOTERS_MAX } from '../../../src/protocols/raft/messages.ts';
 import { soundTopology, validateTopology } from '../../../src/services/topology/topology-rules.ts';
 import { parseTopology, seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { smallTopology } from '../../support/small-topology.ts';
 
 const seed: Topology = seedTopology({ world: 'earth' });

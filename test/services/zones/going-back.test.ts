@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { openFolder } from '../../../src/adapters/node/disk.ts';
+import { openFolder } from '../../../src/adapters/node/files/disk.ts';
 import { copiesOf, findRestorable } from '../../../src/host/checkpoints/restoring.ts';
 import { forgottenMoves } from '../../../src/host/repair/forgotten-moves.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';

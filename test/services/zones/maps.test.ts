@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { joinedMapAnswers } from '../../../src/wire/joined-map-views.ts';
-import { encodeMapViews, framesOfMapViews } from '../../../src/wire/map-views.ts';
+import { joinedMapAnswers } from '../../../src/wire/page/joined-map-views.ts';
+import { encodeMapViews, framesOfMapViews } from '../../../src/wire/page/map-views.ts';
 import { type Hero, MapZones } from '../../support/map-zones.ts';
 import { untilNight } from '../../support/nightly.ts';
 

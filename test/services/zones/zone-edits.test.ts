@@ -3,9 +3,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { type RegionPlan, seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
-import { withChosenTiles, withOwners, withZoneMerged, withZoneSplit } from '../../../src/services/zones/zone-edits.ts';
+import {
+  withChosenTiles,
+  withOwners,
+  withZoneMerged,
+  withZoneSplit,
+} from '../../../src/services/changes/zone-edits.ts';
 
 const seed = seedTopology({ world: 'seed' });
 

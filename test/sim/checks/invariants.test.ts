@@ -8,7 +8,7 @@ import { Invariants } from '../../../src/sim/checks/invariants.ts';
 import { LogHistory, type Quorum } from '../../../src/sim/checks/log-history.ts';
 import { Verdicts } from '../../../src/sim/checks/violation.ts';
 import { fiveReplicas } from '../../../src/sim/play/worlds.ts';
-import { encodePeerMessage } from '../../../src/wire/peer.ts';
+import { encodePeerMessage } from '../../../src/wire/peers/peer.ts';
 
 const GROUP = 1;
 const WHOLE = { machineDied: true, isDamaged: false, isOlder: false };
@@ -72,11 +72,13 @@ test('an acknowledgement speaks of what the disk holds', () => {
   }
 });
 
-test("an acknowledgement answers for the log of its leader, unless a later one may have cut it since", () => {
+test('an acknowledgement answers for the log of its leader, unless a later one may have cut it since', () => {
   // Member 2 has the log of the leader of term 3, to whom member 1 acknowledges the second entry.
   const broken = (term: number, entries: readonly Entry[]): string | undefined => {
     const { invariants, verdicts } = members({ hardState: { term, votedFor: undefined }, entries });
-    invariants.histories.get(GROUP)?.writes(2, { hardState: { term: 3, votedFor: undefined }, entries: [entry(1, 1), entry(2, 2), entry(3, 3)] });
+    invariants.histories
+      .get(GROUP)
+      ?.writes(2, { hardState: { term: 3, votedFor: undefined }, entries: [entry(1, 1), entry(2, 2), entry(3, 3)] });
     says(invariants, 2, { ...appendReply(), result: { kind: 'matched', index: 2 } });
     return verdicts.first?.invariant;
   };
@@ -97,7 +99,10 @@ test('a damaged disk may lack entries, but forgets no vote', () => {
   const broken = (votedFor: number | undefined, disk: Partial<typeof WHOLE>): string | undefined => {
     const { invariants, verdicts } = members();
     const hardState = { term: 3, votedFor: votedFor === undefined ? undefined : nodeId(votedFor) };
-    invariants.recovered(1, new Map([[GROUP, { ...emptyRecovered(), hardState, healUntil: 2 }]]), { ...WHOLE, ...disk });
+    invariants.recovered(1, new Map([[GROUP, { ...emptyRecovered(), hardState, healUntil: 2 }]]), {
+      ...WHOLE,
+      ...disk,
+    });
     return verdicts.first?.invariant;
   };
   assert.equal(broken(2, { isDamaged: true }), undefined);
@@ -133,13 +138,33 @@ test('two leaders of an epoch, two entries of one place and two logs before one 
     act(log);
     return verdicts.first?.invariant;
   };
-  const write = (log: LogHistory, ...entries: readonly Entry[]): void => log.writes(2, { hardState: { term: 9, votedFor: undefined }, entries });
-  assert.equal(broken((log) => log.leads(1, 2)), undefined);
-  assert.equal(broken((log) => log.leads(2, 2)), 'ES');
-  assert.equal(broken((log) => write(log, entry(1, 1), entry(2, 2))), undefined);
-  assert.equal(broken((log) => write(log, { ...entry(1, 1), data: Uint8Array.of(9) })), 'LM');
-  assert.equal(broken((log) => write(log, entry(1, 1), entry(2, 1), entry(3, 2))), 'LM');
-  assert.equal(broken((log) => write(log, entry(2, 2))), 'LM', 'a gap');
+  const write = (log: LogHistory, ...entries: readonly Entry[]): void =>
+    log.writes(2, { hardState: { term: 9, votedFor: undefined }, entries });
+  assert.equal(
+    broken((log) => log.leads(1, 2)),
+    undefined,
+  );
+  assert.equal(
+    broken((log) => log.leads(2, 2)),
+    'ES',
+  );
+  assert.equal(
+    broken((log) => write(log, entry(1, 1), entry(2, 2))),
+    undefined,
+  );
+  assert.equal(
+    broken((log) => write(log, { ...entry(1, 1), data: Uint8Array.of(9) })),
+    'LM',
+  );
+  assert.equal(
+    broken((log) => write(log, entry(1, 1), entry(2, 1), entry(3, 2))),
+    'LM',
+  );
+  assert.equal(
+    broken((log) => write(log, entry(2, 2))),
+    'LM',
+    'a gap',
+  );
 });
 
 test('what is committed stays, is on enough disks, and is of the epoch of whoever counts', () => {

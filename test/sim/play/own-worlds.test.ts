@@ -7,7 +7,7 @@ import { drawPlan } from '../../../src/sim/plan/faults.ts';
 import { runPlan, type Verdict } from '../../../src/sim/run.ts';
 import { stockWorld, worldOf } from '../../../src/sim/play/worlds.ts';
 import { integer, nothing } from '../../../src/wire/schema.ts';
-import type { PromiseKind } from '../../../src/wire/feature-calls.ts';
+import type { PromiseKind } from '../../../src/wire/calls/feature-calls.ts';
 import { command, type Feature } from '../../../src/world/feature.ts';
 import forgetful, { drawDeed } from '../worlds/forgetful-feature.ts';
 
@@ -84,11 +84,14 @@ const unsound: readonly (readonly [what: string, features: readonly Feature[], s
 
 for (const [what, features, sentence] of unsound) {
   test(`features are refused because ${what}`, () => {
-    assert.throws(() => worldOf(features, countTally), (error) => {
-      assert.ok(error instanceof InvalidInputError, String(error));
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => worldOf(features, countTally),
+      (error) => {
+        assert.ok(error instanceof InvalidInputError, String(error));
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   });
 }
 
@@ -111,10 +114,13 @@ test('a deed that nobody can do ends the run with what is wrong with it', () => 
     [{ call: 'accounts.register', args: null }, /drew "accounts.register", which players can't ask/],
     [{ call: 'trade.give', args: { to: 1 } }, /drew "trade.give" with arguments/],
   ] as const) {
-    assert.throws(() => run([tally], () => deed, WITHOUT_REGIONS), (error) => {
-      assert.ok(error instanceof InvalidInputError, String(error));
-      assert.match(error.message, sentence);
-      return true;
-    });
+    assert.throws(
+      () => run([tally], () => deed, WITHOUT_REGIONS),
+      (error) => {
+        assert.ok(error instanceof InvalidInputError, String(error));
+        assert.match(error.message, sentence);
+        return true;
+      },
+    );
   }
 });

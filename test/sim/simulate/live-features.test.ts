@@ -13,7 +13,7 @@ import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { logFeaturesOf, seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import type { Victim } from '../../../src/sim/simulate/places.ts';
-import type { SagaView } from '../../../src/wire/saga-calls.ts';
+import type { SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import { nothing } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type SagaFeature, sagaFeature } from '../../../src/world/sagas/feature.ts';

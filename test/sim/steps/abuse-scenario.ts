@@ -4,10 +4,10 @@
 // the books balance, and each recorded call has its caller and its reason.
 import { leastRole, mayMake, OPERATOR, withRight } from '../../../src/services/outside/permissions.ts';
 import { faultIn } from '../../../src/services/outside/refusals.ts';
-import { audit } from '../../../src/wire/calls.ts';
-import { decodeReply, serviceCommand } from '../../../src/wire/command.ts';
+import { audit } from '../../../src/wire/calls/calls.ts';
+import { decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import { confirmCall, recordCall, type StaffOutcome, type WantedCall } from '../../../src/wire/staff-calls.ts';
+import { confirmCall, recordCall, type StaffOutcome, type WantedCall } from '../../../src/wire/staff/staff-calls.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { accounts, registerAccount } from '../../../src/system/accounts.ts';
 import { holdingsStaff } from '../../../src/system/holdings-staff.ts';

@@ -8,8 +8,8 @@ import {
   SERVICE_SESSION_END_MS,
   SERVICE_SESSIONS,
   serviceCommand,
-} from '../../../src/wire/command.ts';
-import { aboutOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/sanction-calls.ts';
+} from '../../../src/wire/calls/command.ts';
+import { aboutOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { SanctionsOutbox } from '../../../src/services/sanctions-outbox.ts';
 import type { Feature } from '../../../src/world/feature.ts';

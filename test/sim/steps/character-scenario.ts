@@ -6,9 +6,9 @@ import { characters, createCharacter, playCharacter } from '../../../src/system/
 import { erasures } from '../../../src/system/erasures.ts';
 import { moderation } from '../../../src/system/moderation.ts';
 import { proofs } from '../../../src/system/proofs.ts';
-import { CHARACTERS } from '../../../src/wire/character-calls.ts';
-import { decodeReply, type Reply, SERVICE_SESSION_END_MS, serviceCommand } from '../../../src/wire/command.ts';
-import { decidedSanctions } from '../../../src/wire/sanction-calls.ts';
+import { CHARACTERS } from '../../../src/wire/accounts/character-calls.ts';
+import { decodeReply, type Reply, SERVICE_SESSION_END_MS, serviceCommand } from '../../../src/wire/calls/command.ts';
+import { decidedSanctions } from '../../../src/wire/staff/sanction-calls.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { callOf } from '../../../src/world/named-calls.ts';

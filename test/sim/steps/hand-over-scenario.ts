@@ -8,7 +8,7 @@ import { tileAt, TileOwners } from '../../../src/base/zone-tiles.ts';
 import { BatchedSender } from '../../../src/services/calls/batched-sender.ts';
 import { Spaces } from '../../../src/services/space/spaces.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
-import { decodeServerMotion } from '../../../src/wire/motion.ts';
+import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
 import { ownersNotice } from '../../../src/world/zones/owner-notices.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { Harness } from './harness.ts';

@@ -5,8 +5,8 @@
 import { feature, holdings, reject, t } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
-import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';
 import { SETUP } from '../../../src/world/world-setup.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import { commandsOf, SteppedGroup } from './group.ts';

@@ -2,7 +2,7 @@
 //
 // Any of them may die with the lock in his hands, or strike long after it has ended. In the end each has had his turn,
 // nobody has struck in another's, and nothing is locked.
-import { decodeReply, encodeCommand, encodeQuery, type ServiceCall } from '../../../src/wire/command.ts';
+import { decodeReply, encodeCommand, encodeQuery, type ServiceCall } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type Lock, locks } from '../../../src/stock/locks.ts';

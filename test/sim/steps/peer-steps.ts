@@ -1,7 +1,7 @@
 // Carries the frames between the nodes of a scenario, each as one step of its harness.
 import type { NodeId } from '../../../src/base/id.ts';
 import type { Peers } from '../../../src/runtime/ports.ts';
-import { decodePeerMessage, type PeerMessage } from '../../../src/wire/peer.ts';
+import { decodePeerMessage, type PeerMessage } from '../../../src/wire/peers/peer.ts';
 import type { Harness } from './harness.ts';
 
 /** Returns the name of a node's party. */

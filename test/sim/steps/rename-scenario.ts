@@ -2,7 +2,7 @@
 //
 // The leader may die at any step, and every message may be lost or repeated. In the end each prize has a number of its own,
 // and its row says that it was paid once.
-import { decodeReply } from '../../../src/wire/command.ts';
+import { decodeReply } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { callOf } from '../../../src/world/named-calls.ts';

@@ -11,11 +11,11 @@ import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroun
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { FIRST_GOLD, holdings } from '../../../src/system/holdings.ts';
 import { trade } from '../../../src/system/trade.ts';
-import { myHoldings, openHoldings } from '../../../src/wire/calls.ts';
-import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../../src/wire/command.ts';
-import { awaitsReply } from '../../../src/wire/requests.ts';
+import { myHoldings, openHoldings } from '../../../src/wire/calls/calls.ts';
+import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
+import { awaitsReply } from '../../../src/wire/events/requests.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import { settlePlayer } from '../../../src/wire/shard-calls.ts';
+import { settlePlayer } from '../../../src/wire/economy/shard-calls.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { callOf } from '../../../src/world/named-calls.ts';
 import { shards } from '../../../src/world/shards/feature.ts';

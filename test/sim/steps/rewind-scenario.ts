@@ -9,8 +9,8 @@ import { RewindGuard, type RewindGuardOptions } from '../../../src/services/gate
 import { issueToken, readTokenSince, signingAfter } from '../../../src/services/gateway/token.ts';
 import { type Rewind, rewindByLoss, rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import type { OpenedSession } from '../../../src/wire/calls.ts';
-import { serviceRequest } from '../../../src/wire/command.ts';
+import type { OpenedSession } from '../../../src/wire/calls/calls.ts';
+import { serviceRequest } from '../../../src/wire/calls/command.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { accounts, registerAccount } from '../../../src/system/accounts.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';

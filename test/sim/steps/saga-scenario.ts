@@ -3,8 +3,8 @@
 // The shipped dispatcher and the logs' shipped machines play. In the end each purchase is done whole or undone whole,
 // nothing was done twice, and nothing is held.
 import { type Answer, type AskOutside, done, failed, refused, shapeOf } from '../../../src/services/sagas/outside.ts';
-import { encodeCommand } from '../../../src/wire/command.ts';
-import { listSagas, type SagaView, stepsToDo, type StepToDo } from '../../../src/wire/saga-calls.ts';
+import { encodeCommand } from '../../../src/wire/calls/command.ts';
+import { listSagas, type SagaView, stepsToDo, type StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import type { SagaFeature } from '../../../src/world/sagas/feature.ts';

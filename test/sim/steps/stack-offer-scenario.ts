@@ -4,9 +4,9 @@
 // the stacks have changed hands once, and nothing is locked.
 import { feature, holdings } from '../../../src/authoring/index.ts';
 import { world } from '../../../src/authoring/world.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
-import { decodeReply, type Reply } from '../../../src/wire/command.ts';
-import { itemShapes, NO_STACKS } from '../../../src/wire/goods.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { decodeReply, type Reply } from '../../../src/wire/calls/command.ts';
+import { itemShapes, NO_STACKS } from '../../../src/wire/economy/goods.ts';
 import { decodeWith } from '../../../src/wire/schema.ts';
 import { makeOffer } from '../../../src/system/trade.ts';
 import { SETUP } from '../../../src/world/world-setup.ts';

@@ -2,9 +2,15 @@
 //
 // A gateway records each call, asks again until it has an answer, and asks once more when all is over, as people do who saw none. In the
 // end each call was made once, or refused, and a call that needs two people was made only after the second one.
-import { decodeReply, serviceCommand } from '../../../src/wire/command.ts';
+import { decodeReply, serviceCommand } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import { confirmCall, outcomeOfCall, recordCall, staffSteps, type WantedCall } from '../../../src/wire/staff-calls.ts';
+import {
+  confirmCall,
+  outcomeOfCall,
+  recordCall,
+  staffSteps,
+  type WantedCall,
+} from '../../../src/wire/staff/staff-calls.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { accounts } from '../../../src/system/accounts.ts';
 import { staff } from '../../../src/system/staff.ts';

@@ -6,7 +6,7 @@ import { feature, t, table } from '../../../src/authoring/index.ts';
 import { tilemaps } from '../../../src/authoring/maps/tilemaps.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { distanceMm } from '../../../src/base/earth.ts';
-import { serviceCommand } from '../../../src/wire/command.ts';
+import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { MAP_METRES_MAX, MAPS_SIGHT_METRES_MAX } from '../../../src/world/maps/plot-grid.ts';
 import type { Plots } from '../../../src/world/maps/plots.ts';
 import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';

@@ -6,8 +6,13 @@ import { latAt, lonAt, type Track } from '../../../src/base/dead-reckoning.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
 import { MotionLane } from '../../../src/client/motion.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { decodeServerMotion, decodeUpdate, type MotionUpdate, REGION_STRAY_MM } from '../../../src/wire/motion.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import {
+  decodeServerMotion,
+  decodeUpdate,
+  type MotionUpdate,
+  REGION_STRAY_MM,
+} from '../../../src/wire/space/motion.ts';
 import { unitsBetween } from '../../../src/world/space/walking/lines.ts';
 import { MapRegion } from '../../../src/world/space/walking/map-region.ts';
 import { BURST_MS, TOLERANCE } from '../../../src/world/space/walking/pace.ts';

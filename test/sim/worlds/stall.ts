@@ -2,8 +2,8 @@
 //
 // `sim/steps` plays it in an economy of several shards, with a fault at every step.
 import { type Decision, done, rejected } from '../../../src/base/errors.ts';
-import { GOLD_MAX } from '../../../src/wire/calls.ts';
-import { type Shape, shape } from '../../../src/wire/call-shape.ts';
+import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
+import { type Shape, shape } from '../../../src/wire/calls/call-shape.ts';
 import { integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { command, type Feature, travelling } from '../../../src/world/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';

@@ -8,7 +8,7 @@ import { SavedCode } from '../../../src/services/topology/saved-code.ts';
 import { withShards } from '../../../src/services/topology/shards.ts';
 import { featuresNamed } from '../../../src/services/topology/surroundings.ts';
 import { logFeaturesOf, seedTopology } from '../../../src/services/topology/topology.ts';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import { SeedWorld } from '../seed-world.ts';
 import { plainSecrets } from '../tiny-world.ts';
 import { fileOf } from './changing-file.ts';

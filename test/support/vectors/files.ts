@@ -3,7 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Track } from '../../../src/base/dead-reckoning.ts';
-import type { MotionUpdate } from '../../../src/wire/motion.ts';
+import type { MotionUpdate } from '../../../src/wire/space/motion.ts';
 
 export const CLIENTS: string = fileURLToPath(new URL('../../../clients', import.meta.url));
 

@@ -7,12 +7,17 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
 import { normalLon } from '../../../src/base/earth.ts';
-import { accountCalls, newDevice } from '../../../src/wire/calls.ts';
-import { unwatchArgs, watchArgs } from '../../../src/wire/live-queries.ts';
-import { appear, tiles } from '../../../src/wire/map-calls.ts';
-import { decodeUpdate } from '../../../src/wire/motion.ts';
-import { PLAYER_FRAME_BYTES_MAX, type PlayerFrame, playerFrameOf, playerFramesIn } from '../../../src/wire/player.ts';
-import { positionCalls } from '../../../src/wire/position-calls.ts';
+import { accountCalls, newDevice } from '../../../src/wire/calls/calls.ts';
+import { unwatchArgs, watchArgs } from '../../../src/wire/clients/live-queries.ts';
+import { appear, tiles } from '../../../src/wire/space/map-calls.ts';
+import { decodeUpdate } from '../../../src/wire/space/motion.ts';
+import {
+  PLAYER_FRAME_BYTES_MAX,
+  type PlayerFrame,
+  playerFrameOf,
+  playerFramesIn,
+} from '../../../src/wire/clients/player.ts';
+import { positionCalls } from '../../../src/wire/space/position-calls.ts';
 import {
   clocks,
   type Conversation,

@@ -15,11 +15,11 @@ import { type CallError, connect, type PlayerMap, type StoredSession } from '../
 import { HeardCalls } from '../../../src/client/known-calls.ts';
 import { playerOf } from '../../../src/client/player.ts';
 import { byDevice, byPassword, byRegistering } from '../../../src/client/proofs.ts';
-import { patched } from '../../../src/wire/differences.ts';
-import { type Edit, edited } from '../../../src/wire/edits.ts';
-import { decodeServerMotion, encodeUpdate, type MotionUpdate } from '../../../src/wire/motion.ts';
-import { parseServerFrame } from '../../../src/wire/player.ts';
-import { decodeThings, THINGS } from '../../../src/wire/things.ts';
+import { patched } from '../../../src/wire/clients/differences.ts';
+import { type Edit, edited } from '../../../src/wire/clients/edits.ts';
+import { decodeServerMotion, encodeUpdate, type MotionUpdate } from '../../../src/wire/space/motion.ts';
+import { parseServerFrame } from '../../../src/wire/clients/player.ts';
+import { decodeThings, THINGS } from '../../../src/wire/space/things.ts';
 import type { Fields } from './files.ts';
 import type { Driver, Report } from './runner.ts';
 import { judgedLine, type TileLine } from './tile-lines.ts';

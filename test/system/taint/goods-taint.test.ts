@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { follow } from '../../../src/host/staff/undo/follow.ts';
 import type { Cause } from '../../../src/system/taint/taint.ts';
-import type { AuditLine, Move } from '../../../src/wire/audit-log.ts';
+import type { AuditLine, Move } from '../../../src/wire/staff/audit-log.ts';
 
 const gold = (from: number, to: number, amount: number): Move => ({ from, to, isLocked: false, gold: amount });
 const gems = (from: number, to: number, count: number): Move => ({ from, to, isLocked: false, kind: 'gems', count });

@@ -1,7 +1,7 @@
 // An undo follows an exploit through the real audit log, and leaves land and used items alone.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { HoldingsView } from '../../../src/wire/calls.ts';
+import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import { holdings } from '../../../src/system/holdings.ts';

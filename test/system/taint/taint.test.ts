@@ -1,7 +1,7 @@
 // How gold and items of an exploit are followed: each rule by itself, then whole economies.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Move } from '../../../src/wire/audit-log.ts';
+import type { Move } from '../../../src/wire/staff/audit-log.ts';
 import { type Cause, Taint } from '../../../src/system/taint/taint.ts';
 import { findingsOf, type Suspect } from '../../../src/system/taint/verdicts.ts';
 import { exploit, outcomeOf, slyExploit } from '../../support/exploit.ts';

@@ -1,9 +1,9 @@
 // The checks that `sim` and `chaos` make of goods and requests: they pass a sound log, and name each fault.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { worldFeatures } from '../../../src/presets/catalogue.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
 import { playersCommand } from '../../sim/steps/group.ts';
-import { encodeReply } from '../../../src/wire/command.ts';
+import { encodeReply } from '../../../src/wire/calls/command.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { type EconomyFindings, EconomyReplay } from '../../../src/world/checks/economy-replay.ts';
 import { RequestTrail } from '../../../src/world/checks/request-trail.ts';

@@ -4,9 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import { forgetErased, hasErasures } from '../../../src/adapters/node/audit-log-erasures.ts';
-import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit-log-file.ts';
-import type { AuditLine } from '../../../src/wire/audit-log.ts';
+import { forgetErased, hasErasures } from '../../../src/adapters/node/audit/audit-log-erasures.ts';
+import { openAuditLog, readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts';
+import type { AuditLine } from '../../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import { createVersionedMachine } from '../../../src/world/group-machine.ts';
 import { NOWHERE } from '../../support/entry-context.ts';
@@ -27,8 +27,13 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   const group = played((features) => createVersionedMachine(onlyThese(features), NOWHERE, undefined, write).machine);
   const linesHere = (): readonly AuditLine[] => [...readAuditLog(folder)].map(({ line }) => line);
   const written = (): Promise<unknown> => waitUntil('the lines are written', () => linesHere().at(-1)?.order === last);
-  const saved = (): string => readdirSync(folder).map((name) => readFileSync(join(folder, name), 'latin1')).join('').toLowerCase();
-  const kept = (who: 'ada' | 'bob', all: string): readonly string[] => [...texts(who), `login-of-${who}`, `guild of ${who}`].filter((text) => all.includes(text));
+  const saved = (): string =>
+    readdirSync(folder)
+      .map((name) => readFileSync(join(folder, name), 'latin1'))
+      .join('')
+      .toLowerCase();
+  const kept = (who: 'ada' | 'bob', all: string): readonly string[] =>
+    [...texts(who), `login-of-${who}`, `guild of ${who}`].filter((text) => all.includes(text));
 
   group.ask(1, 'names.claim', { name: 'Ada-as-before' });
   await erase(group, 1);
@@ -46,7 +51,8 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   assert.deepEqual(kept('ada', after), []);
   assert.equal(after.includes('ada-as-before'), false);
   assert.deepEqual(kept('bob', after), kept('bob', before));
-  const movesOf = (lines: readonly AuditLine[]): unknown => lines.map(({ order, atMs, call, moves }) => [order, atMs, call, moves]);
+  const movesOf = (lines: readonly AuditLine[]): unknown =>
+    lines.map(({ order, atMs, call, moves }) => [order, atMs, call, moves]);
   assert.deepEqual(movesOf(linesHere()), movesOf(linesBefore));
   assert.deepEqual(linesHere().at(-1), linesBefore.at(-1));
   assert.equal(hasErasures(folder), false);

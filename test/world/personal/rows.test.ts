@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
 import { eraseInLog } from '../../../src/services/erasures/erase-in-log.ts';
-import { serviceQuery } from '../../../src/wire/command.ts';
+import { serviceQuery } from '../../../src/wire/calls/command.ts';
 import { FIND_PERSONAL, findPersonal, type PersonalRow } from '../../../src/wire/personal.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { chat } from '../../../src/stock/chat.ts';
 import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
 import { personalRows } from '../../support/personal-rows.ts';
 import { erase, played, texts } from '../../support/writing-players.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 
 const rowsOf = (group: AskedGroup, player: number): readonly PersonalRow[] =>
   personalRows((query) => group.machine.query(query, group.index, group.timeMs), player);

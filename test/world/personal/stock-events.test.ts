@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, world } from 'bluemarble';
-import { encodeEvent, openEvent } from '../../../src/wire/events.ts';
+import { encodeEvent, openEvent } from '../../../src/wire/events/events.ts';
 import { formOf } from '../../../src/wire/schema.ts';
-import { stockFeatures } from '../../../src/presets/catalogue.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { EVENTS } from '../../../src/world/events.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { playerReported } from '../../../src/system/cases.ts';

@@ -2,7 +2,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
-import { decodeReply, encodeQuery, serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
+import {
+  decodeReply,
+  encodeQuery,
+  serviceCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../../src/wire/calls/command.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findPersonal } from '../../../src/wire/personal.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { isConvergent } from '../../../src/world/convergent/feature.ts';

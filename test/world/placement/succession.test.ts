@@ -3,7 +3,7 @@ import test from 'node:test';
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { majority } from '../../../src/base/quorum.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { CopyPromise, Position, SoughtRegion } from '../../../src/wire/placement.ts';
+import type { CopyPromise, Position, SoughtRegion } from '../../../src/wire/topology/placement.ts';
 import { promised, search, succeeded } from '../../../src/world/placement/succession.ts';
 
 const STEPS = 300;

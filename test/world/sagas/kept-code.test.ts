@@ -2,8 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { done } from '../../../src/base/errors.ts';
-import { decodeReply, encodeCommand, serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/command.ts';
-import { answerSteps, type StepToDo, stepsToDo } from '../../../src/wire/saga-calls.ts';
+import {
+  decodeReply,
+  encodeCommand,
+  serviceCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../../src/wire/calls/command.ts';
+import { answerSteps, type StepToDo, stepsToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, nothing } from '../../../src/wire/schema.ts';
 import { type FeatureVersion, versionOfFeature } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
@@ -15,9 +21,16 @@ import { NOWHERE } from '../../support/entry-context.ts';
 /** A purchase that is paid, and then ends with this step. */
 function shop(name: string, last: string): Feature {
   const outside = (call: string) => ({ name: call, args: nothing, value: nothing, isOutside: true });
-  const buy = saga('buy', 1, nothing).step('payment', outside('charge'), () => null).step(last, outside(last), () => null);
+  const buy = saga('buy', 1, nothing)
+    .step('payment', outside('charge'), () => null)
+    .step(last, outside(last), () => null);
   const answer = async () => done(null);
-  return sagaFeature({ name, version: 1, sagas: [buy], outside: { charge: answer, [last]: answer } }) as unknown as Feature;
+  return sagaFeature({
+    name,
+    version: 1,
+    sagas: [buy],
+    outside: { charge: answer, [last]: answer },
+  }) as unknown as Feature;
 }
 
 const codes: Readonly<Record<string, Feature>> = {
@@ -50,7 +63,11 @@ test('a saga ends with the steps, the functions and the keys that it began with,
     return serviceValue(call, machine.query(serviceQuery(call, { after: 0 }), entries.length, 1_000)) ?? assert.fail();
   };
   const isDone = ({ ticket }: StepToDo): number =>
-    apply(serviceCommand({ name: 'store.answer', shape: answerSteps }, [{ ticket, outcome: 'done', value: new Uint8Array(0), reason: '' }]));
+    apply(
+      serviceCommand({ name: 'store.answer', shape: answerSteps }, [
+        { ticket, outcome: 'done', value: new Uint8Array(0), reason: '' },
+      ]),
+    );
 
   const first = buy('shop');
   assert.equal(steps('shop')[0]?.began, null);
@@ -60,9 +77,18 @@ test('a saga ends with the steps, the functions and the keys that it began with,
   assert.deepEqual([payment.key, payment.began], [`shop/${first}/payment`, began]);
   isDone(payment);
   const next = buy('store');
-  assert.deepEqual(steps('store').map(({ key }) => key), [`shop/${first}/thanks`, `store/${next}/payment`]);
+  assert.deepEqual(
+    steps('store').map(({ key }) => key),
+    [`shop/${first}/thanks`, `store/${next}/payment`],
+  );
   isDone(steps('store')[1] ?? assert.fail());
-  assert.deepEqual(steps('store').map((step) => [step.call, step.began]), [['thanks', began], ['receipt', null]]);
+  assert.deepEqual(
+    steps('store').map((step) => [step.call, step.began]),
+    [
+      ['thanks', began],
+      ['receipt', null],
+    ],
+  );
 
   const replayed = createVersionedMachine(rules, NOWHERE).machine;
   for (const entry of entries) replayed.apply(entry);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Bank, buySword, shopOf } from '../../../src/sim/play/shop.ts';
-import type { SagaStory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/saga-calls.ts';
+import type { SagaStory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, integer, nothing, object } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type SagaFeatureDescription, sagaFeature } from '../../../src/world/sagas/feature.ts';
@@ -65,10 +65,14 @@ test('what was done is taken back from the end, and the saga tells why', () => {
   assert.deepEqual(log.toDo().map(asked), [`swords.back shop/${number}/sword/undo`]);
   log.notify('done');
   const { state, reason, steps } = log.see(number);
-  assert.deepEqual([state, reason, steps.map((step) => step.state)], ['undone', 'none-left', ['undone', 'undone', 'refused']]);
-  assert.deepEqual(log.notices.map(({ push, value }) => [push, value]), [
-    ['shop.ended', { saga: number, state: 'undone', reason: 'none-left' }],
-  ]);
+  assert.deepEqual(
+    [state, reason, steps.map((step) => step.state)],
+    ['undone', 'none-left', ['undone', 'undone', 'refused']],
+  );
+  assert.deepEqual(
+    log.notices.map(({ push, value }) => [push, value]),
+    [['shop.ended', { saga: number, state: 'undone', reason: 'none-left' }]],
+  );
 });
 
 test("what can't be taken back is tried again and again, shown as stuck, and holds nobody up", () => {
@@ -111,12 +115,15 @@ test('an operator ends what is stuck, and his word is in the log', () => {
   const reported = log.query(0, 'shop.story', { saga: number });
   assert.ok(reported.kind === 'done', reasonOf(reported));
   const { history } = reported.value as SagaStory;
-  assert.deepEqual(history.map(({ step, what, times, reason }) => [step, what, times, reason]), [
-    ['sword', 'done', 1, ''],
-    ['payment', 'refused', 1, ''],
-    ['sword', 'not-undone', 20, 'none-left'],
-    ['sword', 'skipped', 1, 'sword melted'],
-  ]);
+  assert.deepEqual(
+    history.map(({ step, what, times, reason }) => [step, what, times, reason]),
+    [
+      ['sword', 'done', 1, ''],
+      ['payment', 'refused', 1, ''],
+      ['sword', 'not-undone', 20, 'none-left'],
+      ['sword', 'skipped', 1, 'sword melted'],
+    ],
+  );
   const [, , undo] = history;
   assert.ok(undo !== undefined && undo.lastAtMs > undo.atMs);
   log.wait(HOUR_MS);
@@ -176,14 +183,21 @@ test("a log that did a step for former code, and can't say what came of it, has 
 
 test('a saga whose time is over goes no further, also while it waits to ask the outside again', () => {
   const charge = { name: 'charge', args: nothing, value: nothing, isOutside: true };
-  const hasty = saga('buySword', 1, object({ cents: integer(0, 1_000) }), { withinMs: 500 })
-    .step('payment', charge, () => null, { undo: { name: 'refund', isOutside: true } });
+  const hasty = saga('buySword', 1, object({ cents: integer(0, 1_000) }), { withinMs: 500 }).step(
+    'payment',
+    charge,
+    () => null,
+    { undo: { name: 'refund', isOutside: true } },
+  );
   const log = new ShopLog([hasty]);
   const number = log.buy(1);
   log.notify('failed', 'no answer');
   log.wait(400);
   log.notify('failed', 'no answer');
-  assert.deepEqual(log.see(number).steps.map(({ state }) => state), ['waiting']);
+  assert.deepEqual(
+    log.see(number).steps.map(({ state }) => state),
+    ['waiting'],
+  );
   log.wait(100);
   assert.deepEqual([log.see(number).reason, log.toDo().map(({ call }) => call)], ['too-late', ['refund']]);
   log.notify('done');
@@ -200,9 +214,15 @@ test('steps whose descriptions are faulty refuse before anything is asked', () =
   const number = log.buy(1);
   log.notify('done');
   assert.match(log.see(number).reason, /^faulty-step: nobody has tried this/);
-  assert.deepEqual(log.toDo().map(({ call }) => call), ['swords.back']);
-  const nowhere = saga('buySword', 1, object({ cents: integer(0, 1_000) }))
-    .step('one', { name: 'shields.give', args: nothing, value: stock }, () => null);
+  assert.deepEqual(
+    log.toDo().map(({ call }) => call),
+    ['swords.back'],
+  );
+  const nowhere = saga('buySword', 1, object({ cents: integer(0, 1_000) })).step(
+    'one',
+    { name: 'shields.give', args: nothing, value: stock },
+    () => null,
+  );
   const lost = new ShopLog([nowhere]);
   assert.deepEqual(lost.see(lost.buy(1)).reason, 'no-such-call');
 });
@@ -214,7 +234,10 @@ test('names that a log could not keep are refused when a saga is described', () 
   assert.throws(() => begun.step('x'.repeat(65), call, () => null), /a step's name has 1 to 64 characters/);
   assert.throws(() => begun.step('sword', call, () => null).step('sword', call, () => null), /two steps are named/);
   for (const name of ['answer', 'skip', 'steps', 'saga', 'sagas']) {
-    assert.throws(() => sagaFeature({ name: 'shop', version: 1, sagas: [saga(name, 1, none)] }), /means something else/);
+    assert.throws(
+      () => sagaFeature({ name: 'shop', version: 1, sagas: [saga(name, 1, none)] }),
+      /means something else/,
+    );
   }
   assert.throws(() => sagaFeature({ name: 'shop', version: 1, sagas: [begun, begun] }), /"buy" has two versions 1/);
 });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ByteReader, ByteWriter } from '../../../src/base/bytes.ts';
 import { Random } from '../../../src/base/random.ts';
-import { SERVICE_OUTSTANDING_MAX } from '../../../src/wire/command.ts';
+import { SERVICE_OUTSTANDING_MAX } from '../../../src/wire/calls/command.ts';
 import { SendWindows } from '../../../src/world/sagas/send-windows.ts';
 import { UndoLog } from '../../../src/world/tables/undo-log.ts';
 

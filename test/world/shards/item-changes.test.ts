@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
-import { listableFeatures, worldFeatures } from '../../../src/presets/catalogue.ts';
+import { listableFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { shardsOf, withShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
-import { decodeReply, encodeQuery } from '../../../src/wire/command.ts';
-import { deliverEvents, encodeEvent } from '../../../src/wire/events.ts';
-import { itemShapes, type ItemsView } from '../../../src/wire/goods.ts';
-import { CARRY, carry, HUB_MARK } from '../../../src/wire/journeys.ts';
+import { decodeReply, encodeQuery } from '../../../src/wire/calls/command.ts';
+import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';
+import { itemShapes, type ItemsView } from '../../../src/wire/economy/goods.ts';
+import { CARRY, carry, HUB_MARK } from '../../../src/wire/economy/journeys.ts';
 import { decodeWith, encodeWith, octets } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { joinRules, RULES_JOIN } from '../../../src/world/joined-features.ts';
@@ -17,7 +17,7 @@ import { piece } from '../../../src/world/shards/item-events.ts';
 import { serviceCommand } from '../../support/asked-group.ts';
 import { ECONOMY, StoredWorld } from '../../support/stored-world.ts';
 import { REVISE } from '../../../src/world/revision.ts';
-import { PIECE_BYTES_MAX } from '../../../src/wire/wide-events.ts';
+import { PIECE_BYTES_MAX } from '../../../src/wire/events/wide-events.ts';
 
 const [ANN, BOB] = [1, 2];
 const newPlayers = { gold: 100, items: ['axe'] };

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { done as answer, rejected } from '../../../src/base/errors.ts';
 import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import { stall } from '../../sim/worlds/stall.ts';
-import { encodeEvent } from '../../../src/wire/events.ts';
+import { encodeEvent } from '../../../src/wire/events/events.ts';
 import { integer, list, nothing, object } from '../../../src/wire/schema.ts';
 import { command, type Feature, travelling } from '../../../src/world/feature.ts';
 import type { Ledger } from '../../../src/world/ledger/ledger.ts';

@@ -4,7 +4,7 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { InvariantError } from '../../../src/base/errors.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
 import { distanceMm, LAT_MAX, normalLon } from '../../../src/base/earth.ts';
 import { anywhere, degrees, direction, share } from './earth.ts';
@@ -44,11 +44,10 @@ test('from the very corner of a cell one sees as far as sight', () => {
   const skew = fc.integer({ min: -500, max: 500 });
   fc.assert(
     fc.property(latitudes, side, side, skew, (lat, northward, eastward, thousandths) => {
-      const corner = cornerOf(
-        cells,
-        cornerOf(cells, { lat, lon: lat }, { lat: 0, lon: eastward }),
-        { lat: northward, lon: 0 },
-      );
+      const corner = cornerOf(cells, cornerOf(cells, { lat, lon: lat }, { lat: 0, lon: eastward }), {
+        lat: northward,
+        lon: 0,
+      });
       const other = ahead(corner, (eastward * Math.PI) / 2 + thousandths / 1_000, SIGHT - 0.02);
       assert.ok(distanceMm(corner, other) <= SIGHT * 1_000);
       assert.ok(sees(corner, other) && sees(other, corner));

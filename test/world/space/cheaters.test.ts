@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { type PlayerId, playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import { BURST_METRES, SPEED_METRES_PER_SECOND } from '../../../src/world/space/footing.ts';
 import { PHASES, Region, type RegionOptions, UNSEEN_MS } from '../../../src/world/space/region.ts';
 import { anywhere, degrees, direction } from './earth.ts';
@@ -135,7 +135,8 @@ test('a region that has just got its primary sees everybody at once, and nobody 
 
 test('where there are spawn points, players who come from elsewhere appear there, and hop to the next one unseen', () => {
   const points = [HOME, FAR];
-  const nearest = (place: Place): Place => points.toSorted((a, b) => distanceMm(a, place) - distanceMm(b, place))[0] ?? HOME;
+  const nearest = (place: Place): Place =>
+    points.toSorted((a, b) => distanceMm(a, place) - distanceMm(b, place))[0] ?? HOME;
   const ann = new Cheater({ spawnFor: nearest });
   ann.enter(ahead(HOME, 1, 5_000), 0);
   assert.ok(ann.isSeenAt(HOME, 0));
@@ -167,7 +168,10 @@ class Edge {
 
   live(ms: number): void {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.nowMs += 100) {
-      for (const [from, { region }, { region: other }] of [[1, this.west, this.east], [2, this.east, this.west]] as const) {
+      for (const [from, { region }, { region: other }] of [
+        [1, this.west, this.east],
+        [2, this.east, this.west],
+      ] as const) {
         for (let phase = 0; phase < PHASES; phase++) region.turn(this.nowMs, () => {});
         for (const { bytes } of region.takeGhosts()) other.ghosts({ from, bytes }, this.nowMs);
       }
@@ -209,6 +213,9 @@ test('rules see players beyond an edge where their own region has them, and crea
   edge.west.enter(beyond(-5), 0);
   edge.live(11_000);
   assert.ok(edge.east.isSeenAt(beyond(-5), edge.nowMs));
-  assert.deepEqual(edge.east.region.near(beyond(2), 10, edge.nowMs).map(({ player }) => player), [ANN]);
+  assert.deepEqual(
+    edge.east.region.near(beyond(2), 10, edge.nowMs).map(({ player }) => player),
+    [ANN],
+  );
   assert.deepEqual(edge.east.region.near(beyond(2), 5, edge.nowMs), []);
 });

@@ -6,14 +6,14 @@ import { distanceMm } from '../../../src/base/earth.ts';
 import { playerId } from '../../../src/base/id.ts';
 import { MotionLane, Others } from '../../../src/client/motion.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import {
   CLIENT_STRAY_MM,
   decodeServerMotion,
   decodeUpdate,
   HEARTBEAT_MS,
   REGION_STRAY_MM,
-} from '../../../src/wire/motion.ts';
+} from '../../../src/wire/space/motion.ts';
 import { PHASES, Region } from '../../../src/world/space/region.ts';
 import { anywhere, direction, share } from './earth.ts';
 
@@ -80,7 +80,10 @@ class Scene {
 
 const leg = fc.record({
   bearing: direction,
-  speed: fc.oneof(share.map((part) => part * 11), fc.constant(0)),
+  speed: fc.oneof(
+    share.map((part) => part * 11),
+    fc.constant(0),
+  ),
   steps: fc.integer({ min: 1, max: 15 }),
   turn: fc.integer({ min: -200, max: 200 }).map((thousandths) => thousandths / 1_000),
 });

@@ -4,7 +4,7 @@ import test from 'node:test';
 import fc from 'fast-check';
 import { type PlayerId, playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
-import type { Place } from '../../../src/wire/calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
 import {
   type Avatar,
   decodeServerMotion,
@@ -12,7 +12,7 @@ import {
   REGION_STRAY_MM,
   SILENT_MS,
   TICK_AVATARS_MAX,
-} from '../../../src/wire/motion.ts';
+} from '../../../src/wire/space/motion.ts';
 import { Interest, PHASES, type TickFrame } from '../../../src/world/space/interest.ts';
 import { distanceMm } from '../../../src/base/earth.ts';
 import { anywhere, degrees, direction, share } from './earth.ts';
@@ -320,10 +320,18 @@ test('a look finds the nearest players where rules see them, in a crowd and at t
         // Rules see them somewhere else than others do.
         seen.set(at + 1, ahead(place, bearing * 7, part * 30));
       }
-      const near = interest.nearest(from, { metres, spareMetres: 31, max, nowMs: 1, seenAt: (player) => seen.get(player) });
+      const near = interest.nearest(from, {
+        metres,
+        spareMetres: 31,
+        max,
+        nowMs: 1,
+        seenAt: (player) => seen.get(player),
+      });
       const all = Array.from(seen, ([player, { lat, lon }]) => ({ player, lat, lon }));
       const mm = (person: Place): number => distanceMm(from, person);
-      const expected = all.filter((each) => mm(each) <= metres * 1_000).sort((a, b) => mm(a) - mm(b) || a.player - b.player);
+      const expected = all
+        .filter((each) => mm(each) <= metres * 1_000)
+        .sort((a, b) => mm(a) - mm(b) || a.player - b.player);
       assert.deepEqual(near, expected.slice(0, max));
     }),
     { numRuns: 1_000 },

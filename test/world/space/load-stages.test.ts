@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { loadStages } from '../../../src/wire/status.ts';
+import { loadStages } from '../../../src/wire/status/status.ts';
 import { CALM_SAMPLES, HOT_SAMPLES, LoadStages } from '../../../src/world/space/load-stages.ts';
 
 /** Returns the sample at which each change came, with the new stage. `loadIn` gives the load in a stage. */

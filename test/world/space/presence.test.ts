@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { distanceMm } from '../../../src/base/earth.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import type { Entered } from '../../../src/wire/position-calls.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import type { Entered } from '../../../src/wire/space/position-calls.ts';
 import { BURST_METRES, SPEED_METRES_PER_SECOND } from '../../../src/world/space/footing.ts';
 import {
   ENTER_DEADLINE_MS,
@@ -73,7 +73,10 @@ test('a player who walks over the edge is left by one region only when the next 
   const player = inWest();
   assert.deepEqual(kinds(goesOver(player, 1)), [`enter ${EAST} 2`]);
   assert.equal(player.region, WEST);
-  assert.deepEqual(player.stays.map(({ region }) => region), [WEST, EAST]);
+  assert.deepEqual(
+    player.stays.map(({ region }) => region),
+    [WEST, EAST],
+  );
   const effects = player.entered(stay(EAST, 2), entered, 10);
   assert.deepEqual(kinds(effects), [`leave ${WEST} 1`, 'crossed']);
   assert.equal(player.region, EAST);
@@ -198,12 +201,13 @@ test('a leap that fails leaves him where he was, though that region has forgotte
     player.enter(east, 0);
     assert.deepEqual(player.unknown(stay(WEST, 1), { newest: 0, isHere: false, nowMs: 9 }).effects, []);
     const effects =
-      fails === 'unavailable'
-        ? player.time(ENTER_DEADLINE_MS)
-        : player.refused(stay(EAST, 2), 'not-on-land', 10);
+      fails === 'unavailable' ? player.time(ENTER_DEADLINE_MS) : player.refused(stay(EAST, 2), 'not-on-land', 10);
     const enters = effects.filter(({ kind }) => kind === 'enter');
     assert.deepEqual(kinds(enters), [`enter ${WEST} 3`]);
-    assert.deepEqual(enters.map((effect) => 'place' in effect && effect.place), [west]);
+    assert.deepEqual(
+      enters.map((effect) => 'place' in effect && effect.place),
+      [west],
+    );
   }
 });
 
@@ -326,7 +330,10 @@ test('who has turned back before his region said that he went over the edge is n
   player.moved(east, update(1), 10);
   player.moved(west, update(2), 20);
   assert.deepEqual(player.walkedOut(stay(WEST, 1), west, 30), []);
-  assert.deepEqual(player.stays.map(({ region }) => region), [WEST]);
+  assert.deepEqual(
+    player.stays.map(({ region }) => region),
+    [WEST],
+  );
 });
 
 test('who is refused beyond the edge enters where he was, though that region was lost meanwhile', () => {
@@ -351,8 +358,14 @@ test('a leap begins a new burst where it ends, and what was reported on the way 
 
 test('a step over 180 degrees or over a pole is believed as the step that it is', () => {
   for (const [from, to] of [
-    [{ lat: 0, lon: 1_799_999_900 }, { lat: 0, lon: -1_799_999_900 }],
-    [{ lat: 899_999_900, lon: 0 }, { lat: 899_999_900, lon: -1_799_999_900 }],
+    [
+      { lat: 0, lon: 1_799_999_900 },
+      { lat: 0, lon: -1_799_999_900 },
+    ],
+    [
+      { lat: 899_999_900, lon: 0 },
+      { lat: 899_999_900, lon: -1_799_999_900 },
+    ],
   ] as const) {
     const player = presence();
     player.enter(from, 0);

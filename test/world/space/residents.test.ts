@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, playerId } from '../../../src/base/id.ts';
-import { encodeUpdate } from '../../../src/wire/motion.ts';
+import { encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { Region } from '../../../src/world/space/region.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../../src/world/space/residents.ts';
 
@@ -18,8 +18,7 @@ function residents(): { readonly residents: Residents; readonly region: Region }
 const enter = (epoch: number) => ({ kind: 'enter', player: 1, epoch, place, allowedMm: undefined }) as const;
 const leave = (epoch: number) => ({ kind: 'leave', player: 1, epoch }) as const;
 const standing = encodeUpdate({ sequence: 1, timeMs: 0, ...place, north: 0, east: 0 });
-const move = (epoch: number, update: Uint8Array = standing) =>
-  ({ kind: 'move', player: 1, epoch, update }) as const;
+const move = (epoch: number, update: Uint8Array = standing) => ({ kind: 'move', player: 1, epoch, update }) as const;
 
 test('an entry that comes twice is answered twice and is one entry', () => {
   const { residents: here, region } = residents();
@@ -46,7 +45,7 @@ test('a higher epoch takes the player over, with his frames', () => {
   assert.equal(region.players, 1);
 });
 
-test('an epoch that two gateways give is the first one\'s: the other is told, and ends nothing', () => {
+test("an epoch that two gateways give is the first one's: the other is told, and ends nothing", () => {
   const { residents: here } = residents();
   here.enter(HOME, enter(5), 0);
   const reported = { kind: 'unknown', player: 1, epoch: 5, newest: 5, isHere: true };

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId, playerId } from '../../../src/base/id.ts';
 import { Random } from '../../../src/base/random.ts';
-import type { Place } from '../../../src/wire/calls.ts';
-import { type CellNews, decodeThings, type SeenThing, type Thing, thingId } from '../../../src/wire/things.ts';
+import type { Place } from '../../../src/wire/calls/calls.ts';
+import { type CellNews, decodeThings, type SeenThing, type Thing, thingId } from '../../../src/wire/space/things.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
 import { Scenes } from '../../../src/world/space/scenes.ts';
 import { Things } from '../../../src/world/space/things.ts';
@@ -104,7 +104,9 @@ class Stage {
     const place = this.places.get(player) ?? assert.fail();
     const near = new Set(grid.around(grid.at(place)));
     const all = [...this.rows.values()].filter((thing) => near.has(grid.at(thing.place)));
-    return all.map((thing) => JSON.stringify([JSON.parse(thing.key), thing.place.lat, thing.place.lon, JSON.parse(thing.row)])).sort();
+    return all
+      .map((thing) => JSON.stringify([JSON.parse(thing.key), thing.place.lat, thing.place.lon, JSON.parse(thing.row)]))
+      .sort();
   }
 
   #arrives(): boolean {
@@ -118,13 +120,15 @@ class Stage {
     // What came and went since the last frame was never shown.
     for (const number of gone) seen.delete(number);
     for (const thing of things) seen.set(thing.thing, thing);
-    for (const { thing, place } of moved) seen.set(thing, { ...(seen.get(thing) ?? assert.fail(`nobody showed thing ${thing}`)), place });
+    for (const { thing, place } of moved)
+      seen.set(thing, { ...(seen.get(thing) ?? assert.fail(`nobody showed thing ${thing}`)), place });
   }
 }
 
 test('a message that comes late shows nobody a thing as it was before', () => {
   const [things, scenes, player] = [new Things(SIGHT, 1_000), new Scenes(regions), playerId(1)];
-  const put = (worth: number): unknown => things.put({ of: 'finds.finds', key: '1', place: { lat: 0, lon: 10 }, row: `{"worth":${worth}}` }, 0);
+  const put = (worth: number): unknown =>
+    things.put({ of: 'finds.finds', key: '1', place: { lat: 0, lon: 10 }, row: `{"worth":${worth}}` }, 0);
   const answered = (): readonly CellNews[] => {
     for (const cells of scenes.asks(true).get(2) ?? []) things.watched(GATEWAY, cells, 0);
     return [...things.take(0).values()].flat();
@@ -135,22 +139,39 @@ test('a message that comes late shows nobody a thing as it was before', () => {
   put(2);
   things.take(0);
   const next = answered();
-  assert.ok([...late, ...next].every(({ from }) => from === undefined), 'both are whole cells');
+  assert.ok(
+    [...late, ...next].every(({ from }) => from === undefined),
+    'both are whole cells',
+  );
   for (const news of [next, late]) scenes.received(2, news, 0);
   const shown = [...scenes.take(0)].flatMap(({ frames }) => frames.flatMap((frame) => decodeThings(frame, 0).things));
-  assert.deepEqual(shown.map(({ region, row }) => [region, row]), [['east', { worth: 2 }]]);
+  assert.deepEqual(
+    shown.map(({ region, row }) => [region, row]),
+    [['east', { worth: 2 }]],
+  );
 });
 
 test('a gateway whose question was lost is not told that it has what it lacks', () => {
   const [things, other] = [new Things(SIGHT, 1_000), nodeId(2)];
   const at = { lat: 0, lon: 10 };
-  const watch = (gateway: typeof GATEWAY, version: number): void => things.watched(gateway, [{ cell: grid.at(at), version }], 0);
+  const watch = (gateway: typeof GATEWAY, version: number): void =>
+    things.watched(gateway, [{ cell: grid.at(at), version }], 0);
   watch(GATEWAY, 0);
   things.put({ of: 'finds.finds', key: '1', place: at, row: '{}' }, 0);
-  assert.deepEqual(things.take(0).get(GATEWAY)?.map(({ put }) => put.length), [1], 'this message is lost');
+  assert.deepEqual(
+    things
+      .take(0)
+      .get(GATEWAY)
+      ?.map(({ put }) => put.length),
+    [1],
+    'this message is lost',
+  );
   watch(other, 0);
   const news = things.take(0);
-  assert.deepEqual(news.get(other)?.map(({ put }) => put.length), [1]);
+  assert.deepEqual(
+    news.get(other)?.map(({ put }) => put.length),
+    [1],
+  );
   assert.equal(news.get(GATEWAY), undefined, 'it asks again, and then gets all');
 });
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
-import { type CellNews, type Thing, thingId } from '../../../src/wire/things.ts';
+import { type CellNews, type Thing, thingId } from '../../../src/wire/space/things.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
 import { Things } from '../../../src/world/space/things.ts';
 import { degrees } from './earth.ts';

@@ -3,10 +3,10 @@
 // `send-gift.ts` calls it. A gift's name follows from its content and from the way that its receivers were chosen. So
 // the name stays the same if players register or come online between two runs. Once a second person has been asked, the
 // receivers don't change.
-import { digest } from '../../../adapters/node/secrets.ts';
+import { digest } from '../../../adapters/node/keys/secrets.ts';
 import { toBase64Url } from '../../../base/base64url.ts';
 import { PARTS_MAX, PlayerSet } from '../../../wire/player-sets.ts';
-import type { Preview } from '../../../wire/preview.ts';
+import type { Preview } from '../../../wire/calls/preview.ts';
 import type { SentGift } from '../../../system/gifts.ts';
 import type { CommandPorts } from '../../ask.ts';
 import { callOrReport } from '../calls.ts';

@@ -3,10 +3,10 @@
 // `send-gift.ts` calls it. The world checks again when the gift opens, and when a player takes it.
 import { catalogueGifts } from '../../../system/gifts.ts';
 import { sortByCatalogue } from '../../../system/new-goods.ts';
-import { NO_STACKS, type Stacks } from '../../../wire/goods.ts';
-import { CatalogueIndex } from '../../../wire/item-catalogue.ts';
-import type { StaffAnswer } from '../../../wire/outside-call.ts';
-import type { Preview } from '../../../wire/preview.ts';
+import { NO_STACKS, type Stacks } from '../../../wire/economy/goods.ts';
+import { CatalogueIndex } from '../../../wire/economy/item-catalogue.ts';
+import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
+import type { Preview } from '../../../wire/calls/preview.ts';
 import { catalogueOf } from '../../../world/world-setup.ts';
 import { isCodeKept, keptFeatures } from '../../code/kept-code.ts';
 import { plainText } from '../../lines.ts';

@@ -3,10 +3,10 @@
 // `send-gift.ts` calls it. If one name is unknown or matches two players, nobody gets anything, and the names are
 // listed.
 import { openArchive } from '../../../adapters/archive/open.ts';
-import { readTextFile } from '../../../adapters/node/text-files.ts';
+import { readTextFile } from '../../../adapters/node/files/text-files.ts';
 import { fromBase64Url } from '../../../base/base64url.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
-import { DAY_MS, dayOf } from '../../../wire/attendance-calls.ts';
+import { DAY_MS, dayOf } from '../../../wire/accounts/attendance-calls.ts';
 import { NAMED_MAX, playersIn } from '../../../wire/player-sets.ts';
 import type { PlayerRange } from '../../../system/account-numbers.ts';
 import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';

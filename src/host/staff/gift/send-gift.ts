@@ -2,8 +2,8 @@
 //
 // A few calls send the receivers to the world. The last call opens the gift, once a second person has confirmed it. A
 // repeated command continues the same gift (`addressing.ts`).
-import type { Stacks } from '../../../wire/goods.ts';
-import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff-calls.ts';
+import type { Stacks } from '../../../wire/economy/goods.ts';
+import { AUTHOR_REMOVED, DECLINED } from '../../../wire/staff/staff-calls.ts';
 import type { SentGift } from '../../../system/gifts.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { callAsOperator, callOrReport, sentenceOf, worldIn } from '../calls.ts';

@@ -1,7 +1,7 @@
 // Shows who gets a gift, by name, so that an operator sees a wrong list before anybody is paid.
 //
 // `send-gift.ts` calls it before it sends, and for `--preview`. `confirm.ts` shows the same to the second person.
-import type { FoundPlayer } from '../../../wire/support-questions.ts';
+import type { FoundPlayer } from '../../../wire/staff/support-questions.ts';
 import { FOUND_MAX } from '../../../system/accounts.ts';
 import { RECEIVERS_LISTED_MAX } from '../../../system/gifts.ts';
 import type { CommandPorts } from '../../ask.ts';

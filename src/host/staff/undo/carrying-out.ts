@@ -4,7 +4,7 @@
 // tracks what is left of each loss, and never takes more.
 import type { Loss } from '../../../system/undo.ts';
 import { TAKEN_AT_ONCE } from '../../../system/undo.ts';
-import { STAKE_KINDS_MAX, type Stacks } from '../../../wire/goods.ts';
+import { STAKE_KINDS_MAX, type Stacks } from '../../../wire/economy/goods.ts';
 import { stacksField } from '../../stacks-text.ts';
 import { NotDone, type SavedPlans } from './saved-plans.ts';
 

@@ -2,7 +2,7 @@
 //
 // A killed run can be repeated. The world tracks what is left of each loss, and takes no more than that.
 import { crc32c } from '../../../base/crc32c.ts';
-import type { StaffAnswer } from '../../../wire/outside-call.ts';
+import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import type { Loss, Plan } from '../../../system/undo.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { callAsOperator, worldIn } from '../calls.ts';
@@ -10,7 +10,7 @@ import { formatDuration } from '../../duration.ts';
 import { playerMeant } from '../find-player.ts';
 import { count, grouped, printResult } from '../../lines.ts';
 import { andStacks, countOf, stacksField } from '../../stacks-text.ts';
-import type { Stacks } from '../../../wire/goods.ts';
+import type { Stacks } from '../../../wire/economy/goods.ts';
 import type { World } from '../../world-folder.ts';
 import { carryOut, type Taken } from './carrying-out.ts';
 import { claimApproval } from './overlapping-plans.ts';

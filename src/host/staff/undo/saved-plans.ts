@@ -4,10 +4,10 @@
 import { inBatches } from '../../../base/in-batches.ts';
 import { shortened } from '../../../base/shortened.ts';
 import type { Clock } from '../../../runtime/ports.ts';
-import type { HoldingsView } from '../../../wire/calls.ts';
-import type { ItemsView, Stacks } from '../../../wire/goods.ts';
+import type { HoldingsView } from '../../../wire/calls/calls.ts';
+import type { ItemsView, Stacks } from '../../../wire/economy/goods.ts';
 import { stacksField } from '../../stacks-text.ts';
-import type { StaffAnswer } from '../../../wire/outside-call.ts';
+import type { StaffAnswer } from '../../../wire/staff/outside-call.ts';
 import {
   ITEMS_AT_ONCE,
   LOSSES_AT_ONCE,

@@ -3,7 +3,7 @@
 // `walker.ts` has one for each player. Clients send a place only now and then, so honest lines cut corners.
 // Invariant: one player's searches visit at most `VISITS_PER_SECOND` tiles a second, after a burst of `VISITS_BURST`.
 import { findPath } from '../../../base/tile-path.ts';
-import type { Place } from '../../../wire/calls.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 import { farthest } from './lines.ts';
 

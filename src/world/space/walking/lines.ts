@@ -2,7 +2,7 @@
 //
 // The other files of this folder share it. A map is flat, so distances here ignore the Earth's curve.
 import { latAt, lonAt, type Track } from '../../../base/dead-reckoning.ts';
-import type { Place } from '../../../wire/calls.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 
 /** A search by halving ends within a 256th of its line. */

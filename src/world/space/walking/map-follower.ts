@@ -4,8 +4,8 @@
 // Invariant: the place lies on the accepted way, or on a free line from its end.
 import type { Track } from '../../../base/dead-reckoning.ts';
 import { GROUND } from '../../../base/tile-grid.ts';
-import type { Place } from '../../../wire/calls.ts';
-import { SILENT_MS } from '../../../wire/motion.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
+import { SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 import { SPARE_MM } from '../follower.ts';
 import { along, mmPerUnit, placeOn, unitsBetween, untilWall } from './lines.ts';

@@ -4,8 +4,8 @@
 // Invariant: once the log has moved a player, no step that was made before counts.
 import { RemoteClock } from '../../../base/dead-reckoning.ts';
 import { GROUND } from '../../../base/tile-grid.ts';
-import type { Place } from '../../../wire/calls.ts';
-import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/motion.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
+import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { Stay } from '../../maps/terrain.ts';
 import { isNewer } from '../region.ts';
 import { unitsBetween } from './lines.ts';

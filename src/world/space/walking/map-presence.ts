@@ -4,8 +4,8 @@
 // on, because only the primary knows the doors. It follows steps within the top speed, and a new primary gets that place.
 import { PREDICTED_METRES_PER_SECOND_MAX } from '../../../base/dead-reckoning.ts';
 import { distanceMm } from '../../../base/earth.ts';
-import type { Place } from '../../../wire/calls.ts';
-import type { Placement } from '../../../wire/space.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
+import type { Placement } from '../../../wire/space/space.ts';
 import { isNewer } from '../region.ts';
 import { Pace } from './pace.ts';
 

@@ -2,7 +2,7 @@
 //
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
 import { GROUND } from '../../../base/tile-grid.ts';
-import type { Place } from '../../../wire/calls.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 
 /** Beyond so many tiles, all rooms are forgotten and explored again. A tile takes four bytes. */

@@ -3,8 +3,8 @@
 // `map-region.ts` has one for each player, and makes a new one whenever the log moves the player.
 // Invariant: accepted places are joined by a way that was free at the time, and `pace.ts` has allowed its length.
 import { believed, type Track, type Velocity } from '../../../base/dead-reckoning.ts';
-import type { Place } from '../../../wire/calls.ts';
-import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/motion.ts';
+import type { Place } from '../../../wire/calls/calls.ts';
+import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
 import { Detours } from './detours.ts';
 import { mmPerUnit, placeOn, standing, unitsBetween, untilWall } from './lines.ts';

@@ -4,8 +4,8 @@
 // arrive in parts, and twice. In the end the faults stop, all must finish, and `zone-checks.ts` counts what has happened.
 import { Random } from '../../../../src/base/random.ts';
 import { TileOwners, type TileOwner } from '../../../../src/base/zone-tiles.ts';
-import { LATER } from '../../../../src/wire/journeys.ts';
-import { ELSEWHERE, UNDER_WAY, ZONES } from '../../../../src/wire/zones.ts';
+import { LATER } from '../../../../src/wire/economy/journeys.ts';
+import { ELSEWHERE, UNDER_WAY, ZONES } from '../../../../src/wire/zones/zones.ts';
 import { lastMoveIn } from '../../../../src/world/zones/lost-moves.ts';
 import { piecesOf } from '../../../../src/world/zones/tile-moves.ts';
 import { type Order, ownersOf, type Trace, wrongAtEnd, wrongTiles } from './zone-checks.ts';

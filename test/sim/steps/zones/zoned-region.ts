@@ -5,11 +5,17 @@
 import { isEqual } from '../../../../src/base/bytes.ts';
 import { invariant } from '../../../../src/base/errors.ts';
 import type { AppliedEntry, Notice } from '../../../../src/protocols/state-machine.ts';
-import type { Shape } from '../../../../src/wire/call-shape.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE, type Reply } from '../../../../src/wire/command.ts';
-import { deliverEvents, type EventBatch, pendingEvents, trimEvents } from '../../../../src/wire/events.ts';
+import type { Shape } from '../../../../src/wire/calls/call-shape.ts';
+import {
+  decodeReply,
+  encodeCommand,
+  encodeQuery,
+  OF_A_SERVICE,
+  type Reply,
+} from '../../../../src/wire/calls/command.ts';
+import { deliverEvents, type EventBatch, pendingEvents, trimEvents } from '../../../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../../../src/wire/schema.ts';
-import { ZONES } from '../../../../src/wire/zones.ts';
+import { ZONES } from '../../../../src/wire/zones/zones.ts';
 import { changeRules, onlyThese, RULES_CHANGE, versionOfFeature } from '../../../../src/world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../../src/world/group-machine.ts';

@@ -6,7 +6,7 @@ import { playerId } from '../../../../src/base/id.ts';
 import type { Point } from '../../../../src/base/tile-grid.ts';
 import { drawnMap, DrawnTerrain } from '../../../support/drawn-terrain.ts';
 import { walkBetweenWalls } from '../../../sim/steps/walls-scenario.ts';
-import { decodeServerMotion } from '../../../../src/wire/motion.ts';
+import { decodeServerMotion } from '../../../../src/wire/space/motion.ts';
 import { PHASES } from '../../../../src/world/space/interest.ts';
 import { Detours, VISITS_BURST } from '../../../../src/world/space/walking/detours.ts';
 import { REST_MS } from '../../../../src/world/space/walking/map-player.ts';

@@ -1,0 +1,165 @@
+// The audit logs in a node's folder, as other nodes read them and fill their gaps.
+//
+// `cli/node` opens it. Copied lines become ordinary files, so readers, trimming, erasures and backups treat them alike.
+// Invariant: a gap fills from its start, and its mark goes last. So after any crash the files say what they lack.
+import { rmSync } from 'node:fs';
+import { rename, utimes, writeFile } from 'node:fs/promises';
+import { setImmediate } from 'node:timers/promises';
+import type { AuditHistory } from '../../../runtime/ports.ts';
+import {
+  type AuditLogWriter,
+  COVERED,
+  decodeLines,
+  encodeLine,
+  lineHeads,
+  markOf,
+  RESUMED,
+  UNRECORDED,
+} from '../../../wire/staff/audit-log.ts';
+import type { AuditExtent, Span } from '../../../wire/staff/audit-spans.ts';
+import {
+  auditFileOf,
+  auditFilesOf,
+  AuditLogReader,
+  lastOf,
+  type OpenAuditLog,
+  openAuditLog,
+  readWhole,
+} from './audit-log-file.ts';
+import { AuditLogIndex } from './audit-log-index.ts';
+import { DRAFT, publishFile, syncFolder } from '../files/publish.ts';
+
+/** Remembers where this many readers go on. Any other reader searches its file from the start. */
+const CURSORS_MAX = 64;
+/** A mark may carry a whole state. A larger one is sent without it. */
+const MARK_BYTES_MAX: number = 4 * 1024 * 1024;
+
+export class AuditHistoryFiles implements AuditHistory {
+  readonly #folder: string;
+  readonly #index: AuditLogIndex;
+  readonly #writers = new Map<string, OpenAuditLog>();
+  readonly #offsets = new Map<string, number>();
+  #turn: Promise<unknown> = Promise.resolve();
+  #changed = (): void => {};
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#index = new AuditLogIndex(folder);
+  }
+
+  /** Opens a log for its own node's lines. */
+  open(log: string, failed: (cause: unknown) => void): AuditLogWriter {
+    const opened = (): OpenAuditLog => {
+      const writer = this.#writers.get(log) ?? openAuditLog(this.#folder, log, failed);
+      this.#writers.set(log, writer);
+      return writer;
+    };
+    opened();
+    const write: AuditLogWriter = (line) => {
+      opened()(line);
+      if (line.call === RESUMED) this.#changed();
+    };
+    return Object.assign(write, { close: () => this.#writers.get(log)?.close?.() });
+  }
+
+  logs(): readonly string[] {
+    return new AuditLogReader(this.#folder).logs();
+  }
+
+  watch(changed: () => void): void {
+    this.#changed = changed;
+  }
+
+  extent(log: string): Promise<AuditExtent> {
+    return this.#inTurn(() => this.#index.extent(log, this.#writers.get(log)));
+  }
+
+  async read(log: string, span: Span): Promise<Uint8Array> {
+    const files = auditFilesOf(this.#folder, log);
+    const first = files.findLastIndex(({ from }) => from <= span.after + 1);
+    for (const { file } of files.slice(Math.max(0, first))) {
+      let offset = this.#offsets.get(`${file} ${span.after}`) ?? 0;
+      for (let page = readWhole(file, offset); page.length > 0; page = readWhole(file, offset)) {
+        offset += page.length;
+        const last = [...lineHeads(page)].at(-1)?.order ?? 0;
+        if (last > span.after) {
+          if (this.#offsets.size >= CURSORS_MAX) this.#offsets.clear();
+          this.#offsets.set(`${file} ${last}`, offset);
+          return linesWithin(page, span);
+        }
+        await setImmediate();
+      }
+    }
+    return new Uint8Array(0);
+  }
+
+  fill(log: string, gap: Span, pages: readonly Uint8Array[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const { gaps } = await this.#index.extent(log, this.#writers.get(log));
+      // An operator may have trimmed the log meanwhile.
+      if (!gaps.some(({ after, upTo }) => after === gap.after && upTo === gap.upTo)) return;
+      const final = pages.at(-1) ?? new Uint8Array(0);
+      const last = [...lineHeads(final)].at(-1);
+      if (last === undefined) return;
+      if (last.order < gap.upTo) return this.#publish(log, pages, last.atMs);
+      await this.#publish(log, [...pages.slice(0, -1), final.subarray(0, last.start)], last.atMs);
+      // The sender doesn't know the log's time at a position where it has no line.
+      const [{ atMs } = last] = lineHeads(readWhole(auditFileOf(this.#folder, log, gap.upTo), 0));
+      const end = last.call === COVERED ? encodeLine(markOf(COVERED, gap.upTo, atMs)) : final.subarray(last.start);
+      await this.#publish(log, [end], atMs);
+    });
+  }
+
+  remove(log: string): void {
+    this.#writers.delete(log);
+    this.#offsets.clear();
+    // Without its oldest files, the rest would look like a whole history.
+    for (const { file } of auditFilesOf(this.#folder, log).toReversed()) rmSync(file, { force: true });
+  }
+
+  async #publish(log: string, pages: readonly Uint8Array[], atMs: number): Promise<void> {
+    const [first] = lineHeads(pages[0] ?? new Uint8Array(0));
+    if (first === undefined) return;
+    const draft = `${this.#folder}/copied-books${DRAFT}`;
+    try {
+      await writeFile(draft, pages, { flush: true });
+      // Trimming goes by the time of a file's last line.
+      await utimes(draft, atMs / 1_000, atMs / 1_000);
+      await rename(draft, auditFileOf(this.#folder, log, first.order));
+    } finally {
+      rmSync(draft, { force: true });
+    }
+    this.#offsets.clear();
+    syncFolder(this.#folder);
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#turn.then(work);
+    this.#turn = result.catch(() => undefined);
+    return result;
+  }
+}
+
+/** Cuts a page as `AuditHistory.read` promises. The lines keep their bytes. */
+function linesWithin(page: Uint8Array, { after, upTo }: Span): Uint8Array {
+  const heads = [...lineHeads(page)].filter(({ order }) => order > after);
+  const [first] = heads;
+  if (first === undefined) return new Uint8Array(0);
+  if (first.call === RESUMED) {
+    if (first.end - first.start <= MARK_BYTES_MAX) return page.subarray(first.start, first.end);
+    return encodeLine({ ...markOf(RESUMED, first.order, first.atMs), commandId: UNRECORDED });
+  }
+  if (first.order > upTo) return encodeLine(markOf(COVERED, upTo, first.atMs));
+  const lines = page.subarray(first.start, heads.find(({ order, call }) => order > upTo || call === RESUMED)?.start);
+  // This throws for a damaged file, whose lines must not spread.
+  Array.from(decodeLines(lines));
+  return lines;
+}
+
+/** Records that a restored log goes on at this position without a gap. The copy with the longest history says so. */
+export function noteRestore(folders: readonly string[], log: string, order: number, atMs: number): void {
+  const ends = folders.map((folder) => lastOf(folder, log).last);
+  const folder = folders[ends.indexOf(Math.max(...ends))];
+  if (folder === undefined || Math.max(...ends) >= order) return;
+  publishFile(auditFileOf(folder, log, order), [encodeLine(markOf(COVERED, order, atMs))]);
+}

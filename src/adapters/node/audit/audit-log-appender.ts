@@ -1,0 +1,76 @@
+// Appends lines to one file of the audit log, several hundred with each write.
+//
+// `audit-log-file.ts` decides which file that is. The thread pool writes, so a slow disk holds up no command.
+import { fdatasync, openSync } from 'node:fs';
+import { promisify } from 'node:util';
+import sonicBoom from 'sonic-boom';
+import { ByteWriter } from '../../../base/bytes.ts';
+import { type AuditLine, writeLine } from '../../../wire/staff/audit-log.ts';
+
+const WRITTEN_AT_ONCE = 64 * 1024;
+/** No line waits longer for its write. */
+const WAIT_MS_MAX = 500;
+
+export class AuditLogAppender {
+  readonly #out: sonicBoom.SonicBoom;
+  readonly #fd: number;
+  readonly #failed: (cause: unknown) => void;
+  /** Resolves when the file has all that `#out` was given, or can't take it. */
+  #drained: PromiseWithResolvers<void> | undefined;
+  #synced: Promise<void> = Promise.resolve();
+  readonly #gathered = new ByteWriter();
+  /** Runs only while lines wait. */
+  #timer: NodeJS.Timeout | undefined;
+  readonly #write = (): void => {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (this.#gathered.length === 0) return;
+    this.#drained ??= Promise.withResolvers();
+    // The write takes a copy, because the next lines overwrite these.
+    this.#out.write(Buffer.from(this.#gathered.view()) as never);
+    this.#gathered.reset();
+  };
+
+  constructor(file: string, failed: (cause: unknown) => void) {
+    const fd = openSync(file, 'a');
+    this.#out = new sonicBoom.SonicBoom({ fd, contentMode: 'buffer', maxWrite: 2 * WRITTEN_AT_ONCE, sync: false });
+    this.#out.on('error', failed);
+    this.#fd = fd;
+    this.#failed = failed;
+    const drained = (): void => {
+      this.#drained?.resolve();
+      this.#drained = undefined;
+    };
+    this.#out.on('drain', drained).on('error', drained);
+  }
+
+  /** Returns the size of the line in bytes. */
+  append(line: AuditLine): number {
+    const before = this.#gathered.length;
+    writeLine(this.#gathered, line);
+    const after = this.#gathered.length;
+    if (after >= WRITTEN_AT_ONCE) this.#write();
+    else this.#timer ??= setTimeout(this.#write, WAIT_MS_MAX).unref();
+    return after - before;
+  }
+
+  /** Begins at once to write the lines that wait. Resolves when the file has them. */
+  async written(): Promise<void> {
+    this.#write();
+    await this.#drained?.promise;
+  }
+
+  /** Begins at once to make all lines durable. */
+  sync(): void {
+    this.#synced = Promise.all([this.written(), this.#synced])
+      .then(() => promisify(fdatasync)(this.#fd))
+      .catch(this.#failed);
+  }
+
+  /** Makes the lines durable, and closes the file. */
+  async end(): Promise<void> {
+    this.sync();
+    await this.#synced;
+    this.#out.end();
+  }
+}

@@ -1,0 +1,191 @@
+// Takes what erased players wrote out of the older files of audit logs. What changed hands stays, and so does every line's place.
+//
+// `host/forgetting.ts` runs it in a thread. A log says in a line who was erased, and which columns have texts of players. All lines keep their length:
+// whoever reads the file meanwhile reads on.
+// Invariant: a file is replaced whole or not at all, and one that is gone through twice is the same.
+import { existsSync, readFileSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { decodeLines, type Fact } from '../../../wire/staff/audit-log.ts';
+import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
+import { blankedIn, isAbout } from '../../../wire/personal-marks.ts';
+import { blankedRecord } from '../../../wire/staff/staff-records.ts';
+import { type FullAuditFile, fullAuditFilesIn, isTrimMark, saysErased } from './audit-log-file.ts';
+import { publishFile } from '../files/publish.ts';
+
+const FORGOTTEN_FILE = 'forgotten.json';
+const LENGTH_BYTES = 4;
+const SPACE = 32;
+const GUILDS = 'guilds';
+
+interface Progress {
+  /** The last file that was searched for erasures, by its first position. */
+  readonly from: number;
+  /** Whom the files up to there have forgotten. */
+  readonly players: readonly number[];
+  /** The first position and the size of each of those files. Releases before 0.3.0 don't write it. */
+  readonly files?: readonly string[];
+}
+
+/** By log. */
+type Forgotten = Readonly<Record<string, Progress>>;
+
+type Row = Readonly<Record<string, number | string>>;
+
+interface Erased {
+  readonly players: ReadonlySet<number>;
+  readonly columns: Readonly<Record<string, WrittenColumns>>;
+  /** Guilds whose name went with their last member, and rows that went as a whole: `<table> <key>`. */
+  readonly things: Set<string>;
+  /** A line without any of these has nothing of them. */
+  readonly words: Set<string>;
+}
+
+export function hasErasures(folder: string): boolean {
+  const done = forgottenIn(folder);
+  return [...Map.groupBy(fullAuditFilesIn(folder), ({ log }) => log)].some(
+    ([log, files]) => (files.at(-1)?.from ?? -1) > progressIn(files, done[log]).from,
+  );
+}
+
+/** Starts over if older files have come from another node, which may not have erased them yet. */
+function progressIn(files: readonly FullAuditFile[], saved: Progress | undefined): Progress {
+  const seen = new Set(saved?.files);
+  const isKept =
+    saved !== undefined &&
+    files.every((each) => each.from > saved.from || seen.has(stampOf(each)) || isTrimMark(each.file));
+  return isKept ? saved : { from: -1, players: [] };
+}
+
+function stampOf({ from, bytes }: FullAuditFile): string {
+  return `${from} ${bytes}`;
+}
+
+/** One step for each file that was rewritten. */
+export function* forgetErased(folder: string): Generator<string, void> {
+  for (const [log, files] of Map.groupBy(fullAuditFilesIn(folder), (file) => file.log)) {
+    const { from, players } = progressIn(files, forgottenIn(folder)[log]);
+    const fresh = files.filter((file) => file.from > from);
+    const erased = erasedIn(fresh, new Set(players));
+    if (erased.players.size > 0)
+      for (const { file, writtenAtMs } of files) if (rewrite(file, writtenAtMs, erased)) yield file;
+    const last = files.at(-1)?.from ?? from;
+    if (fresh.length > 0)
+      publishFile(join(folder, FORGOTTEN_FILE), [
+        JSON.stringify({
+          ...forgottenIn(folder),
+          [log]: { from: last, players: [...players, ...erased.players], files: files.map(stampOf) },
+        }),
+      ]);
+  }
+}
+
+function forgottenIn(folder: string): Forgotten {
+  const file = join(folder, FORGOTTEN_FILE);
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Forgotten) : {};
+}
+
+function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>): Erased {
+  const players = new Set<number>();
+  const things = new Set<string>();
+  let columns: Erased['columns'] = {};
+  for (const { file } of files) {
+    const bytes = readFileSync(file);
+    if (!saysErased(bytes)) continue;
+    for (const { call, facts = [] } of decodeLines(bytes)) {
+      if (call !== EDIT_ROWS) continue;
+      for (const { of, key, row } of facts) {
+        if (of === GUILDS && row?.['name'] === `#${key}`) things.add(`${of} ${key}`);
+        if (of !== ERASED || known.has(Number(key))) continue;
+        players.add(Number(key));
+        columns = Object.fromEntries(
+          Object.entries(row ?? {}).map(([table, json]) => [table, JSON.parse(String(json)) as WrittenColumns]),
+        );
+      }
+    }
+  }
+  const words = new Set([...players].map(String));
+  for (const thing of things) words.add(thing.slice(GUILDS.length + 1));
+  return { players, columns, things, words };
+}
+
+/** Whether the file had anything of them. */
+function rewrite(file: string, writtenAtMs: number, erased: Erased): boolean {
+  const bytes = readFileSync(file);
+  let isChanged = false;
+  for (let at = 0; at + LENGTH_BYTES <= bytes.length;) {
+    const end = at + LENGTH_BYTES + bytes.readUInt32LE(at);
+    if (end > bytes.length) break;
+    if (blankLine(bytes.subarray(at, end), erased)) isChanged = true;
+    at = end;
+  }
+  // An operator may have removed it meanwhile.
+  if (!isChanged || !existsSync(file)) return false;
+  publishFile(file, [bytes]);
+  // Trimming goes by the time of its last line.
+  utimesSync(file, writtenAtMs / 1_000, writtenAtMs / 1_000);
+  return true;
+}
+
+/** Facts are the last of a line, as JSON: spaces take the place of what goes. */
+function blankLine(bytes: Buffer, erased: Erased): boolean {
+  if (![...erased.words].some((word) => bytes.includes(word))) return false;
+  const [{ facts } = {}] = decodeLines(bytes);
+  if (facts === undefined) return false;
+  const before = Buffer.from(JSON.stringify(facts));
+  let end = bytes.length;
+  while (bytes[end - 1] === SPACE) end--;
+  const start = end - before.length;
+  const after = Buffer.from(JSON.stringify(facts.map((fact) => blankFact(fact, erased))));
+  if (after.equals(before) || after.length > before.length || !bytes.subarray(start, end).equals(before)) return false;
+  bytes.fill(SPACE, start).set(after, start);
+  return true;
+}
+
+function blankFact(fact: Fact, { players, columns, things, words }: Erased): Fact {
+  const { of, key, row } = fact;
+  const thing = `${of} ${key}`;
+  if (of === GUILDS && row !== null && things.has(thing)) return { of, key, row: { ...row, name: '' } };
+  // Nothing may become longer.
+  const gone = {
+    of,
+    key: typeof key === 'string' ? '' : key,
+    row: row !== null && Object.keys(row).length === 0 ? row : null,
+  };
+  if (row === null) return things.has(thing) ? gone : fact;
+  const ofStaff = blankedRecord(of, row, players);
+  if (Object.keys(ofStaff).length > 0) return { of, key, row: { ...row, ...ofStaff } };
+  const written = columns[of];
+  if (written === undefined) return fact;
+  const values = valuesOf(fact, row, written);
+  const { marks, areDeleted = false } = written;
+  for (const player of players) {
+    if (areDeleted && isAbout(marks, values, player)) {
+      things.add(thing);
+      words.add(JSON.stringify(key).slice(1, -1));
+      return gone;
+    }
+    const changes = Object.entries(blankedIn(marks, values, player)).filter(
+      ([name]) => Object.hasOwn(row, name) && row[name] !== `#${key}`,
+    );
+    if (changes.length === 0) continue;
+    const blank = changes.map(([name, value]) => [
+      name,
+      value === null ? '' : typeof value === 'string' ? value : JSON.stringify(value),
+    ]);
+    return { of, key, row: { ...row, ...(Object.fromEntries(blank) as Row) } };
+  }
+  return fact;
+}
+
+/** As the log had them: the archive has lists and objects as JSON, and keys beside the row. */
+function valuesOf({ key }: Fact, row: Row, { key: keyName, marks }: WrittenColumns): Readonly<Record<string, unknown>> {
+  const names = keyName.split('/');
+  const parts = names.length === 1 ? [key] : String(key).split('/');
+  const keys = names.map((name, place) => [name, marks[name]?.kind === 'player' ? Number(parts[place]) : parts[place]]);
+  const nested = Object.entries(marks).flatMap(([name, { kind }]) =>
+    (kind === 'list' || kind === 'fields') && typeof row[name] === 'string'
+      ? [[name, JSON.parse(row[name]) as unknown]]
+      : [],
+  );
+  return { ...(Object.fromEntries(keys) as Row), ...row, ...(Object.fromEntries(nested) as Row) };
+}

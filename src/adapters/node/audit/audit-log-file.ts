@@ -1,0 +1,381 @@
+// The audit log of a group at one member: files of lines that never change, written, read, and trimmed by an operator.
+//
+// `cli/node` opens it, `host/audit/audit-lines` reads it. Lines are written soon after their entries, not with them: what
+// the end of a process loses comes again when it replays. A snapshot leaves a gap, which `audit-history.ts` fills. The mark of
+// a gap has a file of its own.
+import {
+  closeSync,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  truncateSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import {
+  type AuditLine,
+  type AuditLogWriter,
+  COVERED,
+  decodeLines,
+  encodeLine,
+  endOfLines,
+  type Fact,
+  lineHeads,
+  markOf,
+  RESUMED,
+  TRIMMED,
+} from '../../../wire/staff/audit-log.ts';
+import { ERASED } from '../../../wire/personal.ts';
+import { AuditLogAppender } from './audit-log-appender.ts';
+import { publishFile } from '../files/publish.ts';
+
+const MARK_BYTES_MAX = 256;
+/** What is read at once; a longer line is read whole. */
+const PAGE_BYTES: number = 512 * 1024;
+
+export const AUDIT_FILE: RegExp = /^books-(.+)-(\d{16})\.bin$/;
+/** Then another one begins, so that a start reads little. */
+const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
+/** A file that says that players were erased ends after a day, for `audit-log-erasures.ts`: that reads no file that is written. */
+const ERASED_MS = 86_400_000;
+
+export interface OpenAuditLog extends AuditLogWriter {
+  /** Returns the file that takes the next line, and the position of the last one. */
+  standing(): { readonly file: string | undefined; readonly last: number };
+  /** Resolves when the files have all lines so far. */
+  written(): Promise<unknown>;
+}
+
+/** Names the file whose first line has this position. */
+export function auditFileOf(folder: string, log: string, order: number): string {
+  return join(folder, `books-${log}-${String(order).padStart(16, '0')}.bin`);
+}
+
+/** Lists one log's files, the oldest first. */
+export function auditFilesOf(folder: string, log: string): readonly Pick<FullAuditFile, 'file' | 'from'>[] {
+  return readdirSync(folder)
+    .sort()
+    .flatMap((name) => {
+      const [, of, from] = AUDIT_FILE.exec(name) ?? [];
+      return of === log ? [{ file: join(folder, name), from: Number(from) }] : [];
+    });
+}
+
+/** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
+export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
+  let { last, file, bytes, endsAtMs } = lastOf(folder, group);
+  let out: AuditLogAppender | undefined;
+  let closed: Promise<unknown> = Promise.resolve();
+  const close = (): void => {
+    const ended = out?.end();
+    closed = closed.then(() => ended);
+    out = undefined;
+  };
+  const write = (line: AuditLine): void => {
+    if (line.order <= last) return;
+    // How all was then matters where the books begin: later on others have the lines.
+    const written = line.call === RESUMED && last > 0 ? markOf(RESUMED, line.order, line.atMs) : line;
+    last = line.order;
+    if (line.call === RESUMED) {
+      close();
+      file = undefined;
+      // Without this mark, later lines would hide the gap. So a failure here ends the node.
+      return publishFile(auditFileOf(folder, group, line.order), [encodeLine(written)]);
+    }
+    const isFull = bytes > FILE_BYTES_MAX || line.atMs >= endsAtMs;
+    if (out === undefined || isFull) {
+      if (file === undefined || isFull) {
+        file = auditFileOf(folder, group, line.order);
+        [bytes, endsAtMs] = [0, Infinity];
+      }
+      close();
+      out = new AuditLogAppender(file, failed);
+    }
+    bytes += out.append(written);
+    // A checkpoint begins, and after it no replay brings these lines back.
+    if (line.call === COVERED) out.sync();
+    if (endsAtMs === Infinity && line.facts?.some(isErasure) === true) endsAtMs = line.atMs + ERASED_MS;
+  };
+  return Object.assign(write, {
+    close,
+    standing: () => ({ file, last }),
+    written: () => Promise.all([closed, out?.written()]),
+  });
+}
+
+function isErasure({ of }: Fact): boolean {
+  return of === ERASED;
+}
+
+/** All lines of all files of a folder, by the name of their log, in its order; only those beyond a place, where one is given. */
+export function* readAuditLog(
+  folder: string,
+  beyond: (group: string) => number | undefined = () => undefined,
+): Generator<{ readonly group: string; readonly line: AuditLine }> {
+  for (const { group, file, place } of auditFilesBeyond(folder, beyond)) {
+    for (const line of decodeLines(readFileSync(file), place)) yield { group, line };
+  }
+}
+
+/** A file of a log's audit log. Its lines up to `place` aren't wanted. */
+export interface AuditFile {
+  readonly group: string;
+  readonly file: string;
+  readonly place: number;
+}
+
+/** Lists the files that may have lines beyond each log's place, by log and oldest first. */
+export function auditFilesBeyond(folder: string, beyond: (group: string) => number | undefined): readonly AuditFile[] {
+  const names = readdirSync(folder).sort();
+  return names.flatMap((name, at) => {
+    const [, group] = AUDIT_FILE.exec(name) ?? [];
+    if (group === undefined) return [];
+    const place = beyond(group) ?? -1;
+    const [, after, first] = AUDIT_FILE.exec(names[at + 1] ?? '') ?? [];
+    // The next file begins before it: all that is here is older.
+    return after === group && Number(first) <= place ? [] : [{ group, file: join(folder, name), place }];
+  });
+}
+
+interface End {
+  readonly last: number;
+  readonly file: string | undefined;
+  readonly bytes: number;
+  /** By the time of the log. */
+  readonly endsAtMs: number;
+}
+
+/** Where the books go on; what the end of a process has cut off goes. */
+export function lastOf(folder: string, group: string): End {
+  const { file } = auditFilesOf(folder, group).at(-1) ?? {};
+  if (file === undefined) return { last: 0, file, bytes: 0, endsAtMs: Infinity };
+  const found = readFileSync(file);
+  const { order: last, bytes } = endOfLines(found);
+  if (bytes === 0) {
+    rmSync(file);
+    return lastOf(folder, group);
+  }
+  if (bytes < found.length) truncateSync(file, bytes);
+  const hasGap = lineHeads(found).some(({ call }) => call === RESUMED);
+  return { last, file: hasGap ? undefined : file, bytes, endsAtMs: saysErased(found) ? 0 : Infinity };
+}
+
+/** No text of players has the quotes as they are. */
+export function saysErased(bytes: Buffer): boolean {
+  return bytes.includes(`"${ERASED}"`);
+}
+
+// Reads the audit log of one member page by page, while it is written: the archive is made of that. A reader remembers
+// where it was, and finds any other place by the names of the files, which bear the place of their first line.
+
+export type AuditLogPage =
+  /** Nothing is missing between the place that was asked for and `upTo`. */
+  | { readonly kind: 'lines'; readonly lines: readonly AuditLine[]; readonly upTo: number; readonly atMs: number }
+  /** Lines up to this place may be missing here: the member was given its state. */
+  | { readonly kind: 'gap'; readonly upTo: number; readonly atMs: number; readonly facts?: AuditLine['facts'] }
+  | { readonly kind: 'end' };
+
+interface Cursor {
+  readonly file: string;
+  readonly offset: number;
+  /** All lines before the offset are of this place or before. */
+  readonly place: number;
+}
+
+export class AuditLogReader {
+  readonly #folder: string;
+  readonly #cursors = new Map<string, Cursor>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  /** Whose audit logs are here. */
+  logs(): readonly string[] {
+    return [...new Set(this.#names().flatMap((name) => AUDIT_FILE.exec(name)?.[1] ?? []))];
+  }
+
+  /** What follows a place of a log. */
+  after(log: string, place: number): AuditLogPage {
+    const files = this.#names().filter((name) => AUDIT_FILE.exec(name)?.[1] === log);
+    let cursor = this.#cursorFor(log, place, files);
+    while (cursor !== undefined) {
+      const { file, offset } = cursor;
+      const bytes = readWhole(join(this.#folder, file), offset);
+      const page = pageOf(bytes, place);
+      const next = files[files.indexOf(file) + 1];
+      if (page.kind !== 'end') {
+        // A gap is read again, until the place is behind it.
+        if (page.kind === 'lines') this.#cursors.set(log, { file, offset: offset + page.bytes, place: page.upTo });
+        // Files before the mark may fill the gap.
+        else this.#cursors.delete(log);
+        return page;
+      }
+      if (bytes.length > 0) cursor = { file, offset: offset + bytes.length, place };
+      else if (next !== undefined) cursor = { file: next, offset: 0, place };
+      else break;
+      this.#cursors.set(log, cursor);
+    }
+    return { kind: 'end' };
+  }
+
+  #names(): readonly string[] {
+    return readdirSync(this.#folder).sort();
+  }
+
+  #cursorFor(log: string, place: number, files: readonly string[]): Cursor | undefined {
+    const known = this.#cursors.get(log);
+    if (known !== undefined && known.place <= place && files.includes(known.file)) return known;
+    const file = files.findLast((name) => Number(AUDIT_FILE.exec(name)?.[2]) <= place) ?? files[0];
+    return file === undefined ? undefined : { file, offset: 0, place: 0 };
+  }
+}
+
+/** Lines up to the next gap; `bytes`: so far they reach. */
+function pageOf(bytes: Uint8Array, place: number): AuditLogPage & { readonly bytes: number } {
+  const lines: AuditLine[] = [];
+  let last: AuditLine | undefined;
+  for (const line of decodeLines(bytes, place)) {
+    const { order: upTo, atMs, call } = line;
+    if (call === RESUMED && line.moves.length === 0) {
+      if (last === undefined)
+        return { kind: 'gap', upTo, atMs, bytes: 0, ...(line.facts === undefined ? {} : { facts: line.facts }) };
+      // What was read is told first, and read again when the rest is asked for.
+      return { kind: 'lines', lines, upTo: last.order, atMs: last.atMs, bytes: 0 };
+    }
+    last = line;
+    if (call !== COVERED) lines.push(line);
+  }
+  if (last === undefined) return { kind: 'end', bytes: 0 };
+  return { kind: 'lines', lines, upTo: last.order, atMs: last.atMs, bytes: bytes.length };
+}
+
+/** Whole lines from there on; none where the file ends, or its last line is still being written. */
+export function readWhole(path: string, offset: number): Uint8Array {
+  const descriptor = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(descriptor);
+    for (let want = PAGE_BYTES; ; want *= 2) {
+      const bytes = new Uint8Array(Math.max(0, Math.min(want, size - offset)));
+      const read = readSync(descriptor, bytes, 0, bytes.length, offset);
+      const end = endOfLines(bytes.subarray(0, read)).bytes;
+      if (end > 0 || offset + want >= size) return bytes.subarray(0, end);
+    }
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+// Removes the oldest files, while the node runs or not: the file that a node writes to always stays. A file with one line
+// replaces the removed ones, and readers take it for a gap. It is durable before anything is removed, and the newest file
+// goes first. So after a crash at any moment the audit log says what it lacks.
+
+/** A full file of an audit log. */
+export interface FullAuditFile {
+  readonly log: string;
+  readonly file: string;
+  /** The place of its first line. */
+  readonly from: number;
+  /** No line in it has a higher place. */
+  readonly upTo: number;
+  readonly bytes: number;
+  readonly writtenAtMs: number;
+}
+
+export interface Trimmed {
+  readonly removedBytes: number;
+  readonly leftBytes: number;
+}
+
+/** Of all audit logs of a node, in bytes. */
+export function auditLogBytes(folder: string): number {
+  return readdirSync(folder).reduce((sum, name) => sum + (AUDIT_FILE.test(name) ? sizeOf(join(folder, name)) : 0), 0);
+}
+
+/**
+ * Removes the files that `mayGo`, from the oldest of each log up to the first that may not; then the oldest of all logs
+ * until no more than `bytesMax` are left. The newest file of each log stays.
+ */
+export function trimAuditLog(
+  folder: string,
+  {
+    mayGo,
+    bytesMax = Infinity,
+  }: { readonly mayGo: (auditLog: FullAuditFile) => boolean; readonly bytesMax?: number | undefined },
+): Trimmed {
+  const before = auditLogBytes(folder);
+  const logs = Map.groupBy(fullAuditFilesIn(folder), ({ log }) => log);
+  const gone = new Set([...logs.values()].flatMap((files) => files.slice(0, countWhile(files, mayGo))));
+  let left = before - [...gone].reduce((sum, { bytes }) => sum + bytes, 0);
+  for (const file of [...logs.values()].flat().sort((a, b) => a.writtenAtMs - b.writtenAtMs || a.upTo - b.upTo)) {
+    if (left <= bytesMax) break;
+    if (gone.has(file)) continue;
+    gone.add(file);
+    left -= file.bytes;
+  }
+  for (const files of logs.values())
+    remove(
+      folder,
+      files.slice(
+        0,
+        countWhile(files, (file) => gone.has(file)),
+      ),
+    );
+  const leftBytes = auditLogBytes(folder);
+  return { removedBytes: Math.max(0, before - leftBytes), leftBytes };
+}
+
+/** All but the newest of each log, the oldest first. */
+export function fullAuditFilesIn(folder: string): readonly FullAuditFile[] {
+  const names = readdirSync(folder)
+    .filter((name) => AUDIT_FILE.test(name))
+    .sort();
+  return names.flatMap((name, at) => {
+    const [, log = '', from] = AUDIT_FILE.exec(name) ?? [];
+    const [, next, first] = AUDIT_FILE.exec(names[at + 1] ?? '') ?? [];
+    if (next !== log) return [];
+    const file = join(folder, name);
+    const { mtimeMs: writtenAtMs, size: bytes } = statSync(file);
+    return [{ log, file, from: Number(from), upTo: Number(first) - 1, bytes, writtenAtMs }];
+  });
+}
+
+function remove(folder: string, files: readonly FullAuditFile[]): void {
+  const last = files.at(-1);
+  // One that stands for removed ones already.
+  if (last === undefined || (files.length === 1 && isTrimMark(last.file))) return;
+  const mark = auditFileOf(folder, last.log, last.upTo);
+  const [end] = lastLineOf(readFileSync(last.file));
+  publishFile(mark, [encodeLine({ ...markOf(RESUMED, last.upTo, end?.atMs ?? 0), commandId: TRIMMED })]);
+  for (const { file } of files.toReversed()) if (file !== mark) rmSync(file, { force: true });
+}
+
+export function linesBeyond({ file }: FullAuditFile, place: number): Generator<AuditLine> {
+  return decodeLines(readFileSync(file), place);
+}
+
+/** Whether anything was ever removed here. */
+export function isTrimmed(folder: string): boolean {
+  return fullAuditFilesIn(folder).some(({ file }) => isTrimMark(file));
+}
+
+export function isTrimMark(file: string): boolean {
+  if (sizeOf(file) > MARK_BYTES_MAX) return false;
+  return [...decodeLines(readFileSync(file))].some(({ commandId }) => commandId === TRIMMED);
+}
+
+function lastLineOf(bytes: Uint8Array): Generator<{ readonly atMs: number }> {
+  return decodeLines(bytes, endOfLines(bytes).order - 1);
+}
+
+function countWhile<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
+  const end = items.findIndex((item) => !holds(item));
+  return end < 0 ? items.length : end;
+}
+
+export function sizeOf(file: string): number {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}

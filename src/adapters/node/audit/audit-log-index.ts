@@ -1,0 +1,100 @@
+// Finds the gaps in a node's audit log, and gives the mark of each gap a file of its own.
+//
+// `audit-history.ts` calls it, and fills a gap with files before that mark. Releases before 0.3.0 wrote marks between
+// other lines, so their files are split here. `books.json` saves reading large files at each start, and may be deleted.
+import { existsSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { basename } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
+import { type LineHead, lineHeads, RESUMED } from '../../../wire/staff/audit-log.ts';
+import type { AuditExtent, AuditGap } from '../../../wire/staff/audit-spans.ts';
+import { auditFileOf, auditFilesOf, isTrimMark, type OpenAuditLog, readWhole, sizeOf } from './audit-log-file.ts';
+import { readPiece } from '../files/backup-files.ts';
+import { publishJson, readJson } from '../files/process-files.ts';
+import { publishFile } from '../files/publish.ts';
+
+const INDEX_FILE = 'books.json';
+/** A smaller file is read again each time. */
+const INDEXED_BYTES_MIN: number = 1024 * 1024;
+
+interface Scan {
+  /** The position of the last line. */
+  readonly last: number;
+  /** The lines that should each begin a file: the first one, the marks, and those after a mark. */
+  readonly firsts: readonly LineHead[];
+}
+
+export class AuditLogIndex {
+  readonly #folder: string;
+  /** The size and the last position of each large file without a mark, by name. */
+  readonly #known: Map<string, readonly [number, number]>;
+  #isChanged = false;
+
+  constructor(folder: string) {
+    const saved = readJson(folder, INDEX_FILE);
+    this.#folder = folder;
+    this.#known = new Map(saved.kind === 'json' ? Object.entries(saved.value ?? {}) : []);
+  }
+
+  /** `writer` is the log's open writer, if it has one. Its file has no mark. */
+  async extent(log: string, writer: OpenAuditLog | undefined): Promise<AuditExtent> {
+    const [files, open] = [auditFilesOf(this.#folder, log), writer?.standing()];
+    await writer?.written();
+    const gaps: AuditGap[] = [];
+    let end = 0;
+    for (const { file } of files) {
+      const { last, firsts } = file === open?.file ? { last: open.last, firsts: [] } : await this.#scan(file);
+      const isMark = firsts[0]?.call === RESUMED;
+      if (firsts.length > 1 || (isMark && file !== auditFileOf(this.#folder, log, last))) {
+        this.#split(log, file, firsts);
+        return this.extent(log, writer);
+      }
+      if (isMark && last > end) gaps.push({ after: end, upTo: last, isTrimmed: isTrimMark(file) });
+      end = Math.max(end, last);
+    }
+    if (this.#isChanged) this.#save();
+    return { end, gaps };
+  }
+
+  async #scan(file: string): Promise<Scan> {
+    const known = this.#known.get(basename(file));
+    if (known?.[0] === sizeOf(file)) return { last: known[1], firsts: [] };
+    const firsts: LineHead[] = [];
+    let last: LineHead | undefined;
+    let offset = 0;
+    for (let page = readWhole(file, 0); page.length > 0; page = readWhole(file, offset)) {
+      for (const head of lineHeads(page)) {
+        if (last === undefined || last.call === RESUMED || head.call === RESUMED)
+          firsts.push({ ...head, start: offset + head.start });
+        last = head;
+      }
+      offset += page.length;
+      await setImmediate();
+    }
+    if (offset >= INDEXED_BYTES_MIN && firsts.every(({ call }) => call !== RESUMED)) {
+      this.#known.set(basename(file), [offset, last?.order ?? 0]);
+      this.#isChanged = true;
+    }
+    return { last: last?.order ?? 0, firsts };
+  }
+
+  /** The file itself changes last. So a crash leaves some lines twice, which readers skip, and loses none. */
+  #split(log: string, file: string, firsts: readonly LineHead[]): void {
+    const { size, mtime } = statSync(file);
+    const pieces = firsts.map(({ order, start }, at) => {
+      return { to: auditFileOf(this.#folder, log, order), start, bytes: (firsts[at + 1]?.start ?? size) - start };
+    });
+    const own = pieces.filter(({ to }) => to === file);
+    const others = pieces.filter(({ to, bytes }) => to !== file && sizeOf(to) < bytes).toReversed();
+    for (const { to, start, bytes } of [...others, ...own]) {
+      publishFile(to, [readPiece(file, start, bytes)]);
+      utimesSync(to, mtime, mtime);
+    }
+    if (own.length === 0) rmSync(file);
+  }
+
+  #save(): void {
+    for (const name of this.#known.keys()) if (!existsSync(`${this.#folder}/${name}`)) this.#known.delete(name);
+    publishJson(this.#folder, INDEX_FILE, Object.fromEntries(this.#known));
+    this.#isChanged = false;
+  }
+}

@@ -1,0 +1,165 @@
+// Makes a studio's module count its steps: one for each round of a loop, and one for each call of a function.
+//
+// The loaders of world files and of kept code pass each module through here. Files on disk and digests don't change.
+// It only inserts text within lines. So line numbers stay, and stack traces get their columns corrected.
+import { createRequire, type LoadFnOutput } from 'node:module';
+import { fileURLToPath } from 'node:url';
+import type * as Parser from '@babel/parser';
+import { countStep, countWaitingStep } from '../../../base/step-budget.ts';
+
+const COUNTER = '$bluemarbleStep';
+/** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
+const STEP = `typeof ${COUNTER}=="function"&&${COUNTER}()`;
+const WAITING_COUNTER = '$bluemarbleWaits';
+/** It's true if the function must not run. */
+const WAITING_STEP = `typeof ${WAITING_COUNTER}=="function"&&${WAITING_COUNTER}()`;
+const LOOP = /^(?:While|DoWhile|For|ForIn|ForOf)Statement$/;
+const FUNCTION = /^(?:(?:Arrow)?Function(?:Expression|Declaration)|(?:Object|Class|ClassPrivate)Method)$/;
+const CODE_FORMAT = /^(?:module|commonjs|typescript)/;
+/** `data-imports.ts` turns these files into modules without functions. */
+const DATA_FILE = /\.(?:[ct]sv|tm[jx]|json|node)(?:\?|$)/i;
+const STACK_FRAME = /^( +at (?:.*? \(|async )?)(.+):(\d+):(\d+)(\)?)$/gm;
+
+interface Position {
+  readonly line: number;
+  readonly column: number;
+  readonly index: number;
+}
+
+interface SyntaxNode {
+  readonly type: string;
+  readonly loc: { readonly start: Position; readonly end: Position };
+  readonly body: SyntaxNode;
+  readonly async?: boolean;
+  /** Marks `for await`. */
+  readonly await?: boolean;
+  readonly directives?: readonly SyntaxNode[];
+}
+
+interface Insertion extends Position {
+  readonly text: string;
+  /** The last line of the async function that begins here. */
+  readonly asyncUntil?: number;
+}
+
+/** Changes the result of a load hook. */
+export type CountSteps = (url: string, loaded: LoadFnOutput) => LoadFnOutput;
+
+/** By the name that a module has in stack traces. */
+const inserted = new Map<string, readonly Insertion[]>();
+let parser: typeof Parser | undefined;
+
+/** Call it before you register a load hook, because it loads the parser. Worlds without a studio's code never do. */
+export function stepCounter(): CountSteps {
+  if (parser === undefined) correctStacks();
+  const { parse } = (parser ??= createRequire(import.meta.url)('@babel/parser') as typeof Parser);
+  Object.defineProperty(globalThis, COUNTER, { value: countStep, configurable: true });
+  Object.defineProperty(globalThis, WAITING_COUNTER, { value: countWaitingStep, configurable: true });
+  return (url, loaded) => {
+    const { format, source } = loaded;
+    if (!source || !CODE_FORMAT.test(format ?? 'module') || DATA_FILE.test(url)) return loaded;
+    const text = typeof source === 'string' ? source : new TextDecoder().decode(source);
+    const insertions = insertionsIn(treeOf(text, /\.[cm]?ts(?:\?|$)/.test(url), parse));
+    if (insertions.length === 0) return loaded;
+    inserted.set(url, insertions).set(fileURLToPath(url), insertions);
+    const pieces = insertions.map(({ index, text: step }, at) => step + text.slice(index, insertions[at + 1]?.index));
+    return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') };
+  };
+}
+
+/** Whether an error came out of a studio's async function. It then rejected a promise of theirs, and interrupted nothing of ours. */
+export function isFromAsyncCode(cause: unknown): cause is Error {
+  if (!(cause instanceof Error)) return false;
+  return String(cause.stack)
+    .matchAll(STACK_FRAME)
+    .some(([, , name = '', at]) =>
+      inserted.get(name)?.some(({ line, asyncUntil = 0 }) => line <= Number(at) && Number(at) <= asyncUntil),
+    );
+}
+
+/** Whether an error came out of a studio's function that Node.js itself called, such as a timer's. */
+export function isFromCallback(cause: unknown): boolean {
+  const stack = cause instanceof Error ? String(cause.stack) : '';
+  // A stack that was cut may hide our own code.
+  if (stack.split(/^ +at /m).length > Error.stackTraceLimit) return false;
+  const files = [...stack.matchAll(STACK_FRAME)].map(([, , name = '']) => name);
+  return inserted.has(files.findLast((name) => !name.startsWith('node:')) ?? '');
+}
+
+/** Returns `undefined` for a syntax error, which Node then reports in the author's own text. */
+function treeOf(text: string, isTyped: boolean, parse: typeof Parser.parse): object | undefined {
+  try {
+    return parse(text, {
+      sourceType: 'unambiguous',
+      plugins: isTyped ? ['typescript'] : [],
+      allowReturnOutsideFunction: true,
+      allowUndeclaredExports: true,
+      attachComment: false,
+      createParenthesizedExpressions: true,
+      errorRecovery: true,
+    }).program;
+  } catch (cause) {
+    if (cause instanceof SyntaxError || cause instanceof RangeError) return undefined;
+    throw cause;
+  }
+}
+
+function insertionsIn(tree: object | undefined): readonly Insertion[] {
+  const insertions: Insertion[] = [];
+  for (const node of nodesIn(tree)) {
+    const insertion = insertionFor(node);
+    if (insertion !== undefined)
+      insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end.line } : insertion);
+  }
+  return insertions.sort((one, other) => one.index - other.index);
+}
+
+function* nodesIn(tree: object | undefined): Generator<SyntaxNode> {
+  const waiting: object[] = [];
+  for (let next = tree; next !== undefined; next = waiting.pop()) {
+    if (!Array.isArray(next)) yield next as SyntaxNode;
+    for (const child of Object.values(next) as readonly unknown[]) {
+      if (typeof child === 'object' && child !== null && ('type' in child || Array.isArray(child))) waiting.push(child);
+    }
+  }
+}
+
+function isAwait(node: SyntaxNode): boolean {
+  return node.type === 'AwaitExpression' || node.await === true;
+}
+
+/** Each text is a prefix. A closing bracket could join two lines of code that has no semicolons. */
+function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | undefined {
+  if (LOOP.test(type)) return { ...body.loc.start, text: ` if(${STEP});else ` };
+  if (!FUNCTION.test(type)) return undefined;
+  const step = isAsync === true && nodesIn(body).some(isAwait) ? WAITING_STEP : STEP;
+  if (body.type !== 'BlockStatement') return { ...body.loc.start, text: `${step}?0:` };
+  const { line, column, index } = body.loc.start;
+  // A directive such as 'use strict' must stay first.
+  return {
+    ...(body.directives?.at(-1)?.loc.end ?? { line, column: column + 1, index: index + 1 }),
+    text: `;if(${step})return;`,
+  };
+}
+
+function correctStacks(): void {
+  const prepare = Error.prepareStackTrace;
+  if (typeof prepare !== 'function') return;
+  Error.prepareStackTrace = (error, frames) => {
+    const stack: unknown = prepare(error, frames);
+    if (typeof stack !== 'string') return stack;
+    return stack.replace(STACK_FRAME, (...groups: readonly string[]) => {
+      const [, head, name = '', line, column, tail] = groups;
+      return `${head}${name}:${line}:${writtenColumn(name, Number(line), Number(column))}${tail}`;
+    });
+  };
+}
+
+/** Stack traces count columns from 1, and the parser from 0. */
+function writtenColumn(name: string, line: number, shown: number): number {
+  let column = shown;
+  for (const each of inserted.get(name) ?? []) {
+    if (each.line === line && each.column < column) column = Math.max(each.column + 1, column - each.text.length);
+  }
+  return column;
+}

@@ -1,0 +1,164 @@
+// Turns the CSV files, JSON files and Tiled maps that a studio's code imports into modules.
+//
+// `import-trace.ts` uses it while a world file loads, and `register.ts` for a whole process. A world keeps the cells of a
+// CSV file and not its bytes. So a newer parser can't change a replay, and encodings and line ends don't change a digest.
+// For the same reasons, it keeps the rows and objects of a map.
+import { readFileSync, statSync } from 'node:fs';
+import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
+import { relative, resolve, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { DESIGNERS_DATA, needApiLevel } from '../../../base/api-level.ts';
+import type { CsvCells } from '../../../base/data-file.ts';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { tablesIn } from '../../csv/tables.ts';
+import { parseWithOrigins } from '../../json/json-origins.ts';
+import { readTiledMap } from '../../tiled/tiled-map.ts';
+import { plainText } from './code-digest.ts';
+import { decodeWestern } from '../files/text-files.ts';
+
+/** Machines send each other kept code in one message. The limit is for all data files of a world file together. */
+const DATA_BYTES_MAX: number = 16 * 1024 * 1024;
+/** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
+const MAP_FILE_BYTES_MAX: number = 64 * 1024 * 1024;
+/** The resolve hook gives these formats to the load hook. */
+const [CSV, JSON_FILE, TILED] = ['bluemarble-csv', 'bluemarble-json', 'bluemarble-tiled'];
+/** A generated module calls the JSON parser under this global symbol, because a build has no path to import it by. */
+const PARSER = 'bluemarble.parse-json';
+
+export interface DataModule {
+  /** The text of an ES module. */
+  readonly source: string;
+  /** The world stores this, and counts it in the digest. */
+  readonly kept: { readonly text: Uint8Array; readonly format: string };
+}
+
+export class DataImports {
+  readonly #folder: string;
+  readonly #found: (path: string) => void;
+  #bytes = 0;
+  #hasParsedFile = false;
+
+  /** Messages name files by their path from `folder`. `found` gets each file that a map needs, also a missing one. */
+  constructor(folder: string, found: (path: string) => void) {
+    this.#folder = folder;
+    this.#found = found;
+    Reflect.set(globalThis, Symbol.for(PARSER), parseWithOrigins);
+  }
+
+  /** Marks the import of a data file for `load`. Node keeps `require`, the JSON of packages, and other import types. */
+  marked(resolved: ResolveFnOutput, specifier: string, context: ResolveHookContext): ResolveFnOutput {
+    const [url = ''] = resolved.url.split('?', 1);
+    if (!url.startsWith('file:') || ![...context.conditions].includes('import')) return resolved;
+    const { type } = context.importAttributes ?? {};
+    if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
+    // A `.tmx` file is marked too, so that the reader can say how to convert it.
+    if (/\.tm[jx]$/i.test(url) && type === undefined) {
+      needApiLevel(DESIGNERS_DATA, 'the import of a Tiled map');
+      return { ...resolved, format: TILED };
+    }
+    // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
+    const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
+    if (!url.endsWith('.json') || !isStudios || (type ?? 'json') !== 'json') return resolved;
+    if (type === undefined) needApiLevel(DESIGNERS_DATA, "a JSON import that lacks with { type: 'json' }");
+    // Without the attribute, Node caches this module apart from a `require` of the same file.
+    return { ...resolved, format: JSON_FILE, importAttributes: {} };
+  }
+
+  /** Returns `undefined` for a module that isn't marked. Throws `InvalidInputError` for a file that can't be read. */
+  load(url: string, { format }: Pick<ResolveFnOutput, 'format'>): DataModule | undefined {
+    if (format !== CSV && format !== JSON_FILE && format !== TILED) return undefined;
+    const path = fileURLToPath(url);
+    const file = relative(this.#folder, path).replaceAll(sep, '/');
+    if (format === TILED) return this.#mapModule(path, file);
+    return format === CSV ? this.#csvModule(path, file) : this.#jsonModule(path, file);
+  }
+
+  #csvModule(path: string, file: string): DataModule {
+    if (statSync(path).size > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
+    const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(textOf(path, file)) };
+    return this.#parsedModule(cells, file);
+  }
+
+  #mapModule(path: string, file: string): DataModule {
+    const map = readTiledMap(mapTextOf(path, file), file, (linked) => {
+      const linkedPath = resolve(this.#folder, linked);
+      this.#found(linkedPath);
+      return statSync(linkedPath, { throwIfNoEntry: false })?.isFile() ? mapTextOf(linkedPath, linked) : undefined;
+    });
+    return this.#parsedModule(map, file);
+  }
+
+  #parsedModule(parsed: object, file: string): DataModule {
+    this.#hasParsedFile = true;
+    const source = `export default ${JSON.stringify(parsed)};\n`;
+    const text = Buffer.from(source);
+    this.#bytes += text.length;
+    if (this.#bytes > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
+    return { source, kept: { text, format: 'module' } };
+  }
+
+  /** JSON has only one reading, so the world keeps the file itself, as earlier releases did. */
+  #jsonModule(path: string, file: string): DataModule {
+    const bytes = readFileSync(path);
+    this.#bytes += bytes.length;
+    // Earlier releases imported JSON of any size. So a world with only JSON is refused only when `dataTable` gets the list.
+    const refusal = this.#bytes > DATA_BYTES_MAX ? [tooLarge(file)] : [];
+    if (this.#hasParsedFile && refusal.length > 0) throw new InvalidInputError(tooLarge(file));
+    const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file, ...refusal]);
+    const source = `export default globalThis[Symbol.for('${PARSER}')](...${words});\n`;
+    return { source, kept: { text: bytes, format: 'json' } };
+  }
+}
+
+/**
+ * From now on, every module of this process can import data files. Each becomes a `data:` URL, because in Node.js 24 a
+ * load hook would take `require.cache` from all CommonJS packages.
+ */
+export function registerDataImports(): void {
+  const folder = process.cwd();
+  registerHooks({
+    resolve(specifier, context, next) {
+      // A process may load many worlds, so each file has the whole limit here.
+      const data = new DataImports(folder, (path) => reportToWatch(pathToFileURL(path).href));
+      const resolved = data.marked(next(specifier, context), specifier, context);
+      const source = data.load(resolved.url, resolved)?.source;
+      if (source === undefined) return resolved;
+      reportToWatch(resolved.url);
+      return {
+        ...resolved,
+        format: 'module',
+        url: `data:text/javascript;base64,${Buffer.from(source).toString('base64')}`,
+      };
+    },
+  });
+}
+
+/** `node --watch` learns of imported files by this message, and would only get the `data:` URL. */
+function reportToWatch(url: string): void {
+  if (process.env['WATCH_REPORT_DEPENDENCIES']) process.send?.({ 'watch:import': [url] });
+}
+
+function mapTextOf(path: string, file: string): string {
+  if (statSync(path).size <= MAP_FILE_BYTES_MAX) return textOf(path, file);
+  throw new InvalidInputError(
+    `${file} exceeds ${MAP_FILE_BYTES_MAX / 1024 / 1024} MB. ` +
+      'In Tiled, choose a compressed Tile Layer Format under Map > Map Properties.',
+  );
+}
+
+function textOf(path: string, file: string): string {
+  try {
+    return decodeWestern(readFileSync(path));
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    throw new InvalidInputError(`${file} can't be read: ${cause.message}.`);
+  }
+}
+
+function tooLarge(file: string): string {
+  return (
+    `With ${file}, the world's maps, CSV and JSON data exceed ${DATA_BYTES_MAX / 1024 / 1024} MB. ` +
+    'A CSV file counts as its cells, which take several times its size. A map counts a byte for each tile. ' +
+    'Remove columns that no rule reads, or shrink a map.'
+  );
+}

@@ -1,0 +1,187 @@
+// Finds all modules that one load of a studio's file consists of.
+//
+// `module-file.ts` registers its hooks for the time of a load. Node caches each module for good, and then doesn't resolve its
+// imports again. So each load gets fresh copies, of packages too: they may read files, or make features at this load's level.
+import { readFileSync } from 'node:fs';
+import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from 'node:module';
+import { isAbsolute, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type CountSteps, stepCounter } from './counted-source.ts';
+import type { DataImports } from './data-imports.ts';
+import { decodeUnicode, encodingOf } from '../files/text-files.ts';
+import { withReader } from './routed-reads.ts';
+
+/** Where this package's own modules are: they are told from others by it. */
+export const OURS: string = new URL('../../../', import.meta.url).href;
+/** Those of a clone, where this runs as it was built: another copy of all that a feature is made of. */
+const SOURCES: string = new URL('../src/', OURS).href;
+const SAVE = /\?save=\d+/g;
+const { cache: commonJsCache } = createRequire(import.meta.url);
+
+/** A file that a module consists of, as it was read. */
+export interface ModuleSource {
+  readonly url: string;
+  readonly text: Uint8Array;
+  /** As Node found it: by its name, and by the package that it lay in. */
+  readonly format: string | undefined;
+  /** Where its imports lead, by what they say; those of Node's own modules are left out. */
+  readonly imports: ReadonlyMap<string, string>;
+}
+
+interface Traced {
+  text: Uint8Array | undefined;
+  format: string | undefined;
+  readonly imports: Map<string, string>;
+}
+
+/** Remembers each module's last trace, because `require` can't load an ES module a second time. */
+const lastTraced = new Map<string, Traced>();
+let loads = 0;
+
+/** Addresses as their author knows them, also in a stack. */
+export function withoutSave(text: string): string {
+  return text.replace(SAVE, '');
+}
+
+/** Makes a load run each CommonJS module again, and resolve each `require`. Call the result when the load has ended. */
+export function hideCommonJs(): () => void {
+  // A process can open a native addon only once.
+  const hidden = Object.entries(commonJsCache).filter(([path]) => !path.endsWith('.node'));
+  for (const [path] of hidden) Reflect.deleteProperty(commonJsCache, path);
+  const [original, load] = [Module.prototype.require, ++loads];
+  Module.prototype.require = function require(this: Module, specifier: string): unknown {
+    // Node skips the hooks for a specifier that it has resolved for the same `path` before.
+    const { path, filename } = this;
+    this.path = `${filename}?save=${load}`;
+    try {
+      return original.call(this, specifier);
+    } finally {
+      this.path = path;
+    }
+  };
+  return () => {
+    Module.prototype.require = original;
+    Object.assign(commonJsCache, Object.fromEntries(hidden));
+  };
+}
+
+export class ImportTrace {
+  /** This process hasn't loaded the file before, so its modules have their plain addresses. */
+  readonly isFirst: boolean;
+  /** The address to import. */
+  readonly entry: string;
+  readonly #number = ++loads;
+  readonly #theirs = new Map<string, Traced>();
+  readonly #addresses = new Map<string, string>();
+  readonly #found: (path: string) => void;
+  readonly #data: DataImports;
+  readonly #countSteps: CountSteps = stepCounter();
+
+  /** `found` gets the path of each module, and the paths at which a missing one could appear. */
+  constructor(url: string, found: (path: string) => void, data: DataImports) {
+    this.#found = found;
+    this.#data = data;
+    this.isFirst = !lastTraced.has(url);
+    this.entry = this.#add(url);
+  }
+
+  readonly resolve: ResolveHookSync = (specifier, context, next) => {
+    const parentUrl = withoutSave(context.parentURL ?? '');
+    const parent = this.#theirs.get(parentUrl);
+    let imported: ReturnType<ResolveHookSync>;
+    try {
+      imported = withReader(undefined, () => next(specifier, context));
+    } catch (cause) {
+      if (parent !== undefined) for (const path of placesOfMissing(specifier, parentUrl)) this.#found(path);
+      throw cause;
+    }
+    if (parent === undefined || !imported.url.startsWith('file:')) return imported;
+    const url = withoutSave(imported.url);
+    if (OURS !== SOURCES && url.startsWith(SOURCES)) {
+      throw new Error(
+        `"${specifier}" is a source of this clone: import "bluemarble/feature", or start with npm run bluemarble`,
+      );
+    }
+    parent.imports.set(specifier, url);
+    if (url.startsWith(OURS)) return imported;
+    return { ...this.#data.marked(imported, specifier, context), url: this.#addresses.get(url) ?? this.#add(url) };
+  };
+
+  readonly load: LoadHookSync = (address, context, next) =>
+    withReader(undefined, () => {
+      const url = withoutSave(address);
+      const source = this.#theirs.get(url);
+      if (source === undefined) return next(address, context);
+      const data = this.#data.load(url, context);
+      if (data !== undefined) {
+        lastTraced.set(url, Object.assign(source, data.kept));
+        return { format: 'module', source: data.source, shortCircuit: true };
+      }
+      const bytes = readFileSync(fileURLToPath(url));
+      // Node takes UTF-8 alone, and some editors and shells of Windows save UTF-16.
+      const isForeign = /\.[cm]?[jt]s$/.test(url) && encodingOf(bytes) !== 'utf-8';
+      const format = url.endsWith('ts') ? 'module-typescript' : 'module';
+      const loaded = isForeign ? { format, source: decodeUnicode(bytes), shortCircuit: true } : next(address, context);
+      source.text = bytes;
+      source.format = loaded.format ?? undefined;
+      lastTraced.set(url, source);
+      return this.#countSteps(address, loaded);
+    });
+
+  /**
+   * In Node.js 24, an imported CommonJS module resolves each `require` itself, and the hooks only get the result.
+   * This records what the module asked for. Call the result when the load has ended.
+   */
+  watchRequires(): () => void {
+    const original = Reflect.get(Module, '_resolveFilename') as (...words: readonly unknown[]) => string;
+    const asked: { readonly parent: string; readonly specifier: string; readonly path: string }[] = [];
+    Reflect.set(Module, '_resolveFilename', (specifier: string, parent: Module | null, ...rest: readonly unknown[]) => {
+      const path = original.call(Module, specifier, parent, ...rest);
+      if (parent?.filename && isAbsolute(path)) asked.push({ parent: parent.filename, specifier, path });
+      return path;
+    });
+    return () => {
+      Reflect.set(Module, '_resolveFilename', original);
+      for (const { parent, specifier, path } of asked) {
+        const imports = this.#theirs.get(pathToFileURL(parent).href)?.imports;
+        const target = imports?.get(pathToFileURL(path).href);
+        if (target !== undefined) imports?.set(specifier, target);
+      }
+    };
+  }
+
+  /** The module itself first, then all that it imports besides this package. */
+  sources(): readonly ModuleSource[] {
+    const urls = new Set(this.#theirs.keys());
+    const sources: ModuleSource[] = [];
+    for (const url of urls) {
+      const { text, format, imports } = lastTraced.get(url) ?? this.#theirs.get(url) ?? untraced();
+      sources.push({ url, text: text ?? readFileSync(fileURLToPath(url)), format, imports });
+      for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
+    }
+    return sources;
+  }
+
+  /** Returns the address of the module in this load. */
+  #add(url: string): string {
+    const path = fileURLToPath(url);
+    // This package may have loaded the same package for itself.
+    const mayBeCached = lastTraced.has(url) || url.includes('/node_modules/');
+    const address = mayBeCached && !url.includes('?') ? `${url}?save=${this.#number}` : url;
+    this.#theirs.set(url, untraced());
+    this.#addresses.set(url, address);
+    this.#found(path);
+    return address;
+  }
+}
+
+function untraced(): Traced {
+  return { text: undefined, format: undefined, imports: new Map() };
+}
+
+function placesOfMissing(specifier: string, parentUrl: string): readonly string[] {
+  if (specifier.startsWith('.')) return [fileURLToPath(new URL(specifier, parentUrl))];
+  const name = specifier.split('/').slice(0, specifier.startsWith('@') ? 2 : 1);
+  const folders = createRequire(parentUrl).resolve.paths(specifier) ?? [];
+  return folders.flatMap((folder) => [join(folder, ...name), join(folder, ...name, 'package.json')]);
+}

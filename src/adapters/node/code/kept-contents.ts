@@ -1,0 +1,62 @@
+// Describes the files of kept code, and names them so that no compiler, linter or test runner takes them for sources.
+//
+// `kept-module.ts` calls it. A world's folder and its backups may lie in the studio's project. Earlier releases kept a
+// source with its own ending, which broke that project's `tsc`. They find each file by `module.json`, so they load either name.
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { publishFile } from '../files/publish.ts';
+
+export const CONTENTS = 'module.json';
+const SOURCE_NAME = /^\d+\.[cm]?[jt]sx?$/;
+const ENDING = '.kept';
+
+/** Each file by the name that it was kept under; the first one is the module itself. */
+export interface Contents {
+  /** Absent in code that was kept before there were levels. */
+  readonly apiLevel?: number;
+  readonly files: readonly KeptSource[];
+}
+
+export interface KeptSource {
+  readonly name: string;
+  /** The portable path that it had. Absent in code that an earlier release kept. */
+  readonly place?: string;
+  readonly format: string | undefined;
+  /** By what the import says: a kept file, or one of this package's by its path. */
+  readonly imports: Readonly<Record<string, { readonly kept: string } | { readonly ours: string }>>;
+}
+
+export function keptName(name: string): string {
+  return SOURCE_NAME.test(name) ? name + ENDING : name;
+}
+
+/** Whether the file is a source that an earlier release kept, for example in an old backup. */
+export function isKeptSource(path: string): boolean {
+  return SOURCE_NAME.test(basename(path)) && existsSync(join(dirname(path), CONTENTS));
+}
+
+/**
+ * Renames the sources that an earlier release kept in `home`. No process may load that code meanwhile. If this is
+ * interrupted, the code still loads, and the next call finishes the work. `read` returns the folder's contents.
+ */
+export function renameSources(home: string, read: (home: string) => Contents): void {
+  const found = readdirSync(home).filter((name) => isKeptSource(join(home, name)));
+  if (found.length === 0) return;
+  const contents = read(home);
+  // Without a place and a format, only the ending tells Node.js how to load a file.
+  const fixed = contents.files.filter(({ place, format }) => (place ?? format) === undefined).map(({ name }) => name);
+  const old = new Set(found).difference(new Set(fixed));
+  const renamed = (name: string): string => (old.has(name) ? keptName(name) : name);
+  const files = contents.files.map((file): KeptSource => {
+    const imports = Object.entries(file.imports).map(([text, to]) => {
+      return [text, 'kept' in to ? { kept: renamed(to.kept) } : to] as const;
+    });
+    return { ...file, name: renamed(file.name), imports: Object.fromEntries(imports) };
+  });
+  const { atime, mtime } = statSync(home);
+  for (const name of old) publishFile(join(home, keptName(name)), [readFileSync(join(home, name))], 0o600);
+  publishFile(join(home, CONTENTS), [`${JSON.stringify({ ...contents, files }, null, 2)}\n`], 0o600);
+  for (const name of old) rmSync(join(home, name));
+  // The folders' times say which code is the newest.
+  utimesSync(home, atime, mtime);
+}

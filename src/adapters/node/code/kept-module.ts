@@ -1,0 +1,292 @@
+// A studio's module as it was when it was kept, with all that it imports: loadable for ever after.
+//
+// A log that was begun under some code is replayed by that code, whatever the studio's files say by then.
+// The host keeps them in the world's folder, one folder for each digest; the nodes load them.
+// Imports of this package are not kept: they lead to the one that runs, whose face therefore only grows.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire, type RegisterHooksOptions, registerHooks } from 'node:module';
+import { tmpdir } from 'node:os';
+import { extname, join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../../base/api-level.ts';
+import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
+import { plainText } from './code-digest.ts';
+import { stepCounter } from './counted-source.ts';
+import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
+import { OURS } from './import-trace.ts';
+import { guardRules, type ModuleCode } from './module-file.ts';
+import { makeWithParents, removeFolder, setAside } from '../files/process-files.ts';
+import { withReader } from './routed-reads.ts';
+import { publishFile, syncFolder } from '../files/publish.ts';
+import { StartError } from '../start-error.ts';
+import { CONTENTS, type Contents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
+import { asStudioWork } from '../processes/stray-faults.ts';
+
+/** Absent if the code read no file, or if an earlier release kept it. */
+const READS = 'reads.json';
+/** No such folder exists. Modules have addresses below it, so that paths between them are as in the studio's project. */
+const ROOT = 'at';
+/** Says more of the module, and may come later than it, or anew. */
+export const DESCRIPTION = 'calls.json';
+const load: (path: string) => unknown = createRequire(import.meta.url);
+/** A process runs kept code only once, so the first load notes its data tables here, by the code's folder. */
+const dataTables = new Map<string, readonly MadeTable[]>();
+
+type NamedContent = readonly [string, string | Uint8Array];
+type Exports = Readonly<Record<string, unknown>>;
+
+/** A kept module on its way to another machine. */
+export interface PackedModule {
+  readonly digest: string;
+  /** In Base64, by name. */
+  readonly files: Readonly<Record<string, string>>;
+}
+
+/**
+ * Keeps a module under its digest, whole or not at all. Code that an earlier release kept gets the files that it reads,
+ * so that later edits don't reach it.
+ */
+export function keepModule(folder: string, digest: string, code: ModuleCode): void {
+  if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, filesOf(code));
+  if (keptReads(folder, digest) !== undefined) return;
+  for (const [name, content] of readFilesOf(code)) publishFile(join(folder, digest, name), [content], 0o600);
+}
+
+function filesOf(code: ModuleCode): readonly NamedContent[] {
+  const { sources, apiLevel } = code;
+  const nameOf = new Map(sources.map(({ url }, place) => [url, keptName(`${place}${extname(fileURLToPath(url))}`)]));
+  const files = sources.map(({ url, format, imports }) => ({
+    name: nameOf.get(url) ?? '',
+    // The system opens a native addon, and needs its real path.
+    ...(url.endsWith('.node') ? {} : { place: portablePath(fileURLToPath(url)) }),
+    format,
+    imports: Object.fromEntries(
+      [...imports].map(([specifier, target]) => {
+        const kept = nameOf.get(target);
+        return [specifier, kept === undefined ? { ours: asKept(target.slice(OURS.length)) } : { kept }];
+      }),
+    ),
+  }));
+  const texts = sources.map(({ url, text }) => [nameOf.get(url) ?? '', plainText(text)] as const);
+  return [...texts, ...readFilesOf(code), [CONTENTS, `${JSON.stringify({ apiLevel, files }, null, 2)}\n`]];
+}
+
+/** The record comes last: it counts only once all contents are there. */
+function readFilesOf({ reads: { cwd, reads, isLate, contents } }: ModuleCode): readonly NamedContent[] {
+  return reads.length === 0 ? [] : [...contents, [READS, `${JSON.stringify({ cwd, reads, isLate }, null, 2)}\n`]];
+}
+
+/** Loads a copy of the code as nodes would, and keeps nothing. Throws whatever the code throws. */
+export async function tryKept(code: ModuleCode): Promise<Exports> {
+  const home = realpathSync(mkdtempSync(join(tmpdir(), 'bluemarble-code-')));
+  try {
+    for (const [name, content] of filesOf(code)) writeFileSync(join(home, name), content);
+    const exports = loadFrom(home);
+    await nextTurn();
+    return exports;
+  } finally {
+    removeFolder(home);
+  }
+}
+
+/** The API level of kept code. Throws `StartError` if it isn't kept. */
+export function keptLevel(folder: string, digest: string): number {
+  return contentsOf(join(folder, digest)).apiLevel ?? FIRST_API_LEVEL;
+}
+
+/** Returns the reads that kept code made while it loaded, or `undefined` if none are recorded. */
+export function keptReads(folder: string, digest: string): ReadRecord | undefined {
+  return readsIn(join(folder, digest));
+}
+
+/** Loads all kept code that reads files asynchronously, and lets those reads end. A replay can't wait for them later. */
+export async function settleKept(folder: string): Promise<void> {
+  const late = keptModules(folder).filter((digest) => keptReads(folder, digest)?.isLate === true);
+  for (const digest of late) loadKept(folder, digest);
+  if (late.length > 0) await nextTurn();
+}
+
+/** All files that are kept under a digest, in Base64, for another machine to keep. */
+export function packKept(folder: string, digest: string): PackedModule {
+  const home = join(folder, digest);
+  const files = readdirSync(home).map((name) => [name, readFileSync(join(home, name)).toString('base64')]);
+  return { digest, files: Object.fromEntries(files) as PackedModule['files'] };
+}
+
+/** A mark of the description that lies beside a kept module: another one has another mark. `undefined` if there is none. */
+export function descriptionMark(folder: string, digest: string): string | undefined {
+  const path = join(folder, digest, DESCRIPTION);
+  return existsSync(path) ? createHash('sha256').update(readFileSync(path)).digest('hex') : undefined;
+}
+
+/** Keeps what another machine has packed, whole or not at all; of a module that is here, its description. Throws `StartError` for names that no module is kept by. */
+export function unpackKept(folder: string, { digest, files }: PackedModule): void {
+  const strange = [digest, ...Object.keys(files)].find((name) => !/^\w[\w.-]*$/.test(name));
+  if (strange !== undefined)
+    throw new StartError(`Another machine has sent code under the name ${JSON.stringify(strange)}: it is not kept.`);
+  if (keptModules(folder).includes(digest)) {
+    const description = files[DESCRIPTION];
+    if (description !== undefined)
+      publishFile(join(folder, digest, DESCRIPTION), [Buffer.from(description, 'base64')], 0o600);
+    return;
+  }
+  keepWhole(
+    folder,
+    digest,
+    Object.entries(files).map(([name, bytes]) => [name, Buffer.from(bytes, 'base64')]),
+  );
+}
+
+function keepWhole(folder: string, digest: string, files: readonly NamedContent[]): void {
+  const draft = `${digest}.draft`;
+  removeFolder(join(folder, draft));
+  makeWithParents(join(folder, draft));
+  for (const [name, content] of files) publishFile(join(folder, draft, name), [content], 0o600);
+  // A machine of an earlier release may have sent these files.
+  renameSources(join(folder, draft), contentsOf);
+  setAside(folder, draft, digest);
+  syncFolder(folder);
+}
+
+/** Gives the sources that earlier releases kept today's names. No process may load that code meanwhile. */
+export function renameKeptSources(folder: string): void {
+  for (const digest of keptModules(folder)) renameSources(join(folder, digest), contentsOf);
+}
+
+/** The digests of all that is kept there. */
+export function keptModules(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).filter((name) => !name.includes('.'));
+  } catch (cause) {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ENOENT') return [];
+    throw cause;
+  }
+}
+
+/** Returns the same digests, by the time at which this machine got each module, the newest first. */
+export function newestModules(folder: string): readonly string[] {
+  const timed = keptModules(folder).map((digest) => ({ digest, atMs: statSync(join(folder, digest)).mtimeMs }));
+  return timed.toSorted((one, other) => other.atMs - one.atMs).map(({ digest }) => digest);
+}
+
+/**
+ * What the module exports, at once: a log may need it in the middle of its replay. Throws `StartError` when it
+ * is not kept there, or can't be loaded so; a module that awaits something on its top level can't.
+ */
+export function loadKept(folder: string, digest: string): Exports {
+  const home = join(folder, digest);
+  try {
+    // Node names modules by their real paths, and the folder may be behind a symbolic link.
+    const real = existsSync(home) ? realpathSync(home) : home;
+    const made: MadeTable[] = [];
+    const exports = collectDataTables(made, () => loadFrom(real));
+    if (made.length > 0) dataTables.set(real, made);
+    return exports;
+  } catch (cause) {
+    if (cause instanceof StartError) throw cause;
+    throw new StartError(`The code kept in ${home} can't be loaded: ${String(cause)}`, { cause });
+  }
+}
+
+/** Loads kept code, and returns the tables that it makes with `dataTable`. Throws like `loadKept`. */
+export function keptTables(folder: string, digest: string): readonly MadeTable[] {
+  loadKept(folder, digest);
+  return dataTables.get(realpathSync(join(folder, digest))) ?? [];
+}
+
+/** Lists the modules of kept code, the world file first. `place` is the path that each had, and `path` has its copy. */
+export function keptSources(folder: string, digest: string): readonly { place: string; path: string }[] {
+  const home = join(folder, digest);
+  return contentsOf(home).files.map(({ name, place = name }) => ({ place, path: join(home, name) }));
+}
+
+function loadFrom(home: string): Exports {
+  const { apiLevel = FIRST_API_LEVEL, files } = contentsOf(home);
+  if (apiLevel > API_LEVEL) {
+    throw new StartError(
+      `The code kept in ${home} has API level ${apiLevel}. Start this world with a newer BlueMarble.`,
+    );
+  }
+  const record = readsIn(home) ?? { cwd: '/', reads: [], isLate: false };
+  const lost = contentNames(record).find((name) => !existsSync(join(home, name)));
+  if (lost !== undefined) throw unreadable(join(home, lost), undefined);
+  const [first = { name: '' }] = files;
+  const isRouted = record.reads.length > 0 || 'place' in first;
+  const reader = isRouted ? recordedReader(record, { home, root: join(home, ROOT) }) : undefined;
+  const hooks = registerHooks(hooksFor(home, files));
+  guardRules();
+  try {
+    return atApiLevel(apiLevel, () =>
+      withReader(reader, () => asStudioWork(() => load(pathOf(home, first)))),
+    ) as Exports;
+  } finally {
+    hooks.deregister();
+  }
+}
+
+function pathOf(home: string, { name, place }: Pick<KeptSource, 'name' | 'place'>): string {
+  return place === undefined ? join(home, name) : join(home, ROOT, place);
+}
+
+function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOptions {
+  const urls = new Map(files.map((file) => [file.name, pathToFileURL(pathOf(home, file)).href]));
+  const byUrl = new Map(files.map((file) => [urls.get(file.name), file]));
+  const byPath = new Map(files.map((file) => [pathOf(home, file), urls.get(file.name)]));
+  const countSteps = stepCounter();
+  return {
+    resolve(specifier, context, next) {
+      // The first module is asked for by its path. Node.js 24 does the same for each CommonJS module that is imported.
+      const known = byPath.get(specifier);
+      if (known !== undefined) return { url: known, shortCircuit: true };
+      const target = byUrl.get(context.parentURL)?.imports[specifier];
+      if (target === undefined) return withReader(undefined, () => next(specifier, context));
+      const url = 'kept' in target ? (urls.get(target.kept) ?? '') : new URL(asHere(target.ours), OURS).href;
+      return { url, shortCircuit: true };
+    },
+    load: (url, context, next) =>
+      withReader(undefined, () => {
+        const file = byUrl.get(url);
+        if (file === undefined) return next(url, context);
+        const { name, place, format } = file;
+        if (place === undefined)
+          return countSteps(url, next(url, format === undefined ? context : { ...context, format }));
+        return countSteps(url, { format, source: readFileSync(join(home, name)), shortCircuit: true });
+      }),
+  };
+}
+
+/**
+ * Returns today's path of a module of this package. Sources and builds use the same paths, with different endings.
+ * Kept code names an export by its path, so add a rule here and in `asKept` whenever the file behind an export moves.
+ */
+function asHere(place: string): string {
+  // Earlier releases had the file of `bluemarble/feature` in the folder `world`.
+  return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
+}
+
+/** Returns the path that kept code names. It's the one of earlier releases, so that an upgrade can go back. */
+function asKept(place: string): string {
+  return place.replace(/^feature\./, 'world/index.');
+}
+
+function contentsOf(home: string): Contents {
+  return jsonIn(join(home, CONTENTS)) as Contents;
+}
+
+function readsIn(home: string): ReadRecord | undefined {
+  return existsSync(join(home, READS)) ? (jsonIn(join(home, READS)) as ReadRecord) : undefined;
+}
+
+function jsonIn(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'));
+  } catch (cause) {
+    throw unreadable(path, cause);
+  }
+}
+
+function unreadable(path: string, cause: unknown): StartError {
+  return new StartError(`${path} can't be read, and logs of this world need that code: restore the folder.`, { cause });
+}

@@ -1,0 +1,138 @@
+// A module of somebody else's, loaded by its path: JavaScript, or TypeScript whose types Node leaves out.
+//
+// `host/code/world-file` reads a studio's features out of one. Its code runs when it is loaded.
+import { realpathSync, statSync } from 'node:fs';
+import { createRequire, registerHooks } from 'node:module';
+import { dirname } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
+import { guardsOf } from '../../../base/rule-guard.ts';
+import { type CodeDigests, codeDigests } from './code-digest.ts';
+import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
+import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutSave } from './import-trace.ts';
+import { withReader } from './routed-reads.ts';
+import { StartError } from '../start-error.ts';
+import { asStudioWork } from '../processes/stray-faults.ts';
+
+const loadAtOnce: (path: string) => unknown = createRequire(import.meta.url);
+
+/** All that is needed to load a module again. */
+export interface ModuleCode {
+  /** The module itself first, then all that it imports besides this package. */
+  readonly sources: readonly ModuleSource[];
+  /** The files that they read while they loaded. */
+  readonly reads: RecordedReads;
+  readonly apiLevel: number;
+  readonly digests: CodeDigests;
+  /** Names what the code uses of a higher level than its own. An earlier release couldn't load it. */
+  readonly tooNew: readonly string[];
+}
+
+export interface LoadedModule extends ModuleCode {
+  /** Unchecked. */
+  readonly exports: Readonly<Record<string, unknown>>;
+  /** Equal in two processes that load the same files at the same level. */
+  readonly digest: string;
+  /** It awaits something on its top level, so it can't be kept. Only the first load of a file finds that out. */
+  readonly isAwaiting: boolean;
+}
+
+export interface LoadOptions {
+  /** The newest, unless a world needs another. */
+  readonly apiLevel?: number;
+  /** Hears of each file that the module imports or reads, also where it can't be loaded. */
+  found?(path: string): void;
+}
+
+/** The process has one API level and one cache of CommonJS, so each load waits for the one before. */
+let lastLoad: Promise<unknown> = Promise.resolve();
+
+/**
+ * Loads the module as its files are now. Throws `StartError` when there is none, with `absent` as what to do, and for
+ * whatever it throws: that is its author's to mend.
+ */
+export async function loadModule(file: string, absent: string, options: LoadOptions = {}): Promise<LoadedModule> {
+  const found = statSync(file, { throwIfNoEntry: false });
+  if (found === undefined) throw new StartError(`${file} does not exist: ${absent}`);
+  if (found.isDirectory()) throw new StartError(`${file} is a folder: name a module in it`);
+  // As Node names it to those who import from it.
+  const path = realpathSync(file);
+  const load = lastLoad.then(() => loadTraced(path, options));
+  lastLoad = Promise.allSettled([load]);
+  return load.catch((cause: unknown) => {
+    throw new StartError(`${file} can't be loaded: ${withoutSave(String(cause) + placeIn(cause))}`, { cause });
+  });
+}
+
+async function loadTraced(path: string, options: LoadOptions): Promise<LoadedModule> {
+  const { apiLevel = API_LEVEL, found = () => {} } = options;
+  // Nodes run kept code, so they never need the readers of CSV files and maps.
+  const { DataImports } = await import('./data-imports.ts');
+  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
+  const recorder = new ReadRecorder(found);
+  const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
+  const tooNew = new Set<string>();
+  const leaveLevel = enterApiLevel(apiLevel, tooNew);
+  const showCommonJs = hideCommonJs();
+  const endWatch = trace.watchRequires();
+  guardRules();
+  try {
+    const loading = withReader(recorder, () => asStudioWork(() => import(trace.entry)));
+    const exports = (await loading) as Readonly<Record<string, unknown>>;
+    // An asynchronous read may lead to further reads.
+    await nextTurn();
+    const [sources, reads] = [trace.sources(), recorder.finish()];
+    const digests = codeDigests(sources, markOfReads(reads));
+    const digest = digests.byLevel[apiLevel - 1] ?? '';
+    return {
+      exports,
+      sources,
+      reads,
+      apiLevel,
+      digests,
+      digest,
+      tooNew: [...tooNew],
+      isAwaiting: trace.isFirst && isAwaiting(trace.entry),
+    };
+  } finally {
+    endWatch();
+    showCommonJs();
+    leaveLevel();
+    hooks.deregister();
+  }
+}
+
+/** Where a stack leaves the code of whoever wrote the module: the file with line and column. `undefined` if it never was there. */
+export function authorsPlace(stack: string): string | undefined {
+  const places = withoutSave(stack).match(/file:\/\/\S+:\d+:\d+/g) ?? [];
+  const [, url, place] = /^(.+?)(:\d+:\d+)$/.exec(places.find((each) => !each.startsWith(OURS)) ?? '') ?? [];
+  return url === undefined ? undefined : `${fileURLToPath(url)}${place}`;
+}
+
+/** Of a module that was loaded already: nothing of it runs again. */
+function isAwaiting(url: string): boolean {
+  try {
+    loadAtOnce(fileURLToPath(url));
+    return false;
+  } catch (cause) {
+    if (cause instanceof Error && 'code' in cause && cause.code === 'ERR_REQUIRE_ASYNC_MODULE') return true;
+    throw cause;
+  }
+}
+
+/** The place where the author must look, if the stack has one: in the author's files rather than in this package. */
+function placeIn(cause: unknown): string {
+  const [before = ''] = (cause instanceof Error ? (cause.stack ?? '') : '').split(import.meta.url);
+  const places = withoutSave(before).match(/file:\/\/\S+:\d+/g) ?? [];
+  const place = places.find((each) => !each.startsWith(OURS)) ?? places[0];
+  return place === undefined ? '' : ` (${place})`;
+}
+
+let areGuarded = false;
+
+export function guardRules(): void {
+  if (areGuarded) return;
+  areGuarded = true;
+  for (const { holder, name, guard } of guardsOf(globalThis)) Reflect.set(holder, name, guard);
+}

@@ -1,0 +1,224 @@
+// The files of a backup: written and summed up, compared with their sums, and copied into a world's folder.
+//
+// `host/backup` calls it. What the disk refuses is thrown as `StartError`: a person can make room.
+import { createHash } from 'node:crypto';
+import fs from 'node:fs';
+import { join } from 'node:path';
+
+import { makeWithParents } from './process-files.ts';
+import { syncFolder } from './publish.ts';
+import { StartError } from '../start-error.ts';
+import { copyFile, open } from 'node:fs/promises';
+
+/** Of a node's folder: who holds it now, drafts, what was set aside, and its log for people. */
+const LEFT_OUT = /^lock-|\.tmp$|\.draft$|\.aside-\d+$|^log\.jsonl/;
+const SEGMENT = /^journal-[0-9a-f]+\.log$/;
+/** More than an entry may have, and all its record around it. */
+const SEGMENT_PIECE_BYTES: number = 1024 * 1024;
+const PIECE_BYTES: number = 8 * 1024 * 1024;
+/** Folders hold passwords' hashes and keys. */
+const OWNER_ONLY = 0o600;
+
+/** Where a file lies below the backup's folder, with its length and its SHA-256. */
+export interface SummedFile {
+  readonly path: string;
+  readonly bytes: number;
+  readonly sha256: string;
+}
+
+/** Writes a file of `bytes` bytes, durably; `piece` gives what follows the first so many. */
+export async function writeSummed(
+  folder: string,
+  { path, bytes }: Omit<SummedFile, 'sha256'>,
+  piece: (from: number) => Promise<Uint8Array> | Uint8Array,
+): Promise<SummedFile> {
+  const file = join(folder, path);
+  const sum = createHash('sha256');
+  return guarded(file, async () => {
+    makeWithParents(join(file, '..'));
+    const fd = fs.openSync(file, 'w', OWNER_ONLY);
+    try {
+      for (let from = 0; from < bytes;) {
+        const next = (await piece(from)).subarray(0, bytes - from);
+        if (next.length === 0)
+          throw new StartError(`${path} became shorter while it was copied: take the backup again.`);
+        sum.update(next);
+        fs.writeFileSync(fd, next);
+        from += next.length;
+      }
+      fs.fsyncSync(fd);
+    } finally {
+      fs.closeSync(fd);
+    }
+    return { path, bytes, sha256: sum.digest('hex') };
+  });
+}
+
+/** Copies a file that is on this machine. */
+export function copySummed(from: string, folder: string, file: Omit<SummedFile, 'sha256'>): Promise<SummedFile> {
+  return writeSummed(folder, file, (place) => readPiece(join(from, file.path), place, PIECE_BYTES));
+}
+
+/** The SHA-256 of a text, in hexadecimal. */
+export function digestOf(text: string): string {
+  return createHash('sha256').update(text).digest('hex');
+}
+
+/** Sums up a file that is there. */
+export function summed(folder: string, path: string): SummedFile {
+  const file = join(folder, path);
+  const { size: bytes } = fs.statSync(file);
+  const sum = createHash('sha256');
+  for (let from = 0; from < bytes; from += PIECE_BYTES) sum.update(readPiece(file, from, PIECE_BYTES));
+  return { path, bytes, sha256: sum.digest('hex') };
+}
+
+/** What is wrong with the file, in a few words; `undefined` when it is as it was summed up. */
+export function faultOfSummed(folder: string, { path, bytes, sha256 }: SummedFile): string | undefined {
+  const size = fs.statSync(join(folder, path), { throwIfNoEntry: false })?.size;
+  if (size === undefined) return `${path} is missing`;
+  if (size !== bytes) return `${path} has ${size} bytes instead of ${bytes}`;
+  return summed(folder, path).sha256 === sha256 ? undefined : `${path} has changed since the backup`;
+}
+
+/** The file `name` of the folder, or all files below the folder of that name; none where it is not there. */
+export function filesBelow(folder: string, name: string): readonly Omit<SummedFile, 'sha256'>[] {
+  const there = fs.statSync(join(folder, name), { throwIfNoEntry: false });
+  if (there === undefined) return [];
+  if (there.isFile()) return [{ path: name, bytes: there.size }];
+  return fs.readdirSync(join(folder, name)).flatMap((below) => filesBelow(folder, join(name, below)));
+}
+
+/** Gives a finished folder its name, durably. */
+export function finishFolder(draft: string, folder: string): void {
+  guardedSync(folder, () => {
+    for (const entry of fs.readdirSync(draft, { recursive: true, withFileTypes: true })) {
+      if (entry.isDirectory()) syncFolder(join(entry.parentPath, entry.name));
+    }
+    syncFolder(draft);
+    fs.renameSync(draft, folder);
+    syncFolder(join(folder, '..'));
+  });
+}
+
+/** Moves what is in `from` into `folder`, `last` after all else; may be cut off and done again. What has the same name there makes way. */
+export function moveInto(from: string, folder: string, last: string): void {
+  guardedSync(folder, () => {
+    const names = fs.readdirSync(from).sort((a, b) => Number(a === last) - Number(b === last));
+    for (const name of names) {
+      fs.rmSync(join(folder, name), { recursive: true, force: true });
+      fs.renameSync(join(from, name), join(folder, name));
+      syncFolder(folder);
+    }
+    fs.rmSync(from, { recursive: true });
+  });
+}
+
+async function guarded<Value>(path: string, work: () => Promise<Value>): Promise<Value> {
+  try {
+    return await work();
+  } catch (cause) {
+    throw asStartError(path, cause);
+  }
+}
+
+function guardedSync(path: string, work: () => void): void {
+  try {
+    work();
+  } catch (cause) {
+    throw asStartError(path, cause);
+  }
+}
+
+function asStartError(path: string, cause: unknown): unknown {
+  if (cause instanceof StartError || !(cause instanceof Error) || !('code' in cause)) return cause;
+  return new StartError(`${path} can't be written (${String(cause.code)}): make room there, and let this user write.`, {
+    cause,
+  });
+}
+
+// The files of a world's nodes as they are at one moment, set apart while the nodes of a machine stand still. Most files
+// never change once they are there, or only grow: a hard link keeps their bytes even if the node removes its own. The
+// last two segments of a journal are written in place, so these are copied, without most of the zeros behind their last
+// record.
+
+const ZEROS: Buffer = Buffer.alloc(SEGMENT_PIECE_BYTES);
+
+/** A file by its path within the folder, and how many of its bytes belong to the moment. */
+export interface CutFile {
+  readonly path: string;
+  readonly bytes: number;
+}
+
+/** Sets apart what is in the folders `names` of `folder`, under the same paths in `into`. Throws what the disk refuses. */
+export async function cutFolders(folder: string, names: readonly string[], into: string): Promise<readonly CutFile[]> {
+  const cut = await Promise.all(names.map((name) => cutFolder(folder, name, into)));
+  return cut.flat();
+}
+
+async function cutFolder(folder: string, path: string, into: string): Promise<readonly CutFile[]> {
+  const entries = fs
+    .readdirSync(join(folder, path), { withFileTypes: true })
+    .filter(({ name }) => !LEFT_OUT.test(name));
+  const files = entries
+    .filter((entry) => entry.isFile())
+    .map(({ name }) => name)
+    .sort();
+  const written = files.filter((name) => SEGMENT.test(name)).slice(-2);
+  fs.mkdirSync(join(into, path), { recursive: true });
+  const cut = files.map(async (name): Promise<CutFile | undefined> => {
+    const file = join(path, name);
+    if (written.includes(name)) return copyUsed(folder, file, into);
+    return keep(folder, file, into);
+  });
+  const below = entries
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => cutFolder(folder, join(path, name), into));
+  return [...(await Promise.all(cut)).filter((each) => each !== undefined), ...(await Promise.all(below)).flat()];
+}
+
+async function keep(folder: string, path: string, into: string): Promise<CutFile> {
+  const { size: bytes } = fs.statSync(join(folder, path));
+  try {
+    fs.linkSync(join(folder, path), join(into, path));
+  } catch {
+    // Another file system, or one without hard links.
+    await copyFile(join(folder, path), join(into, path));
+  }
+  return { path, bytes };
+}
+
+/** `undefined` for a segment that nothing was written to yet. No record has so many zeros in it as a piece is long. */
+async function copyUsed(folder: string, path: string, into: string): Promise<CutFile | undefined> {
+  const [segment, copy] = [await open(join(folder, path)), await open(join(into, path), 'w')];
+  let bytes = 0;
+  try {
+    for (let isUsed = true; isUsed;) {
+      const { buffer, bytesRead } = await segment.read(
+        Buffer.alloc(SEGMENT_PIECE_BYTES),
+        0,
+        SEGMENT_PIECE_BYTES,
+        bytes,
+      );
+      const piece = buffer.subarray(0, bytesRead);
+      isUsed = bytesRead > 0 && !piece.equals(ZEROS.subarray(0, bytesRead));
+      // The last record may end with zeros.
+      if (isUsed || bytes > 0) await copy.writeFile(piece);
+      if (isUsed || bytes > 0) bytes += bytesRead;
+    }
+  } finally {
+    await Promise.all([segment.close(), copy.close()]);
+  }
+  return bytes === 0 ? undefined : { path, bytes };
+}
+
+/** Up to `bytesMax` bytes of a file, from a place on. */
+export function readPiece(file: string, from: number, bytesMax: number): Buffer {
+  const fd = fs.openSync(file, 'r');
+  try {
+    const piece = Buffer.alloc(bytesMax);
+    return piece.subarray(0, fs.readSync(fd, piece, 0, bytesMax, from));
+  } finally {
+    fs.closeSync(fd);
+  }
+}

@@ -1,0 +1,155 @@
+// Serves the page of a studio's game while it is written: its TypeScript runs in the browser without a build.
+//
+// `bluemarble up --page` opens it, on a loopback port. It reads each file when the browser asks for it, so a saved file is
+// there after a reload. It serves the folder of the page and the client of this package: never the rules of the world.
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { stripTypeScriptTypes } from 'node:module';
+import { extname, join, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+import { http } from './listen.ts';
+import { isFromHere, listenSomewhere } from './page-server.ts';
+import { StartError } from '../start-error.ts';
+
+/** The build leaves the client here, in a clone and in the package alike. */
+const BUILT: string = fileURLToPath(new URL('../../../../dist/', import.meta.url));
+const BUILT_PATH = /^\/(?:client\/index|parts\/client-[\w-]+)\.js$/;
+const CLIENT_PREFIX = '/bluemarble';
+const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
+const CONNECTIONS_MAX = 256;
+const REQUEST_MS_MAX = 10_000;
+const SCRIPT = 'text/javascript; charset=utf-8';
+const TYPES: Readonly<Record<string, string>> = {
+  '.html': 'text/html; charset=utf-8',
+  '.ts': SCRIPT,
+  '.js': SCRIPT,
+  '.css': 'text/css; charset=utf-8',
+  '.json': 'application/json',
+  '.svg': 'image/svg+xml',
+  '.png': 'image/png',
+  '.jpg': 'image/jpeg',
+  '.webp': 'image/webp',
+  '.wasm': 'application/wasm',
+};
+
+export interface GamePageOptions {
+  readonly folder: string;
+  /** Where it is taken, the system chooses another. */
+  readonly port: number;
+  /** The addresses that `connect()` tries on this page; separated by commas. Empty while there is no world. */
+  gateways(): string;
+}
+
+export interface GamePage {
+  readonly address: string;
+  close(): Promise<void>;
+}
+
+interface Reply {
+  readonly code: number;
+  readonly type: string;
+  readonly body: string | Uint8Array;
+}
+
+/** Throws `StartError` where the folder has no `index.html`. */
+export async function openGamePage(options: GamePageOptions): Promise<GamePage> {
+  if (fileIn(options.folder, '/index.html') === undefined) {
+    throw new StartError(`There is no index.html in ${options.folder}: name the folder of your page with --page.`);
+  }
+  const server = http.createServer(
+    { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX },
+    (request, response) => {
+      send(request, response, answer(request, options));
+    },
+  );
+  server.maxConnections = CONNECTIONS_MAX;
+  const port = await listenSomewhere(server, options.port);
+  return {
+    address: `http://127.0.0.1:${port}/`,
+    async close() {
+      const ended = Promise.withResolvers<void>();
+      server.close(() => ended.resolve());
+      server.closeAllConnections();
+      await ended.promise;
+    },
+  };
+}
+
+function answer(request: IncomingMessage, { folder, gateways }: GamePageOptions): Reply {
+  if (!isFromHere(request)) return refusal(403, 'Open this page by the address that `bluemarble up` prints.');
+  if (request.method !== 'GET' && request.method !== 'HEAD') return refusal(405, 'This page takes only GET and HEAD.');
+  const path = pathOf(request.url ?? '/');
+  if (path === undefined) return refusal(400, 'This address is damaged.');
+  const built = path.startsWith(`${CLIENT_PREFIX}/`) ? path.slice(CLIENT_PREFIX.length) : undefined;
+  if (built !== undefined && BUILT_PATH.test(built))
+    return { code: 200, type: SCRIPT, body: readFileSync(join(BUILT, built)) };
+  const file = fileIn(folder, path);
+  if (file === undefined) return refusal(404, `There is no file ${path} in the folder of the page.`);
+  const type = TYPES[extname(file)] ?? 'application/octet-stream';
+  if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(path, readFileSync(file, 'utf8')) };
+  if (extname(file) === '.html') return { code: 200, type, body: withWorld(readFileSync(file, 'utf8'), gateways()) };
+  return { code: 200, type, body: readFileSync(file) };
+}
+
+/** `undefined` for what is no path. */
+function pathOf(url: string): string | undefined {
+  const [path = '/'] = url.split('?', 1);
+  try {
+    const text = decodeURIComponent(path);
+    return text.endsWith('/') ? `${text}index.html` : text;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A file that really lies in the folder; links that lead out of it, hidden files and huge ones are not there. */
+function fileIn(folder: string, path: string): string | undefined {
+  if (path.includes('\0') || path.includes('/.')) return undefined;
+  try {
+    const file = realpathSync(join(folder, path));
+    const stats = statSync(file);
+    return file.startsWith(realpathSync(folder) + sep) && stats.isFile() && stats.size <= FILE_BYTES_MAX
+      ? file
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A file that can't be read as TypeScript says so in the browser's console. */
+function withoutTypes(path: string, source: string): string {
+  // Node warns at the first call that this function may change. Who writes a page can do nothing about it.
+  const { emitWarning } = process;
+  process.emitWarning = () => undefined;
+  try {
+    return stripTypeScriptTypes(source);
+  } catch (cause) {
+    return `throw new SyntaxError(${JSON.stringify(`${path}: ${cause instanceof Error ? cause.message : String(cause)}`)});`;
+  } finally {
+    process.emitWarning = emitWarning;
+  }
+}
+
+/** Before its first script, a page hears where the client and the world are. */
+function withWorld(html: string, gateways: string): string {
+  const imports = { 'bluemarble/client': `${CLIENT_PREFIX}/client/index.js` };
+  const environment = `globalThis.process = ${JSON.stringify({ env: { BLUEMARBLE_URL: gateways } })};`;
+  const words = `<script type="importmap">${JSON.stringify({ imports })}</script>\n  <script>${environment}</script>\n  `;
+  return html.replace(/(?=<script\b)/i, () => words);
+}
+
+function refusal(code: number, sentence: string): Reply {
+  return { code, type: 'text/plain; charset=utf-8', body: `${sentence}\n` };
+}
+
+function send(request: IncomingMessage, response: ServerResponse, { code, type, body }: Reply): void {
+  response.writeHead(code, {
+    'Content-Type': type,
+    'Content-Length': Buffer.byteLength(body),
+    'Cache-Control': 'no-store',
+    'X-Content-Type-Options': 'nosniff',
+    'Cross-Origin-Resource-Policy': 'same-origin',
+  });
+  response.end(request.method === 'HEAD' ? undefined : body);
+}

@@ -1,0 +1,214 @@
+// The players' WebSocket connections behind `PlayerLink` and `PlayerListener`.
+//
+// `http` hands over what asks to be upgraded. Frames that are sent while one callback of the event
+// loop runs leave together: one system call for each player, however many frames (see
+// `socket-link`). Bytes given to `sendBinary` must not change afterwards; many players may share them, and then
+// share their frame. Pages of any origin may connect: a player proves itself by what it sends, never by
+// a cookie.
+// Invariants: a link's unread bytes are bounded, and whoever does not take them is cut off alone;
+// no error of a connection reaches the process.
+import type { IncomingMessage } from 'node:http';
+import type { BlockList } from 'node:net';
+import { performance } from 'node:perf_hooks';
+import type { Duplex } from 'node:stream';
+
+import { type RawData, type WebSocket, WebSocketServer } from 'ws';
+
+import type { Logger, PlayerListener } from '../../../runtime/ports.ts';
+import { READS_LISTS } from '../../../wire/clients/player.ts';
+import { http } from './listen.ts';
+import { rareLogger } from '../log.ts';
+import { playerAddress } from './player-address.ts';
+import { LastFrame, type Outgoing, SocketLink } from './socket-link.ts';
+
+export const PLAYERS_PATH = '/v1/ws';
+
+export interface PlayerLimits {
+  /** Links of a gateway at a time, by whichever port; one more is answered with 503. */
+  readonly linksMax: number;
+  /** A longer message closes its link with code 1009. */
+  readonly messageBytesMax: number;
+  /** A message in more pieces (frames) closes its link with code 1008: each piece costs memory until the last is there. */
+  readonly messagePiecesMax: number;
+  /** A link that has more unread bytes than this is cut off. */
+  readonly queueBytesMax: number;
+}
+
+export const PLAYER_LIMITS: PlayerLimits = {
+  linksMax: 12_000,
+  messageBytesMax: 16 * 1024,
+  // Clients send one frame a message, and proxies split none finer than this.
+  messagePiecesMax: 1024,
+  queueBytesMax: 1024 * 1024,
+};
+
+/** Each link is pinged every 15 s; one that has been silent for two pings is cut off. */
+const PING_EVERY_S = 15;
+const UNANSWERED_MAX = 2;
+/** How long a closing server waits for players to take their last frames. */
+const LINGER_MS = 500;
+const GOING_AWAY = 1001;
+
+export interface PlayersOptions {
+  readonly listener: PlayerListener;
+  readonly logger: Logger;
+  readonly limits: PlayerLimits;
+  /** Where they connect; `PLAYERS_PATH` unless said. */
+  readonly path?: string;
+  /** These may say whom they forward. */
+  readonly proxies?: BlockList | undefined;
+}
+
+/** The players of one HTTP server. */
+export class Players {
+  readonly #listener: PlayerListener;
+  readonly #rare: Logger;
+  readonly #limits: PlayerLimits;
+  readonly #path: string;
+  readonly #proxies: BlockList | undefined;
+  readonly #upgrader: WebSocketServer;
+  readonly #links = new Map<WebSocket, SocketLink>();
+  readonly #heard: Heard;
+  readonly #outgoing: Outgoing;
+  readonly #pings: NodeJS.Timeout;
+  /** Links that were sent to since the running callback began. */
+  #written: SocketLink[] = [];
+  #lastNumber = 0;
+  #second = 0;
+
+  constructor(options: PlayersOptions) {
+    this.#listener = options.listener;
+    this.#rare = rareLogger(options.logger);
+    this.#limits = options.limits;
+    this.#path = options.path ?? PLAYERS_PATH;
+    this.#proxies = options.proxies;
+    this.#heard = hearing(this.#links, options.listener, this.#rare);
+    const framed = new LastFrame();
+    this.#outgoing = {
+      queueBytesMax: options.limits.queueBytesMax,
+      framed: (bytes) => framed.of(bytes),
+      written: (writer) => this.#collect(writer),
+      tooSlow: (slow) => this.#cutOff(slow, 'reads too slowly'),
+    };
+    this.#upgrader = new WebSocketServer({
+      noServer: true,
+      clientTracking: false,
+      perMessageDeflate: false,
+      maxPayload: options.limits.messageBytesMax,
+      maxFragments: options.limits.messagePiecesMax,
+    });
+    this.#pings = setInterval(() => this.#pingSome(), 1_000);
+  }
+
+  /** Takes over a connection that asked for an upgrade: a link, or a plain HTTP refusal. */
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    socket.on('error', ignore);
+    const [path, query = ''] = (request.url ?? '').split('?', 2);
+    const { links = this.#links.size } = this.#listener;
+    if (path !== this.#path) {
+      refuse(socket, 404, `players connect to ${this.#path}`);
+    } else if (links >= this.#limits.linksMax) {
+      this.#rare.log('warn', 'players-full', { links });
+      refuse(socket, 503, 'this gateway is full: try another one, or later');
+    } else {
+      // Whatever else is wrong (method, version, key), ws answers with a plain 400 or 405.
+      this.#upgrader.handleUpgrade(request, socket, head, (webSocket) => {
+        this.#open(webSocket, socket, playerAddress(request, this.#proxies), query.split('&').includes(READS_LISTS));
+      });
+    }
+  }
+
+  /** Asks all players to go, and cuts off those who do not. */
+  async close(): Promise<void> {
+    clearInterval(this.#pings);
+    for (const link of this.#links.values()) link.close(GOING_AWAY, 'the gateway is leaving');
+    const lingerUntilMs = performance.now() + LINGER_MS;
+    while (this.#links.size > 0 && performance.now() < lingerUntilMs) {
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    }
+    for (const link of this.#links.values()) link.cutOff();
+  }
+
+  #open(webSocket: WebSocket, socket: Duplex, address: string | undefined, readsLists: boolean): void {
+    this.#lastNumber += 1;
+    const link = new SocketLink(this.#lastNumber, webSocket, socket, this.#outgoing);
+    link.address = address;
+    link.readsLists = readsLists;
+    this.#links.set(webSocket, link);
+    const { message, pong, error, close } = this.#heard;
+    webSocket.on('message', message).on('pong', pong).on('error', error).on('close', close);
+    this.#listener.opened(link);
+  }
+
+  #collect(link: SocketLink): void {
+    if (this.#written.length === 0) process.nextTick(this.#release);
+    this.#written.push(link);
+  }
+
+  readonly #release = (): void => {
+    const written = this.#written;
+    this.#written = [];
+    for (const link of written) link.release();
+  };
+
+  /** A fifteenth of the links each second, so that pinging all never holds up the loop. */
+  #pingSome(): void {
+    this.#second += 1;
+    for (const link of this.#links.values()) {
+      if ((link.number + this.#second) % PING_EVERY_S !== 0) continue;
+      if (link.unanswered >= UNANSWERED_MAX) this.#cutOff(link, 'answers no ping');
+      else link.ping();
+    }
+  }
+
+  #cutOff(link: SocketLink, cause: string): void {
+    this.#rare.log('info', 'player-cut-off', { link: link.number, cause });
+    link.cutOff();
+  }
+}
+
+type Heard = ReturnType<typeof hearing>;
+
+/** One set of listeners for all links: closures of its own were a good part of what an idle one weighed. */
+function hearing(links: Map<WebSocket, SocketLink>, listener: PlayerListener, rare: Logger) {
+  return {
+    message(this: WebSocket, message: RawData, isBinary: boolean) {
+      const link = links.get(this);
+      if (link === undefined) return;
+      link.unanswered = 0;
+      const bytes = joined(message);
+      if (isBinary) listener.binary(link, new Uint8Array(bytes));
+      else listener.text(link, bytes.toString());
+    },
+    pong(this: WebSocket) {
+      const link = links.get(this);
+      if (link !== undefined) link.unanswered = 0;
+    },
+    /** ws closes the link with the code that fits: 1002, 1007, 1008 or 1009. */
+    error(this: WebSocket, cause: Error) {
+      rare.log('info', 'player-misbehaved', { link: links.get(this)?.number, cause: cause.message });
+    },
+    close(this: WebSocket) {
+      const link = links.get(this);
+      links.delete(this);
+      if (link !== undefined) listener.closed(link);
+    },
+  };
+}
+
+/** The close that follows an error of the connection says it all. */
+function ignore(): void {}
+
+function joined(message: RawData): Buffer {
+  if (Array.isArray(message)) return Buffer.concat(message);
+  return Buffer.isBuffer(message) ? message : Buffer.from(message);
+}
+
+function refuse(socket: Duplex, status: number, error: string): void {
+  const body = JSON.stringify({ error });
+  socket.once('finish', () => socket.destroy());
+  socket.end(
+    `HTTP/1.1 ${status} ${http.STATUS_CODES[status]}\r\nConnection: close\r\n` +
+      `Content-Type: application/json\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+  );
+}

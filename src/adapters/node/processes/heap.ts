@@ -1,0 +1,23 @@
+// How much of this process's heap is in use, without the garbage.
+//
+// `cli/node.ts` hands it to the node, which warns and refuses new players before the heap is full.
+import { constants, PerformanceObserver } from 'node:perf_hooks';
+import { getHeapStatistics } from 'node:v8';
+import type { HeapUse } from '../../../runtime/ports.ts';
+
+/** Returns a function that reads the use. The figure is that of the last full collection, or less if the heap shrank. */
+export function watchHeap(): () => HeapUse {
+  let liveBytes = 0;
+  const observer = new PerformanceObserver((list) => {
+    const isFullCollection = list.getEntries().some((entry) => {
+      const { detail } = entry as { readonly detail?: { readonly kind?: number } };
+      return detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
+    });
+    if (isFullCollection) liveBytes = getHeapStatistics().used_heap_size;
+  });
+  observer.observe({ entryTypes: ['gc'] });
+  return () => {
+    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
+    return { liveBytes: Math.min(liveBytes, usedBytes), limitBytes };
+  };
+}

@@ -1,0 +1,114 @@
+// Watches this thread's rules from another thread, and keeps a note on disk while one of them runs for long.
+//
+// A node starts it if the world has a studio's code, and so does the trial of a change. The supervisor reads the note.
+// The note is written early, because a full heap ends the process without warning.
+import { isMainThread, Worker } from 'node:worker_threads';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { MARK, MARK_COUNT, NO_CALLER, watchRules } from '../../../base/running-rule.ts';
+import { type Hang, hangSchema, type RuleRun } from '../../../wire/status/hangs.ts';
+import { hasFile, readJson, removeFile } from '../files/process-files.ts';
+
+/** Backups leave out files with this ending. */
+const NOTE = 'running-rule.tmp';
+/** Stands for the rule's name in the advice of `announceHangs`. */
+export const HANGING_RULE = '{rule}';
+const LOOK_EVERY_MS = 100;
+const SLOW_MS = 1_000;
+const ANNOUNCE_MS = 3_000;
+const ORPHAN_MS_MAX = 3_000;
+/** Holds about 30,000 names. A rule beyond that goes unnamed. Unused pages take no memory. */
+const NAME_BYTES_MAX: number = 1024 * 1024;
+
+/**
+ * This is plain text, because a thread that loads no module stays small. It counts its looks instead of reading a clock,
+ * so a paused process doesn't seem to hang.
+ */
+const THREAD = `
+const { renameSync, rmSync, writeFileSync, writeSync } = process.getBuiltinModule('node:fs');
+const { marks, names, file, advice, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
+const never = new Int32Array(new SharedArrayBuffer(4));
+function write(forMs) {
+  const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
+  const { log, index, term, timeMs, player, event } = now;
+  const rule = Buffer.from(names.slice(now.rule, names.indexOf(0, now.rule))).toString();
+  if (advice !== undefined && forMs === ${ANNOUNCE_MS} && rule !== '')
+    writeSync(2, rule + " doesn't return. " + advice.replace('${HANGING_RULE}', () => rule) + '\\n');
+  const isRecurring = index > 0 && event === 0 && (player === ${NO_CALLER} || now.call !== now.rule);
+  const run = { log, index, term, timeMs, rule, player: Math.max(0, player), event };
+  writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
+  renameSync(file + '.tmp', file);
+}
+for (let last = 0, forMs = 0; ; ) {
+  Atomics.wait(never, 0, 0, ${LOOK_EVERY_MS});
+  const run = marks[MARK.run];
+  const wasNoted = forMs > 0;
+  forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
+  last = run;
+  if (forMs >= ${SLOW_MS}) marks[MARK.slowRun] = run;
+  // A node ends with its supervisor, but a hanging one can't notice that by itself.
+  if (forMs > ${ORPHAN_MS_MAX} && supervisor !== undefined && process.ppid !== supervisor) process.kill(process.pid, 'SIGKILL');
+  try {
+    if (forMs === 0 && wasNoted) rmSync(file, { force: true });
+    else if (forMs > 0 && (forMs < ${SLOW_MS} || forMs % ${SLOW_MS} === 0)) write(forMs);
+  } catch (cause) {
+    // The disk may have room at the next look.
+    if (cause.code === undefined) throw cause;
+  }
+}`;
+
+export type EntryName = Pick<RuleRun, 'log' | 'index' | 'term'>;
+
+/** Call it once in a thread. `finished` hears of each slow entry that ends after all, before anybody has its result. */
+export function startWatchdog(folder: string, finished: (entry: EntryName) => void = () => {}): void {
+  removeHang(folder);
+  const supervisor = isMainThread && process.connected ? process.ppid : undefined;
+  startWatching({ file: `${folder}/${NOTE}`, supervisor }, finished);
+}
+
+/** Like `startWatchdog`, for a process without a supervisor. It also prints a hanging rule's name, and then `advice`. */
+export function announceHangs(folder: string, advice: string, finished: (entry: EntryName) => void): void {
+  removeHang(folder);
+  startWatching({ file: `${folder}/${NOTE}`, advice }, finished);
+}
+
+function startWatching(
+  task: { readonly file: string; readonly supervisor?: number | undefined; readonly advice?: string },
+  finished: (entry: EntryName) => void,
+): void {
+  const marks = new Float64Array(new SharedArrayBuffer(MARK_COUNT * Float64Array.BYTES_PER_ELEMENT));
+  const names = Buffer.from(new SharedArrayBuffer(NAME_BYTES_MAX));
+  const numbers = new Map<string, number>();
+  let end = 1;
+  const add = (name: string): number => {
+    const start = end;
+    if (start + Buffer.byteLength(name) >= NAME_BYTES_MAX) return 0;
+    end += names.write(name, start) + 1;
+    numbers.set(name, start);
+    return start;
+  };
+  watchRules({
+    marks,
+    numberOf: (name) => numbers.get(name) ?? add(name),
+    slowRunEnded() {
+      const [log = 0, index = 0, term = 0] = [MARK.log, MARK.index, MARK.term].map((place) => marks[place]);
+      if (index > 0) finished({ log, index, term });
+    },
+  });
+  const workerData = { ...task, marks, names, MARK };
+  new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref();
+}
+
+/** Returns the note in a folder. It's `undefined` if there is none, or if BlueMarble's own code is the slow one. */
+export function readHang(folder: string): Hang | undefined {
+  const found = readJson(folder, NOTE);
+  try {
+    return found.kind === 'json' ? hangSchema.parse(found.value, NOTE) : undefined;
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return undefined;
+    throw cause;
+  }
+}
+
+export function removeHang(folder: string): void {
+  if (hasFile(`${folder}/${NOTE}`)) removeFile(folder, NOTE);
+}

@@ -1,0 +1,146 @@
+// Runs a command that changes the world's map: it sends the wish, shows the progress, and waits for the end.
+//
+// The nodes do the work, so the change goes on if this process or any supervisor dies. Each question may go to
+// another supervisor.
+import { askControl } from '../../adapters/node/processes/control.ts';
+import { type Terminal, userName } from '../../adapters/node/terminal.ts';
+import type { MapWish } from '../../services/changes/changes.ts';
+import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
+import { printResult } from '../lines.ts';
+import { askRemoteSupervisor } from '../machines/far-world.ts';
+import { waitFor } from '../waits.ts';
+import type { WishAnswer, WishQuestion } from './change-desk.ts';
+
+const AGAIN_MS = 500;
+/** An election or the restart of a supervisor takes a fraction of this. */
+const ACCEPT_MS_MAX = 30_000;
+/** The world's problems are shown once a change has made no progress for this long. */
+const STALLED_MS = 5_000;
+const PROBLEMS_SHOWN_MAX = 5;
+const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
+
+export interface WishOptions extends AskOptions {
+  /** How long to wait for the end of the change. 0 returns as soon as the map has the wish. */
+  readonly waitMs: number;
+  /** Whether a drain leaves all tokens and keys valid. */
+  readonly keepsKeys?: boolean | undefined;
+  /** The sentence for a finished change. */
+  readonly finished: string | ((report: Pick<WishReport, 'isChanged' | 'zone'>) => string);
+}
+
+/** What `--json` prints. */
+export interface WishReport {
+  /** `unknown`: no answer came, so the map may have the wish or not. */
+  readonly state: 'finished' | 'unfinished' | 'refused' | 'unknown';
+  /** False if the map had the wish already. */
+  readonly isChanged: boolean;
+  readonly revision?: number;
+  /** The zone that a finished split has filled. */
+  readonly zone?: string;
+  readonly awaited: readonly string[];
+  /** Names the machines that the world can't lose after the change. It's absent if there are none. */
+  readonly risks?: readonly string[];
+  /** Says what a drain leaves to the operator. It's absent if nothing is left. */
+  readonly warnings?: readonly string[];
+  readonly text: string;
+}
+
+type Heard = WishAnswer | { readonly kind: 'no-world' };
+
+/** Returns the exit code. */
+export async function runWish(wish: MapWish, options: WishOptions, ports: CommandPorts): Promise<number> {
+  const { folder, isJson, waitMs } = options;
+  const end = (report: WishReport, code: number): number => {
+    if (isJson || code === 0) printResult(ports.terminal, isJson, report, [report.text]);
+    if (code !== 0) ports.terminal.note(`${report.text}\n`);
+    for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
+    return code;
+  };
+  const answer = await sendWish(wish, options, ports);
+  const unchanged = { isChanged: false, awaited: [] };
+  if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
+  if (answer.kind === 'refused') {
+    const code = answer.isUsage === true ? EXIT_USAGE : EXIT_NOT_DONE;
+    return end({ state: 'refused', ...unchanged, text: answer.sentence }, code);
+  }
+  if (answer.kind !== 'wished') {
+    const why = answer.kind === 'later' ? `${answer.sentence} ` : '';
+    const text = `${why}The change may still take effect. It's safe to run this command again.`;
+    return end({ state: 'unknown', ...unchanged, text }, EXIT_NOT_DONE);
+  }
+  const { isChanged, revision, risks, warnings } = answer;
+  const { state, ...rest } = await follow({ kind: 'wish-progress', wish, revision }, { ...options, isChanged }, ports);
+  const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
+  return end(
+    { state, isChanged, revision, ...rest, ...(risks && { risks }), ...(warnings && { warnings }) },
+    isDone ? 0 : EXIT_NOT_DONE,
+  );
+}
+
+/**
+ * Returns the name that `shard add` means if it's given none. That is the newest shard while it has no players, because
+ * the command may have been cut off. Prints why, and returns `undefined`, if the world doesn't say.
+ */
+export async function nextShardName(options: AskOptions, terminal: Terminal): Promise<string | undefined> {
+  const answer = await ask(options, { kind: 'shards' }, terminal);
+  if (answer?.kind !== 'shards') return void refuse(answer, terminal);
+  const { shards } = answer;
+  const [hub, ...further] = shards.toSorted((a, b) => a.shard.localeCompare(b.shard, 'en', { numeric: true }));
+  const newest = further.at(-1);
+  return newest?.players === 0 ? newest.shard : `${hub?.shard ?? 'economy'}-${Math.max(1, shards.length) + 1}`;
+}
+
+async function sendWish(wish: MapWish, { folder, keepsKeys }: WishOptions, { clock }: CommandPorts): Promise<Heard> {
+  const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
+  let unsure: Heard | undefined;
+  for (;;) {
+    const answer = await askAnySupervisor(folder, { kind: 'wish', wish, by: userName(), keepsKeys });
+    if (answer.kind === 'later') unsure = answer;
+    else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
+    if (clock.monotonicMs() >= untilMs) return unsure;
+    await waitFor(clock, AGAIN_MS).over;
+  }
+}
+
+async function follow(
+  question: WishQuestion,
+  { folder, waitMs, finished, isChanged }: WishOptions & Pick<WishReport, 'isChanged'>,
+  { clock, terminal }: CommandPorts,
+): Promise<Pick<WishReport, 'state' | 'zone' | 'awaited' | 'text'>> {
+  const untilMs = clock.monotonicMs() + waitMs;
+  let shown: readonly string[] = [];
+  let awaited: readonly string[] = [];
+  let changedAtMs = clock.monotonicMs();
+  for (;;) {
+    const answer = await askAnySupervisor(folder, question);
+    const nowMs = clock.monotonicMs();
+    if (answer.kind === 'refused') return { state: 'refused', awaited: [], text: answer.sentence };
+    let hindrances = [answer.kind === 'later' ? answer.sentence : 'No supervisor answers.'];
+    if (answer.kind === 'wish-progress') {
+      if (answer.awaited.length === 0) {
+        const made = answer.zone === undefined ? {} : { zone: answer.zone };
+        const text = typeof finished === 'string' ? finished : finished({ isChanged, ...made });
+        return { state: 'finished', ...made, awaited: [], text };
+      }
+      if (answer.awaited.join() !== awaited.join()) changedAtMs = nowMs;
+      [awaited, hindrances] = [answer.awaited, answer.problems.slice(0, PROBLEMS_SHOWN_MAX)];
+    }
+    if (nowMs >= untilMs) {
+      const left = awaited.length === 0 ? '' : `Not finished yet: ${awaited.join('; ')}. `;
+      return { state: 'unfinished', awaited, text: `${left}${GOES_ON}` };
+    }
+    const lines = [...awaited, ...(nowMs - changedAtMs < STALLED_MS ? [] : hindrances.map((text) => `  ${text}`))];
+    for (const line of lines) if (!shown.includes(line)) terminal.note(`${line}\n`);
+    shown = lines;
+    await waitFor(clock, AGAIN_MS).over;
+  }
+}
+
+async function askAnySupervisor(folder: string, question: WishQuestion): Promise<Heard> {
+  const near = await askControl(folder, question);
+  const reply = near.kind === 'answered' ? near : await askRemoteSupervisor(folder, question);
+  if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as WishAnswer;
+  if (reply.kind === 'no-part' && near.kind === 'nobody') return { kind: 'no-world' };
+  const tried = reply.kind === 'nobody' ? ` Tried: ${reply.tried.join(', ')}.` : '';
+  return { kind: 'later', sentence: `No supervisor answers.${tried}` };
+}

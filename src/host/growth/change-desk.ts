@@ -1,0 +1,204 @@
+// Answers operators who change the world's map: it hands a wish to a local node, and reports how far the change is.
+//
+// `run.ts` passes each question here before `operator.ts`. The desk keeps nothing, so any supervisor can answer the
+// next question about the same wish.
+import { InvalidInputError } from '../../base/errors.ts';
+import { drainWarnings } from '../../services/changes/drained-nodes.ts';
+import { isOfRules } from '../../services/open-rules.ts';
+import type { WishFacts } from '../../services/changes/change-kind.ts';
+import { awaitedBy, type MapWish, parseWish } from '../../services/changes/changes.ts';
+import type { MapResult } from '../../services/changes/topology-log.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { RETURN_MS_MAX } from '../../services/zones/returning-players.ts';
+import { zoneOfSplit } from '../../services/changes/zone-edits.ts';
+import { problemsOf } from '../../wire/status/troubles.ts';
+import type { WishAnswer } from '../../wire/topology/change-answer.ts';
+import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
+import { plannedRisks } from '../status/machine-risks.ts';
+import type { WorldView } from '../status/view.ts';
+import { waitFor } from '../waits.ts';
+import { trustedReports } from '../machines/certificate-rights.ts';
+import { newSalt } from '../../services/topology/salts.ts';
+import { keyWarnings } from '../../services/changes/ended-keys.ts';
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
+import { KEY_FILE } from '../world-folder.ts';
+import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.ts';
+
+/** An operator's question times out after 15 s. */
+const NODE_MS_MAX = 8_000;
+const START_MS_MAX = 3_000;
+const FORWARD_MS_MAX = 12_000;
+const CHOOSING: readonly MapWish['kind'][] = ['split-zone', 'drain-nodes', 'spread-logs', 'add-site', 'add-shard'];
+
+/** Says who wants a change, for the audit log. */
+interface Wisher extends Pick<WishFacts, 'mayReturn'> {
+  readonly by?: string | undefined;
+  /** Whether a drain leaves all tokens and keys valid. */
+  readonly keepsKeys?: boolean | undefined;
+}
+
+export type WishQuestion =
+  /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
+  | ({ readonly kind: 'wish'; readonly wish: MapWish; readonly isForwarded?: boolean } & Wisher)
+  /** `revision` is the first one that has the wish. */
+  | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
+
+export type { WishAnswer };
+
+/** What a supervisor sends its node. The node answers with a `MapResult`. */
+export interface WishMessage extends Wisher, Pick<WishFacts, 'running' | 'renewal'> {
+  readonly kind: 'wish';
+  readonly wish: MapWish;
+}
+
+export interface WishedWorld extends ChangeableWorld {
+  /** Resolves when this machine has saved the topology, or has a later one. */
+  learn(topology: Topology): Promise<unknown>;
+}
+
+export function isWishQuestion(question: unknown): question is WishQuestion {
+  const kind = typeof question === 'object' && question !== null && 'kind' in question ? question.kind : undefined;
+  return kind === 'wish' || kind === 'wish-progress';
+}
+
+export async function answerWish(world: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+  let wish: MapWish;
+  try {
+    wish = parseWish(question.wish);
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError)) throw cause;
+    return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
+  }
+  if (question.kind === 'wish-progress') {
+    const now = await world.view();
+    return progressOf(world.topology(), { ...question, wish }, now, world.latest?.().statuses);
+  }
+  const { view } = await askUntilClear(world, (now) => startingNode(wish, now), START_MS_MAX);
+  const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
+  if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  const staffSalt = world.topology().salts?.staff ?? '';
+  const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view, question);
+  const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
+  if (result === undefined) return forwarded(world, question);
+  if (result.kind === 'refused') return result;
+  if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
+  const { isChanged, topology } = result;
+  const risks = plannedRisks(topology);
+  const drained = wish.kind === 'drain-nodes' && question.mayReturn !== true ? wish.nodes : [];
+  // Keys end at once if the node had left before.
+  const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings(['older-keys']) : [];
+  const warnings = [...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended])];
+  const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
+  return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
+}
+
+/** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs but gateways. */
+export async function askOwnNode(
+  world: WishedWorld,
+  wish: MapWish,
+  view: WorldView,
+  { by, mayReturn, keepsKeys }: Wisher = {},
+): Promise<MapResult | undefined> {
+  const facts = factsOf(view);
+  const [node] = world
+    .topology()
+    .nodes.filter(({ isGateway }) => isGateway !== true)
+    .toSorted((a, b) => Number(a.isDraining === true) - Number(b.isDraining === true))
+    .flatMap(({ name }) => (facts.running.includes(name) ? (world.home?.nodeControl(name) ?? []) : []));
+  if (node === undefined) return undefined;
+  const limit = waitFor(world.clock, NODE_MS_MAX);
+  const renewal = wish.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
+  const message: WishMessage = { kind: 'wish', wish, by, mayReturn, renewal, ...facts };
+  const result = (await Promise.race([node.ask(message), limit.over])) as MapResult | undefined;
+  limit.cut();
+  if (result?.kind === 'done') await world.learn(result.topology);
+  return result ?? { kind: 'unavailable' };
+}
+
+/** A world on one machine has one folder, which no drain takes away. */
+function renewalIn({ machines, home }: WishedWorld): WishFacts['renewal'] {
+  if (machines === undefined || home === undefined) return undefined;
+  return {
+    salt: newSalt(systemEntropy),
+    isKeyShared: staffHalfOf(loadWorldKey(`${home.folder}/${KEY_FILE}`)) === undefined,
+  };
+}
+
+/** A publish checks its code against the zones in the map, so it must not begin while a split is being written. */
+async function beforeAnyPublish(
+  { inHand }: WishedWorld,
+  ask: () => Promise<MapResult | undefined>,
+): Promise<MapResult | undefined> {
+  const asked = await inHand.during('a region is being split', async () => ({ result: await ask() }));
+  return asked === undefined ? { kind: 'unavailable' } : asked.result;
+}
+
+function factsOf({ nodes }: WorldView): WishFacts {
+  return { running: nodes.filter(({ condition }) => condition === 'up').map(({ name }) => name) };
+}
+
+/** A publish or a repair has planned its steps on the present map. Gateways may come and go all the same. */
+function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: WorldView): string | undefined {
+  const { nodes } = world.topology();
+  const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
+  if (wish.kind === 'add-nodes' && wish.role === 'gateway') return undefined;
+  if (wish.kind === 'drain-nodes' && wish.nodes.every(isGateway)) return undefined;
+  if (inHand !== undefined) return `${inHand}. Try again when that is done`;
+  // Draining a dead node is one way to let the rules change.
+  if (wish.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
+  return "an upgrade or a publish isn't finished. See `bluemarble status`";
+}
+
+/** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */
+function emptySplit(world: WishedWorld, wish: MapWish, { regions }: WorldView): string | undefined {
+  if (wish.kind !== 'split-zone' || wish.around !== null || (wish.map ?? null) !== null) return undefined;
+  if (hasJustFailedOver(world)) return undefined;
+  const topology = world.topology();
+  const source = regions.find(({ region }) => region === wish.from);
+  // A region with maps can give plots away without any player.
+  const isEmpty = source?.isAnswering === true && source.players === 0 && source.instances === undefined;
+  if (!isEmpty || source.zone?.isSpare === true || zoneOfSplit(topology, wish) !== undefined) return undefined;
+  return `${wish.from} has no players to divide. Name the area that should move with --at`;
+}
+
+/** The players of the failed node may still be reconnecting. */
+function hasJustFailedOver(world: WishedWorld): boolean {
+  const sinceMs = world.clock.wallMs() - RETURN_MS_MAX;
+  const regions = [...(world.latest?.().statuses.values() ?? [])].flatMap(({ placement }) => placement?.regions ?? []);
+  return regions.some(({ appointments }) =>
+    appointments.some(({ cause, atMs }) => (cause === 'failed' || cause === 'left') && atMs > sinceMs),
+  );
+}
+
+/** A wish that chooses among the running nodes gives those that are starting a moment. */
+function startingNode({ kind }: MapWish, view: WorldView): Hindrance | undefined {
+  const starting = view.nodes.find(({ condition, isGateway }) => isStarting(condition) && isGateway !== true);
+  return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
+}
+
+async function forwarded({ machines, topology }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+  const reports = 'isForwarded' in question ? [] : [...trustedReports(topology(), machines?.reports)];
+  const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
+  const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
+  return (answer as WishAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
+}
+
+function progressOf(
+  topology: Topology,
+  { wish, revision }: Extract<WishQuestion, { kind: 'wish-progress' }>,
+  view: WorldView,
+  statuses: Statuses = new Map(),
+): WishAnswer {
+  if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
+  const awaited = awaitedBy(topology, wish, factsOf(view));
+  if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };
+  const zone = wish.kind === 'split-zone' ? zoneOfSplit(topology, wish) : undefined;
+  const problems = problemsOf(view).map(({ text }) => text);
+  const isRenewed = wish.kind === 'drain-nodes' && awaited.length === 0 && topology.salts !== undefined;
+  const behind = (isRenewed ? nodesWithOldTopology(topology, statuses) : [])
+    .filter((name) => topology.nodes.some((node) => node.name === name))
+    .map((name) => `${name} lacks the latest map, and may still accept old tokens`);
+  return { kind: 'wish-progress', awaited: [...awaited, ...behind], problems, ...(zone && { zone: zone.name }) };
+}

@@ -1,0 +1,98 @@
+// Works out what a world's map means for this machine: the latest kept map, the local nodes, and edits without the log.
+//
+// `up.ts` and `backup` use it for a world whose nodes may know a later map than `world.json`.
+import { StartError } from '../adapters/node/start-error.ts';
+import { listed } from '../services/changes/unfinished-changes.ts';
+import { hasMap, highestOf } from '../services/topology/growth.ts';
+import type { Topology } from '../services/topology/topology.ts';
+import { withKeptMap } from './topology-file.ts';
+
+/** The log may have committed revisions that no node has kept. An edit without the log must outnumber them all. */
+const OFFLINE_REVISIONS = 1_000;
+
+interface PlacedWorld {
+  readonly folder: string;
+  readonly topology: Topology;
+  readonly here?: readonly string[] | undefined;
+}
+
+/** Returns the world with the latest map that one of its local nodes has kept. */
+export function withKeptMaps<Placed extends PlacedWorld>(world: Placed): Placed {
+  const { folder, here } = world;
+  const names = here ?? world.topology.nodes.map(({ name }) => name);
+  const topology = names.reduce((latest, name) => withKeptMapIfSound(latest, `${folder}/${name}`), world.topology);
+  return topology === world.topology ? world : { ...world, topology, here: nodesHere(world, topology) };
+}
+
+/** A node with a damaged map says so when it starts. The other nodes must start all the same. */
+function withKeptMapIfSound(topology: Topology, nodeFolder: string): Topology {
+  try {
+    return withKeptMap(topology, nodeFolder);
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    return topology;
+  }
+}
+
+/** Returns this machine's nodes in a later map: those that it had and that stay, and new ones at the same hosts. */
+export function nodesHere(
+  { here, topology }: Omit<PlacedWorld, 'folder'>,
+  later: Topology,
+): readonly string[] | undefined {
+  if (here === undefined) return undefined;
+  const hosts = topology.nodes.filter(({ name }) => here.includes(name)).map(({ host }) => host);
+  const others = new Set(topology.nodes.filter(({ name }) => !here.includes(name)).map(({ id }) => id));
+  return later.nodes.filter(({ id, host }) => hosts.includes(host) && !others.has(id)).map(({ name }) => name);
+}
+
+/** Returns the local nodes before the other machines are asked. In a world with a map, `only` may be years old. */
+export function namedHere(
+  found: PlacedWorld | undefined,
+  only: readonly string[] | undefined,
+): readonly string[] | undefined {
+  if (found === undefined || only === undefined || !hasMap(found.topology)) return only ?? found?.here;
+  const { here, topology } = found;
+  const near = withNeighbours(topology, here ?? only);
+  if (here !== undefined) return near.filter((name) => here.includes(name) || only.includes(name));
+  return near.length === 0 ? only : near;
+}
+
+/** Returns the nodes that start here, given the latest topology of all machines. */
+export function hereAtStart(
+  found: PlacedWorld | undefined,
+  named: readonly string[],
+  latest: Topology,
+): readonly string[] {
+  if (!hasMap(latest)) return named;
+  if (found === undefined) return withNeighbours(latest, named);
+  return nodesHere({ topology: found.topology, here: named }, latest) ?? named;
+}
+
+/** Returns these nodes, as far as the map has them, with all others at their hosts. */
+export function withNeighbours({ nodes }: Topology, names: readonly string[]): readonly string[] {
+  const hosts = nodes.filter(({ name }) => names.includes(name)).map(({ host }) => host);
+  return nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
+}
+
+/** Marks an edit of a stopped world's nodes as its latest map. The nodes then write it into the log. */
+export function editedOffline(before: Topology, edited: Topology): Topology {
+  if (!hasMap(before) || JSON.stringify(before.nodes) === JSON.stringify(edited.nodes)) return edited;
+  return { ...edited, revision: (before.revision ?? 0) + OFFLINE_REVISIONS, highest: highestOf(edited) };
+}
+
+/** Says what a topology file doesn't change, because the world has other nodes by now. */
+export function ignoredFileNotes(file: string, given: Topology, world: Topology): readonly string[] {
+  const lacking = world.nodes.filter(({ name }) => given.nodes.every((node) => node.name !== name));
+  const further = hasMap(world) ? given.nodes.filter(({ id }) => id > highestOf(world).node) : [];
+  const names = (nodes: Topology['nodes']): string => listed(nodes.map(({ name }) => name));
+  return [
+    ...(lacking.length === 0
+      ? []
+      : [
+          `The world keeps ${names(lacking)}, which ${file} lacks. To remove a node, run \`bluemarble node drain NAME\`.`,
+        ]),
+    ...(further.length === 0
+      ? []
+      : [`${file} only founded this world, so ${names(further)} isn't added. Run \`bluemarble node add\`.`]),
+  ];
+}

@@ -1,0 +1,52 @@
+// Adds a shard of the economy to a map: `bluemarble shard add`.
+//
+// The wish names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
+import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
+import { missingSpendsRefusal } from '../../world/shards/missing-spends.ts';
+import { featuresNow } from '../topology/log-rules.ts';
+import { shardsOf, withShardAdded } from '../topology/shards.ts';
+import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
+import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
+import type { WishKind } from './change-kind.ts';
+
+export interface AddShard {
+  readonly kind: 'add-shard';
+  readonly shard: string;
+  /** Its members. `null` means those of the first shard. */
+  readonly nodes: readonly string[] | null;
+  /** The operator accepts that rules without `spends` fail for the shard's players. */
+  readonly acceptsMissingSpends?: boolean | null;
+}
+
+export const addShard: WishKind<AddShard> = {
+  schema: object({
+    kind: oneOf(['add-shard']),
+    shard: plainName,
+    nodes: nullable(plainNames),
+    acceptsMissingSpends: nullable(boolean()),
+  }),
+  edit(now, { shard, nodes, acceptsMissingSpends }, { code, running }) {
+    const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
+    if (unknown !== undefined) return noSuchNode(now, unknown);
+    const members = nodes === null ? undefined : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
+    const shards = shardsOf(now);
+    const known = shards.find(({ name }) => name === shard);
+    if (known !== undefined) {
+      const goal = goalOf(known);
+      const isSame =
+        members === undefined || (members.length === goal.length && members.every((id) => goal.includes(id)));
+      return isSame ? now : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble members\`.`;
+    }
+    const next = withShardAdded(now, { count: shards.length + 1, members, code });
+    const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
+    if (typeof next === 'string' || added === undefined) return next;
+    if (added.name !== shard) return `The next shard is called ${added.name}. Use that name.`;
+    // A shard can't be removed, and it only opens with its first members.
+    const down = now.nodes.find(({ id, name }) => added.members.includes(id) && !running.includes(name));
+    const late = down && `${down.name} doesn't run. Start it first, or name other nodes with --members.`;
+    const failing = acceptsMissingSpends === true ? undefined : code && missingSpendsRefusal(featuresNow(code));
+    return membersFault(next, added, added.members) ?? late ?? failing ?? next;
+  },
+  awaited: (now, { shard }) =>
+    shardsOf(now).flatMap((plan) => (plan.name === shard ? (changeOf(now, plan) ?? []) : [])),
+};

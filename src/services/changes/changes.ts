@@ -1,0 +1,62 @@
+// Lists the wishes that operators can send, and turns each into an edit of the map.
+//
+// A wish travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `WishKind`, and
+// add it to `MapWish` and `KINDS`.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Topology } from '../topology/topology.ts';
+import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
+import { type AddShard, addShard } from './added-shards.ts';
+import { type AddSite, addSite } from './added-site.ts';
+import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
+import { type SetMembers, setMembers } from './log-members.ts';
+import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
+import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
+import type { WishFacts, WishKind } from './change-kind.ts';
+import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-changes.ts';
+
+export type MapWish =
+  | AddNodes
+  | SetNode
+  | DrainNodes
+  | CancelDrain
+  | SetMembers
+  | SpreadLogs
+  | ReplaceNode
+  | AddShard
+  | AddSite
+  | SplitZone
+  | MergeZone;
+
+const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { kind: Kind }>> } = {
+  'add-nodes': addNodes,
+  'set-node': setNode,
+  'drain-nodes': drainNodes,
+  'cancel-drain': cancelDrain,
+  'set-members': setMembers,
+  'spread-logs': spreadLogs,
+  'replace-node': replaceInMap,
+  'add-shard': addShard,
+  'add-site': addSite,
+  'split-zone': splitZone,
+  'merge-zone': mergeZone,
+};
+
+/** Throws `InvalidInputError` for anything that this release doesn't know as a wish. */
+export function parseWish(input: unknown): MapWish {
+  const kind = typeof input === 'object' && input !== null && 'kind' in input ? String(input.kind) : '';
+  if (!Object.hasOwn(KINDS, kind)) throw new InvalidInputError(`this release doesn't know the change "${kind}"`);
+  return kindOf(kind as MapWish['kind']).schema.parse(input, 'change');
+}
+
+export function withWish(now: Topology, wish: MapWish, facts: WishFacts): Topology | string {
+  return kindOf(wish.kind).edit(now, wish, facts);
+}
+
+/** See `WishKind.awaited`. */
+export function awaitedBy(now: Topology, wish: MapWish, facts: WishFacts): readonly string[] | string {
+  return kindOf(wish.kind).awaited(now, wish, facts);
+}
+
+function kindOf(kind: MapWish['kind']): WishKind<MapWish> {
+  return KINDS[kind] as WishKind<MapWish>;
+}

@@ -1,0 +1,46 @@
+// Moves copies until the world survives the loss of any one machine: `bluemarble members all --spread`.
+//
+// It only writes goals, as `members` does. Logs that are spread already stay as they are.
+import { object, oneOf } from '../../wire/schema.ts';
+import { storeCopies } from '../topology/store-plan.ts';
+import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
+import type { Topology } from '../topology/topology.ts';
+import { goalOf, nodeKindOf, withMembers } from './log-members.ts';
+import { listed, type LogPlan, logsOf, memberChanges } from './unfinished-changes.ts';
+import type { WishKind } from './change-kind.ts';
+
+export interface SpreadLogs {
+  readonly kind: 'spread-logs';
+}
+
+export const spreadLogs: WishKind<SpreadLogs> = {
+  schema: object({ kind: oneOf(['spread-logs']) }),
+  edit(now, _wish, { running }) {
+    let next: Topology | string = now;
+    for (const log of crowdedLogs(now)) {
+      next = withMembers(next, log, spreadNodes(next, goalOf(log), { site: log.site, running }));
+      if (typeof next === 'string') return next;
+    }
+    const store = now.storeWanted ?? storeCopies(now);
+    const storeWanted = spreadNodes(next, store, { running });
+    return storeWanted === store ? next : { ...next, storeWanted };
+  },
+  awaited(now) {
+    const changes = memberChanges(now);
+    const crowded = crowdedLogs(now);
+    const names = [...crowded.map(({ name }) => name), ...(isSpread(now, storeCopies(now)) ? [] : ['the store'])];
+    if (changes.length > 0 || names.length === 0) return changes;
+    const [first] = crowded;
+    const kind = first === undefined ? 'region' : nodeKindOf(first);
+    const site = first?.site === undefined ? '' : ` of site ${first.site}`;
+    return (
+      `Can't spread ${listed(names)}: ${kind} nodes must run on three machines${site}. ` +
+      'Start them, or add one with `bluemarble node add`. Then repeat this command.'
+    );
+  },
+};
+
+/** A group whose log is in etcd needs no majority, and can't change its members. */
+function crowdedLogs(now: Topology): readonly LogPlan[] {
+  return logsOf(now).filter((log) => !('log' in log && log.log === 'etcd') && !isSpread(now, goalOf(log)));
+}

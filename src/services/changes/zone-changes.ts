@@ -1,0 +1,63 @@
+// Splits a region into zones, and merges a zone back: `bluemarble zone split` and `zone merge`.
+//
+// It only writes the goal. The primaries move the tiles (`services/zones/tile-mover.ts`).
+import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
+import { takenAround, takenMap } from '../topology/growth-fields.ts';
+import type { RegionPlan, Topology } from '../topology/topology.ts';
+import { RETURN_MS_MAX } from '../zones/returning-players.ts';
+import { type SplitWish, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
+import { plainName } from './log-members.ts';
+import { tileClauses } from './unfinished-changes.ts';
+import type { WishKind } from './change-kind.ts';
+
+export interface SplitZone extends SplitWish {
+  readonly kind: 'split-zone';
+}
+
+export interface MergeZone {
+  readonly kind: 'merge-zone';
+  readonly zone: string;
+}
+
+export const splitZone: WishKind<SplitZone> = {
+  schema: object({
+    kind: oneOf(['split-zone']),
+    from: plainName,
+    on: nullable(plainName),
+    around: nullable(takenAround),
+    map: nullable(takenMap),
+    nonce: integer(0, Number.MAX_SAFE_INTEGER),
+  }),
+  edit: (now, wish, { code, running }) =>
+    code === undefined ? "Only a node knows the world's features." : withZoneSplit(now, wish, { code, running }),
+  awaited(now, wish) {
+    const zone = zoneOfSplit(now, wish);
+    if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
+    return zone.isSpare === true ? `${noTiles(wish)} ${staysSpare(zone)}` : clausesOf(now, zone);
+  },
+};
+
+export const mergeZone: WishKind<MergeZone> = {
+  schema: object({ kind: oneOf(['merge-zone']), zone: plainName }),
+  edit: (now, { zone }) => withZoneMerged(now, zone),
+  awaited: (now, { zone }) =>
+    now.regions
+      .filter(({ name, isMerging }) => name === zone && isMerging === true)
+      .flatMap((plan) => clausesOf(now, plan)),
+};
+
+function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {
+  return tileClauses(now, [zone]);
+}
+
+function staysSpare({ name }: RegionPlan): string {
+  return `The empty zone ${name} stays as a spare, and a later split uses it again.`;
+}
+
+function noTiles({ from, around, map = null }: SplitWish): string {
+  if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
+  return around === null
+    ? `No tile has moved, because ${from} found no players outside one smallest tile or map within ${RETURN_MS_MAX / 1_000} s. ` +
+        'If players are still reconnecting, repeat the command. To move one place whole, name it with --at or --map.'
+    : `No tile has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
+}

@@ -1,0 +1,191 @@
+// Writes the goals and the progress of zones into the world's map.
+//
+// `zone split` and `zone merge` write the goals, and `tile-mover.ts` records each finished step. Each edit may run again
+// after it has been made, and then changes nothing.
+import type { NodeId } from '../../base/id.ts';
+import { isInside, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import { zonedFeatures } from '../../world/zones/zoned-features.ts';
+import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
+import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
+import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
+import type { TakenArea } from '../topology/tile-plans.ts';
+import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
+import { mapSplitFault } from '../zones/plot-choice.ts';
+
+const ZONE_COPIES = 3;
+
+export interface SplitWish {
+  /** The name of the region or zone that gives tiles away. */
+  readonly from: string;
+  /** The name of the node that runs the new zone, or `null` for any free one. */
+  readonly on: string | null;
+  /** With `null`, the zone takes half of the players. */
+  readonly around: TakenArea['around'];
+  /** In a world with maps, it names the map that the zone takes. */
+  readonly map?: string | null;
+  /** Tells a repeat of this wish from a wish for another zone. */
+  readonly nonce: number;
+}
+
+export interface SplitFacts {
+  /** The world's code at this moment. */
+  readonly code: WorldCode;
+  /** The names of the nodes that run. */
+  readonly running: readonly string[];
+}
+
+/** Returns the zone that this wish has made, or the one that runs on its node already. */
+export function zoneOfSplit(now: Topology, { from, on, nonce }: SplitWish): RegionPlan | undefined {
+  const source = now.regions.find(({ name }) => name === from);
+  const zones =
+    source === undefined ? [] : zonesOf(now, source.zoneOf ?? source.number).filter((zone) => zone !== source);
+  const home = now.nodes.find(({ name }) => name === on)?.id;
+  const isInUse = ({ isSpare, isMerging }: RegionPlan): boolean => isSpare !== true && isMerging !== true;
+  return zones.find((zone) => zone.nonce === nonce) ?? zones.find((zone) => isInUse(zone) && zone.copies[0] === home);
+}
+
+/** Returns the map with a zone that takes tiles, or a sentence that says why there can't be one. */
+export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }: SplitFacts): Topology | string {
+  if (zoneOfSplit(now, wish) !== undefined) return now;
+  const source = now.regions.find(({ name, isSpare }) => name === wish.from && isSpare !== true);
+  const region = source && regionOf(now, source);
+  if (source === undefined || region === undefined) return noSuchLog(now, wish.from);
+  const { features, faults } = zonedFeatures(featuresNow(code), region.features);
+  if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
+  const obstacle = mapSplitFault(source, wish, featuresNow(code));
+  if (obstacle !== undefined) return obstacle;
+  const [busy] = movingZones(now, region.number);
+  if (busy !== undefined) return stillMoving(busy);
+  if (region.wantedSite !== undefined)
+    return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
+  const free = freeNodes(now, region, running);
+  const home = free.find(({ name }) => name === (wish.on ?? name));
+  if (home === undefined) return noFreeNode(wish.on, free, region);
+  const goal = { takes: { from: source.number, around: wish.around, map: wish.map ?? null }, nonce: wish.nonce };
+  const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
+  if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
+  if (usableNodes(now, region, running).length < ZONE_COPIES)
+    return `A zone needs ${ZONE_COPIES} running region nodes. \`bluemarble status\` shows which are down.`;
+  const copies = copiesFor(now, region, home, running);
+  const number = nextLogNumber(now);
+  const { westLon, eastLon, tickMs, sightMetres, ground, site } = region;
+  const zone = {
+    ...Object.fromEntries(Object.entries({ tickMs, sightMetres, ground, site }).filter(([, set]) => set !== undefined)),
+    ...{ number, name: zoneName(region.name, number), westLon, eastLon, zoneOf: region.number, copies, ...goal },
+    features: features.map(({ name }) => name),
+    began: featureVersionsOf(features, (code.studio?.live ?? code.studio)?.digest),
+  };
+  return { ...now, regions: [...now.regions, zone] };
+}
+
+/** Returns the map in which a zone gives all tiles back to its region. That also stops a split that isn't finished. */
+export function withZoneMerged(now: Topology, name: string): Topology | string {
+  const zone = now.regions.find((plan) => plan.name === name);
+  if (zone === undefined) return noSuchLog(now, name);
+  if (zone.zoneOf === undefined)
+    return `${name} is a region. Name one of its zones, as \`bluemarble status\` shows them.`;
+  if (zone.isSpare === true || zone.isMerging === true) return now;
+  const busy = movingZones(now, zone.zoneOf).find((other) => other !== zone);
+  if (busy !== undefined) return stillMoving(busy);
+  const moves = (now.moves ?? []).filter(({ to }) => to !== zone.number);
+  return withZone({ ...now, moves }, zone.number, ({ takes: _, ...rest }) => ({ ...rest, isMerging: true }));
+}
+
+/** Records the tiles that a zone takes. A zone that gets none is spare. */
+export function withChosenTiles(now: Topology, number: number, tiles: readonly ZoneTile[]): Topology {
+  const { takes, zoneOf: region } = now.regions.find((plan) => plan.number === number) ?? {};
+  if (takes === undefined || region === undefined) return now;
+  const moves = [...(now.moves ?? []), ...tiles.map((tile) => ({ region, ...tile, to: number }))];
+  const mark = tiles.length === 0 ? { isSpare: true } : {};
+  return withZone({ ...now, moves }, number, ({ takes: _, ...zone }) => ({ ...zone, ...mark }));
+}
+
+/** Records the tiles that a log has opened. The map takes only higher generations. */
+export function withOwners(now: Topology, region: number, opened: readonly TileOwner[]): Topology {
+  const owners = opened.reduce((known, news) => known.with(news), tileOwnersOf(now, region));
+  const others = (now.tiles ?? []).filter((tile) => tile.region !== region);
+  const isDone = (move: ZoneTile & { readonly to: number }): boolean =>
+    opened.some((news) => news.log === move.to && isInside(move, news) && owners.newestAround(move)?.log === move.to);
+  const moves = (now.moves ?? []).filter((move) => move.region !== region || !isDone(move));
+  const tiles = owners.all.map(({ shift, x, y, log, generation }) => ({ region, shift, x, y, log, generation }));
+  return { ...now, tiles: [...others, ...tiles], moves };
+}
+
+/** Replaces a move by those of smaller tiles. */
+export function withMoveDivided(
+  now: Topology,
+  tile: ZoneTile & { readonly region: number },
+  pieces: readonly ZoneTile[],
+): Topology {
+  const moves = (now.moves ?? []).flatMap((move) => {
+    const isSame = move.region === tile.region && move.shift === tile.shift && isInside(move, tile);
+    return isSame ? pieces.map((piece) => ({ ...move, ...piece })) : [move];
+  });
+  return { ...now, moves };
+}
+
+export function withZoneEmptied(now: Topology, number: number): Topology {
+  return withZone(now, number, ({ isMerging, ...zone }) => (isMerging === true ? { ...zone, isSpare: true } : zone));
+}
+
+function noFreeNode(named: string | null, free: readonly NodePlan[], region: RegionPlan): string {
+  const names = free.slice(0, 8).map(({ name }) => name);
+  if (names.length > 0) return `${named} isn't a free region node that runs. Name one of ${names.join(', ')}.`;
+  const site = region.site === undefined ? '' : ` --site ${region.site}`;
+  return `A zone needs a running region node that is the preferred primary of no other region or zone. Add one with \`bluemarble node add NAME${site} --kind region\`.`;
+}
+
+/** Whether a zone still waits for tiles. */
+export function isFilling({ moves = [] }: Pick<Topology, 'moves'>, { number, takes }: RegionPlan): boolean {
+  return takes !== undefined || moves.some(({ to }) => to === number);
+}
+
+export function regionOf({ regions }: Pick<Topology, 'regions'>, log: RegionPlan): RegionPlan | undefined {
+  return regions.find(({ number }) => number === (log.zoneOf ?? log.number));
+}
+
+/** Returns the zones of a region whose split or merge isn't finished. */
+export function movingZones(now: Topology, region: number): readonly RegionPlan[] {
+  return zonesOf(now, region).filter((zone) => zone.isMerging === true || isFilling(now, zone));
+}
+
+function stillMoving({ name, isMerging }: RegionPlan): string {
+  const command = isMerging === true ? 'merge' : 'split';
+  return `The ${command} of ${name} isn't finished, and a region moves one zone at a time. Watch it with \`bluemarble status\`.`;
+}
+
+function noSuchLog({ regions }: Topology, name: string): string {
+  const names = regions.filter(({ isSpare }) => isSpare !== true).map((plan) => plan.name);
+  return `There is no region or zone "${name}": name one of ${names.slice(0, 16).join(', ')}.`;
+}
+
+/**
+ * Each further copy goes to another machine if there is one, and then to the node with the fewest copies. One copy may
+ * go to a node that is down, if only that gives it a machine of its own. It's filled when the node returns.
+ */
+function copiesFor(now: Topology, region: RegionPlan, home: NodePlan, running: readonly string[]): readonly NodeId[] {
+  const held = Map.groupBy(now.regions.flatMap(holdersOf), (id) => id);
+  const nodes = usableNodes(
+    now,
+    region,
+    now.nodes.map(({ name }) => name),
+  );
+  const chosen = [home];
+  const isDown = ({ name }: NodePlan): boolean => !running.includes(name);
+  // A node without any copy comes last, so that it stays free for a later zone.
+  const cost = (node: NodePlan): number =>
+    (chosen.some(({ host }) => host === node.host) ? 1_000_000 : 0) +
+    (isDown(node) ? 100_000 : 0) +
+    (held.get(node.id)?.length ?? 1_000);
+  while (chosen.length < ZONE_COPIES) {
+    const rest = nodes.filter((node) => !chosen.includes(node) && !(isDown(node) && chosen.some(isDown)));
+    const [next] = rest.toSorted((one, other) => cost(one) - cost(other));
+    if (next === undefined) break;
+    chosen.push(next);
+  }
+  return chosen.map(({ id }) => id);
+}
+
+function withZone(now: Topology, number: number, changed: (zone: RegionPlan) => RegionPlan): Topology {
+  return { ...now, regions: now.regions.map((plan) => (plan.number === number ? changed(plan) : plan)) };
+}

@@ -1,0 +1,75 @@
+// How a gateway describes its world's calls to a client: whether each one is repeated as a command, and who answers it.
+//
+// A client that wants it says with its log-in which description it has. The gateway then pushes the present one before
+// the answer, unless they are the same: so a client needs no question of its own, and released ones hear nothing new.
+import { InvalidInputError } from '../../base/errors.ts';
+import { type CallFacts, isPromise, type PromiseKind } from './feature-calls.ts';
+
+/** Pushed with `DescribedCalls`. */
+export const CALLS_PUSH = 'calls';
+/** More can't be told in one push. */
+const FEATURES_MAX = 4_096;
+const VERSION_MAX = 32;
+
+export interface DescribedFeature {
+  readonly guarantee: PromiseKind;
+  readonly commands: readonly string[];
+  readonly queries: readonly string[];
+}
+
+export interface DescribedCalls {
+  /** Another description has another one. */
+  readonly version: string;
+  /** By name. A call is `feature.call`. */
+  readonly features: Readonly<Record<string, DescribedFeature>>;
+}
+
+/** By name, `feature.call`. */
+export interface ReadCalls {
+  readonly version: string;
+  readonly calls: ReadonlyMap<string, PlayedCall>;
+}
+export interface PlayedCall extends CallFacts {
+  readonly kind: 'command' | 'query';
+}
+
+/** Each call by its full name. */
+export function describedFeatures(calls: ReadonlyMap<string, PlayedCall>): DescribedCalls['features'] {
+  const features = new Map<string, { guarantee: PromiseKind; commands: string[]; queries: string[] }>();
+  for (const [name, { kind, promise: guarantee }] of calls) {
+    const end = name.lastIndexOf('.');
+    const feature = features.get(name.slice(0, end)) ?? { guarantee, commands: [], queries: [] };
+    (kind === 'command' ? feature.commands : feature.queries).push(name.slice(end + 1));
+    features.set(name.slice(0, end), feature);
+  }
+  return Object.fromEntries(features);
+}
+
+/**
+ * Throws `InvalidInputError` for what no gateway sends. Passes over what it doesn't know, as of a guarantee of later
+ * releases.
+ */
+export function readCalls(value: unknown): ReadCalls {
+  const { version, features } = fieldsOf(value);
+  if (typeof version !== 'string' || version === '' || version.length > VERSION_MAX) {
+    throw new InvalidInputError('calls without a version');
+  }
+  const described = Object.entries(fieldsOf(features));
+  if (described.length > FEATURES_MAX) throw new InvalidInputError(`calls of more than ${FEATURES_MAX} features`);
+  return { version, calls: new Map(described.flatMap(([name, feature]) => callsOf(name, fieldsOf(feature)))) };
+}
+
+function callsOf(feature: string, { guarantee, commands, queries }: Fields): [string, PlayedCall][] {
+  if (!isPromise(guarantee)) return [];
+  const named = (kind: PlayedCall['kind'], names: unknown): [string, PlayedCall][] =>
+    Array.isArray(names) ? names.map((name) => [`${feature}.${String(name)}`, { kind, promise: guarantee }]) : [];
+  return [...named('command', commands), ...named('query', queries)];
+}
+
+interface Fields {
+  readonly [name: string]: unknown;
+}
+function fieldsOf(given: unknown): Fields {
+  if (typeof given === 'object' && given !== null && !Array.isArray(given)) return given as Fields;
+  throw new InvalidInputError('a description of calls that is none');
+}

@@ -1,0 +1,45 @@
+// Which arguments of a call hold parcels: callers name a place for each, and the gateway finds its parcel.
+//
+// Gateways, descriptions and the dashboard ask here, for calls that are marked as surveyed.
+import { t } from '../columns.ts';
+import { enter } from '../space/position-calls.ts';
+import { type Form, formOf } from '../schema.ts';
+
+const PARCEL: Form = formOf(t.parcel['~column'].schema);
+const PLACE: Form = formOf(enter.args);
+
+/** Whether a value is a `t.parcel`, optional or not. */
+export function isParcel(form: Form): boolean {
+  return (form.kind === 'optional' ? form.of : form) === PARCEL;
+}
+
+/** The same for the forms that `placesFor` returns. */
+export function isPlace(form: Form | undefined): boolean {
+  return (form?.kind === 'optional' ? form.of : form) === PLACE;
+}
+
+/** The fields that are a `t.parcel`, or have one in a list or object. */
+export function parcelsIn(args: Form): readonly (readonly [name: string, form: Form])[] {
+  return args.kind === 'object' ? Object.entries(args.fields).filter(([, form]) => hasParcel(form)) : [];
+}
+
+/** The arguments of a surveyed call that hold parcels. A call that was written by hand has its parcel in `at`. */
+export function surveyedArguments(args: Form): ReturnType<typeof parcelsIn> {
+  const found = parcelsIn(args);
+  return found.length === 0 ? [['at', PARCEL]] : found;
+}
+
+/** The same arguments as callers write them. */
+export function placesFor(args: Form): Readonly<Record<string, Form>> {
+  return Object.fromEntries(surveyedArguments(args).map(([name, form]) => [name, withPlaces(form)]));
+}
+
+function hasParcel(form: Form): boolean {
+  if (form.kind === 'optional' || form.kind === 'list') return hasParcel(form.of);
+  return form === PARCEL || parcelsIn(form).length > 0;
+}
+
+function withPlaces(form: Form): Form {
+  if (form.kind === 'optional' || form.kind === 'list') return { ...form, of: withPlaces(form.of) };
+  return form.kind === 'object' ? { ...form, fields: { ...form.fields, ...placesFor(form) } } : PLACE;
+}

@@ -1,0 +1,27 @@
+// What a call would do, as a log returns it for a preview. Nothing of it happens.
+import { shape } from './call-shape.ts';
+import type { Fact, Move } from '../staff/audit-log.ts';
+import { COMMAND_BYTES_MAX } from './command.ts';
+import { octets, type Schema } from '../schema.ts';
+
+/** No feature has such a call. */
+export const PREVIEW = '$preview';
+
+export interface Preview {
+  readonly outcome:
+    | { readonly kind: 'done'; readonly value: unknown }
+    | { readonly kind: 'rejected'; readonly reason: string; readonly detail?: string };
+  /** Gold and items that would change hands. */
+  readonly moves: readonly Move[];
+  /** Rows that would change, as the archive has them. */
+  readonly rows: readonly Fact[];
+}
+
+const asText: Schema<Preview> = {
+  parse: (input) => input as Preview,
+  encode: (writer, preview) => void writer.text(JSON.stringify(preview)),
+  decode: (reader) => JSON.parse(reader.text()) as Preview,
+};
+
+/** Takes the command as it would stand in the log. */
+export const previewCall = shape(octets(COMMAND_BYTES_MAX), asText, ['no-preview']);

@@ -1,0 +1,120 @@
+// What gateways ask a log for players who watch a query, and what those say to begin and end it.
+//
+// `services/gateway/live-queries.ts` asks, `authoring/watched.ts` answers. What players are sent is further down.
+import { shape } from '../calls/call-shape.ts';
+import type { Edit } from './edits.ts';
+import { CALL_NAME_MAX } from './player.ts';
+import { boolean, integer, type Infer, list, nothing, nullable, object, octets, type Schema, text } from '../schema.ts';
+
+/** Begins to push the result of a query, and then each change. */
+export const WATCH = 'watch';
+/** Ends that. */
+export const UNWATCH = 'unwatch';
+/** Of each feature: the result of one of its players' queries, and what that depends on. */
+export const LOOK = '$look';
+/** Of each feature: when its parts have last changed. */
+export const CHANGES = '$changes';
+/** Replaces `$changes` in a feature that reports its changes player by player. */
+export const TOUCHED = '$touched';
+/** `$changes` lists the feature's rules as a part of this name, because every query depends on them. */
+export const RULES_PART = '$rules';
+
+const ARGS_BYTES_MAX: number = 64 * 1024;
+/** An answer has at most 60,000 characters, and a row at least one. */
+const ROWS_MAX = 65_536;
+const ROW_MAX = 65_536;
+export const PARTS_MAX = 1_024;
+/** A log remembers the last changes of this many players. If more change at once, all watches run again. */
+export const TOUCHED_MAX = 4_096;
+const PART_MAX = 256;
+const REASON_MAX = 256;
+const STATE_MAX = 64;
+const REGION_MAX = 32;
+const count: Schema<number> = integer(0, Number.MAX_SAFE_INTEGER);
+
+const result = object({
+  /** The query looked at who asks: the result is for that player alone. */
+  isOwn: boolean(),
+  /** It looked at the time: the result may change while nothing else does. */
+  isTimed: boolean(),
+  /** The parts of the feature that it read. */
+  reads: list(text(1, PART_MAX), PARTS_MAX),
+  /** Why there is no result: the query refused. */
+  refused: nullable(object({ reason: text(0, REASON_MAX), detail: nullable(text(0, 2_048)) })),
+  isList: boolean(),
+  /** As JSON: the items of a list, or one that is the whole result. */
+  rows: list(text(0, ROW_MAX), ROWS_MAX),
+});
+export type Looked = Infer<typeof result>;
+
+/** What `player` would be answered. The call is named without its feature, its arguments are in bytes of its own schema. */
+const looking = object({ player: count, call: text(1, CALL_NAME_MAX), args: octets(ARGS_BYTES_MAX) });
+export type Looking = Infer<typeof looking>;
+export const look = shape(looking, result, []);
+
+/** `order`: no later entry of the log has changed the part. */
+const partChange = object({ part: text(1, PART_MAX), order: count });
+export type PartChange = Infer<typeof partChange>;
+export const changes = shape(nothing, list(partChange, PARTS_MAX), []);
+
+const touchedPlayers = object({
+  /** The log doesn't know whose rows this entry and earlier ones have changed. */
+  knownAfter: count,
+  /** No entry after `order` has changed the player's rows. */
+  players: list(object({ player: count, order: count }), TOUCHED_MAX),
+});
+export type Touched = Infer<typeof touchedPlayers>;
+export const touched = shape(object({ after: count }), touchedPlayers, []);
+
+/** Names a player's rows in `reads`, for a feature with `$touched`. */
+export function playerPart(player: number): string {
+  return `@${player}`;
+}
+
+/** Read by the query's own schema. */
+const given: Schema<unknown> = {
+  ...(nothing as Schema<unknown>),
+  form: { kind: 'any' },
+  parse: (input) => input ?? null,
+};
+
+/**
+ * Of `watch`. `as`: the client's own number for it. `region`: of a regional query, unless it's the one where the player is.
+ * `state`: of the result that the client has from before a break. `edits`: the client reads the short form of changes.
+ */
+export const watchArgs = object({
+  as: count,
+  call: text(1, CALL_NAME_MAX),
+  args: given,
+  region: nullable(text(1, REGION_MAX)),
+  state: nullable(text(1, STATE_MAX)),
+  edits: nullable(boolean()),
+});
+export const unwatchArgs = object({ as: count });
+
+// What a gateway sends to a client that watches a query, and the calls by which the client says so. No call of a feature
+// is named like those of a gateway: it would have a dot.
+
+/** Why a gateway watches nothing, besides what it refuses any call for. */
+export type WatchRefusal = 'not-watchable' | 'too-many-watches' | 'already-watched';
+
+/**
+ * With `as` the gateway begins to send changes under the number `watch`, which is the same for all who watch the same.
+ * `state` names the result: with `as` and nothing else the client has it already.
+ */
+export interface WatchedFrame {
+  /** The client's number for it. */
+  readonly as?: number;
+  readonly watch: number;
+  readonly state: string;
+  /** The whole result. */
+  readonly value?: unknown;
+  /** There is no result. */
+  readonly refused?: { readonly reason: string; readonly detail: string | null };
+  /** The result is a list, of which these places go first, counted from 0 in the former one. */
+  readonly gone?: readonly number[];
+  /** Then these rows come, with their places in the new one. */
+  readonly put?: readonly (readonly [number, unknown])[];
+  /** These edits turn the former result into the new one. They travel in the short form, `{"w":[watch,state,...edits]}`. */
+  readonly edits?: readonly Edit[];
+}

@@ -1,0 +1,144 @@
+// Commands in an economy with several shards: where each is decided, and what of its player's goes there.
+//
+// A feature declares it (`travelling` in `world/feature`), the gateway wraps the command into `shards.carry`, and
+// `world/shards` acts by it. Numbers that logs give (offers, say) tell which shard gave them.
+import { shape } from '../calls/call-shape.ts';
+import { decodeReply, encodeReply, type Reply } from '../calls/command.ts';
+import { type Stacks, stacksSchema } from './goods.ts';
+import {
+  boolean,
+  decodeWith,
+  encodeWith,
+  type Infer,
+  integer,
+  list,
+  object,
+  octets,
+  type Schema,
+  text,
+} from '../schema.ts';
+
+export const SHARDS_MAX = 32;
+/** Of one command. */
+export const CARRIED_ITEMS_MAX = 16;
+/** Limits a command's arguments, and a reply in one event. The longest letter has about 1,400. */
+export const CARRIED_BYTES_MAX = 1_900;
+/** Beyond all entries that a log will ever have. */
+const ORDERS = 2 ** 40;
+/** Commands that one entry decides: as many as a batch has events. */
+const PLACES = 2 ** 8;
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+
+/** Another shard decides the command, and the answer comes when it has. No player reads this. */
+export const LATER = 'decided-later';
+/** Who asks lives in the shard that the detail names. No player reads this either. */
+export const ELSEWHERE = 'lives-elsewhere';
+
+/** What a log tells the node that leads it: the answer to a command that was to come later. No player hears it. */
+export const LATE_PUSH = 'shards.late';
+export const SHARDS = 'shards';
+/** The feature that tells the economy's first log of added shards. */
+export const HUB_MARK = '$hub';
+export const CARRY = 'shards.carry';
+export const carriedFields = {
+  /** The log that decides it; 0: where the partner lives. */
+  log: count,
+  /** The player whom it concerns besides who asks; 0 for nobody. */
+  partner: count,
+  /** Where the partner lives, if nobody has moved them; 0 where there is none. */
+  likely: count,
+  /** By a player who has nothing yet, and lives nowhere. */
+  isFirst: boolean(),
+  gold: count,
+  /** Less gold may do: the player takes along what they have. */
+  isAtMost: boolean(),
+  items: list(count, CARRIED_ITEMS_MAX),
+  call: text(1, 64),
+  args: octets(CARRIED_BYTES_MAX),
+};
+const plainCarried = object(carriedFields);
+/** Only a world with a catalogue carries stacks. */
+export type Carried = Infer<typeof plainCarried> & { readonly stacks?: Stacks | undefined };
+/** Stacks follow the other fields, and only if there are any. So other worlds keep their bytes. */
+const carried: Schema<Carried> = {
+  ...plainCarried,
+  encode(writer, value) {
+    plainCarried.encode(writer, value);
+    if (value.stacks !== undefined && value.stacks.length > 0) stacksSchema.encode(writer, value.stacks);
+  },
+  decode(reader) {
+    const value = plainCarried.decode(reader);
+    return reader.remaining === 0 ? value : { ...value, stacks: stacksSchema.decode(reader) };
+  },
+};
+export type Journey = Omit<Carried, 'call' | 'args'>;
+/** The value is the reply to what was carried. */
+export const carry = shape(carried, octets(Number.MAX_SAFE_INTEGER), [LATER]);
+
+/** The shard in which a new player begins. */
+export function firstHomeOf(player: number, shards: readonly number[]): number | undefined {
+  return shards[player % shards.length];
+}
+
+/** What was decided of a carried command; the refusal of the log itself, where it came to none. */
+export function carriedReply(reply: Uint8Array): Reply {
+  const outer = decodeReply(reply);
+  return outer.kind === 'rejected' ? outer : decodeReply(decodeWith(carry.value, outer.value));
+}
+
+/** As the log replies to who carried the command. */
+export function carryReply(decided: Uint8Array): Uint8Array {
+  return encodeReply({ kind: 'done', order: 0, value: encodeWith(carry.value, decided) });
+}
+
+/** A number that no other command of the economy has: of the shard, the entry, and the place within it. */
+export function numberOf(shard: number, order: number, place: number): number {
+  return order + ORDERS * (place + PLACES * shard);
+}
+
+/** Rises from each number that a log gives to the next, as the numbers themselves do only where an entry gives one. */
+export function turnOf(number: number): number {
+  return (number % ORDERS) * PLACES + (Math.floor(number / ORDERS) % PLACES);
+}
+
+/** The shard, counted from 0, whose log gave the number. */
+export function shardOf(number: number): number {
+  return Math.floor(number / (ORDERS * PLACES));
+}
+
+export function isDeferred(reply: Reply): boolean {
+  return reply.kind === 'rejected' && reply.reason === LATER;
+}
+
+/** The log that is to be asked instead; `undefined` for any other reply. */
+export function askedInstead(reply: Reply): number | undefined {
+  return reply.kind === 'rejected' && reply.reason === ELSEWHERE ? Number(reply.detail) : undefined;
+}
+
+/** Where a log stands, as `Surroundings` of `world/feature` say. */
+interface LogPlace {
+  readonly number: number;
+  readonly name: string;
+  readonly shard?: number;
+  readonly zoneOf?: number;
+  regionNamed?(name: string): number | undefined;
+}
+
+/** Rows that one table ever numbers: a thousand a second for 34 years. */
+const SPAN: number = 2 ** 40;
+
+/**
+ * The number of the row that is the `counter`th of its table in this log, from 1; no other log of the world gives it. A log that
+ * has a feature for itself counts 1, 2, 3. Regions, zones and shards count in a span each, so that a row can be sent
+ * to another log.
+ */
+export function idIn({ number, name, shard = 0, zoneOf, regionNamed }: LogPlace, counter: number): number {
+  const isRegion = zoneOf !== undefined || regionNamed?.(name) === number;
+  return isRegion ? SPAN * number + counter : numberOf(shard, counter, 0);
+}
+
+/** Returns the number of the region or zone that gave a row this number. */
+export function logOfId(id: number): number {
+  return Math.floor(id / SPAN);
+}

@@ -1,0 +1,60 @@
+// A run of outcome checksums: what the entries of a log came to on one node.
+//
+// Nodes write runs to disk (`runtime/outcomes`), and send them to the other copies (`services/outcome-checks.ts`).
+import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+
+/** Three lists of equal length, in rising order of the index. Only commands are listed, so indexes have gaps. */
+export interface OutcomeRun {
+  readonly indexes: number[];
+  /** The checksum of each entry itself. */
+  readonly entries: number[];
+  readonly outcomes: number[];
+}
+
+export function emptyRun(): OutcomeRun {
+  return { indexes: [], entries: [], outcomes: [] };
+}
+
+export function sliceRun({ indexes, entries, outcomes }: OutcomeRun, from: number, to?: number): OutcomeRun {
+  return { indexes: indexes.slice(from, to), entries: entries.slice(from, to), outcomes: outcomes.slice(from, to) };
+}
+
+/** The position in the run of the first entry at or after `index`, or the run's length. */
+export function positionOf({ indexes }: OutcomeRun, index: number): number {
+  let [low, high] = [0, indexes.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((indexes[middle] ?? 0) < index) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export function writeRun(writer: ByteWriter, { indexes, entries, outcomes }: OutcomeRun): ByteWriter {
+  writer.varint(indexes.length);
+  let before = 0;
+  for (let at = 0; at < indexes.length; at++) {
+    const index = indexes[at] ?? 0;
+    writer
+      .varint(index - before)
+      .u32(entries[at] ?? 0)
+      .u32(outcomes[at] ?? 0);
+    before = index;
+  }
+  return writer;
+}
+
+/** Throws `InvalidInputError` for bytes that `writeRun` didn't write. */
+export function readRun(reader: ByteReader): OutcomeRun {
+  const count = reader.varint();
+  if (count > reader.remaining) throw new InvalidInputError(`a run of ${count} outcomes is cut off`);
+  const run = emptyRun();
+  for (let index = 0; run.indexes.length < count;) {
+    index += reader.varint();
+    run.indexes.push(index);
+    run.entries.push(reader.u32());
+    run.outcomes.push(reader.u32());
+  }
+  return run;
+}

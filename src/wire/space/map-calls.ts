@@ -1,0 +1,71 @@
+// Describes what clients and gateways say in a world with maps.
+//
+// The gateway answers these calls by itself, like those of `position-calls.ts`. A world without maps refuses them.
+import { type Shape, shape } from '../calls/call-shape.ts';
+import type { Place } from '../calls/calls.ts';
+import { enter, type Entered } from './position-calls.ts';
+import { integer, nothing, nullable, object, text } from '../schema.ts';
+
+/**
+ * `position.appear` puts the player where the world has them. `MAP_PUSH` arrives before the answer. From then on,
+ * this connection's corrections may have the reasons `moved` (byte 4) and `blocked` (byte 5).
+ */
+export const appear: Shape<null, Entered, 'no-maps' | 'region-full'> = shape(nothing, enter.value, [
+  'no-maps',
+  'region-full',
+]);
+
+/** A thing of the table `of` closes its tile while its `column` is true. */
+export interface DoorColumn {
+  readonly of: string;
+  readonly column: string;
+}
+
+/** A client gets it when it appears, when the world moves its player, and when the speed or the tiles change. */
+export const MAP_PUSH = 'position.map';
+
+/** The value of `MAP_PUSH`. */
+export interface MapNews {
+  /** The number of the map or instance. */
+  readonly id: number;
+  readonly name: string;
+  readonly isInstance: boolean;
+  /** Names the tiles, for `position.tiles`. */
+  readonly hash: string;
+  readonly width: number;
+  readonly height: number;
+  readonly origin: Place;
+  readonly unitsPerTile: number;
+  readonly metresPerTile: number;
+  readonly doors: readonly DoorColumn[];
+  /** The player's top speed, in metres per second. */
+  readonly speed: number;
+  /** Where the player stands now. It's `null` if the player goes on from where they are. */
+  readonly place: Place | null;
+}
+
+/** A page of `position.tiles` holds at most this many tiles. */
+export const PAGE_TILES = 131_072;
+
+/** Packs the page that begins at tile number `from`. */
+export function packTiles(all: Uint8Array, from: number): Uint8Array {
+  const page = all.subarray(from, from + PAGE_TILES);
+  const packed = new Uint8Array(Math.ceil(page.length / 4));
+  for (let at = 0; at < page.length; at++)
+    packed[at >> 2] = (packed[at >> 2] ?? 0) | ((page[at] ?? 0) << (2 * (at & 3)));
+  return packed;
+}
+
+/**
+ * `position.tiles` returns the tiles from number `from` on, as base64url. A byte holds four tiles, the first in its lowest
+ * two bits. `next` is the `from` of the next page.
+ */
+export const tiles: Shape<
+  { readonly hash: string; readonly from: number },
+  { readonly tiles: string; readonly next: number | null },
+  'no-such-map'
+> = shape(
+  object({ hash: text(1, 64), from: integer(0, 2 ** 22) }),
+  object({ tiles: text(0, PAGE_TILES), next: nullable(integer(0, 2 ** 22)) }),
+  ['no-such-map'],
+);

@@ -1,0 +1,59 @@
+// A call from outside of the game, as HTTP carries it to a region node: `POST /v1/calls/FEATURE.CALL`.
+//
+// Any program of a studio sends it, with whatever speaks HTTP. Arguments and outcome are JSON. `bluemarble call` and older keys use
+// `POST /v1/call/FEATURE.CALL`, whose body is the arguments alone.
+import type { Outcome } from '../../base/errors.ts';
+
+export const CALL_PATH = '/v1/call/';
+export const CALLS_PATH = '/v1/calls/';
+/** How keys begin that can be revoked. They open `CALLS_PATH` alone, which is encrypted and never repeats a call by accident. */
+export const KEY_BEGINS = 'bm_';
+/** The header that makes a repeat the same command, as several web services have it. */
+export const ID_HEADER = 'idempotency-key';
+export const ID_LENGTH_MAX = 128;
+/** As much as a command has room for. */
+export const ARGS_BYTES_MAX: number = 64 * 1024;
+
+export interface OutsideCall {
+  /** `feature.call`. */
+  readonly call: string;
+  /** As JSON has them; `null` for none. */
+  readonly args: unknown;
+  readonly key: string;
+  /** Of a command: the same for every repeat. `undefined`: the caller has said none, and can't repeat it. */
+  readonly id: string | undefined;
+  /** Of a `regional` feature. */
+  readonly region?: string | undefined;
+  /** For the audit log. */
+  readonly why?: string | undefined;
+  /** The person who makes the call, if the key is not theirs alone. */
+  readonly by?: string | undefined;
+  /** Says what the call would do, and does nothing. */
+  readonly isPreview?: boolean;
+  /** Another person's call, which this one confirms; `call` and `args` mean nothing then. */
+  readonly confirms?: number;
+  /** Of a player's own query: the player who would ask it. Staff see what that player sees. */
+  readonly as?: number;
+}
+
+/** `waiting`: the call is recorded, and another person has to confirm it. */
+export type StaffAnswer = (Outcome<unknown> | { readonly kind: 'waiting' }) & { readonly staffCall?: number };
+
+/** Refused before any log was asked; all other refusals are a log's. */
+export type OutsideRefusal = keyof typeof statusOfRefusal;
+
+/** The status of an HTTP answer; its body says the same. */
+export const statusOfRefusal = {
+  'wrong-key': 401,
+  'not-allowed': 403,
+  'unknown-call': 404,
+  'bad-arguments': 400,
+  'why-missing': 400,
+  'id-missing': 400,
+  'key-reused': 422,
+  'over-limit': 429,
+} as const;
+
+export function isCallerKey(key: string): boolean {
+  return key.startsWith(KEY_BEGINS);
+}

@@ -1,0 +1,100 @@
+// Sanctions: what players may not do for now, and calls that are closed for all players.
+//
+// `system/moderation.ts` decides them. Every log has a copy of the list (`system/sanctions.ts`), and so has every
+// gateway. Their calls and rows are described here.
+import { shape } from '../calls/call-shape.ts';
+import { type ObjectOf, schemaOf, t } from '../columns.ts';
+import type { GroupRefusal } from '../calls/command.ts';
+import type { ServiceCall } from '../calls/command.ts';
+
+export const SANCTIONS = 'sanctions';
+export const MODERATION = 'moderation';
+/** Sent to gateways, with the sanctions that have changed. */
+export const SANCTIONS_PUSH = `${SANCTIONS}.changed`;
+/** Sanctions that travel together: with the longest reasons they fit into one command, and into one push. */
+export const SANCTIONS_AT_ONCE = 32;
+export const SANCTION_REASON_MAX = 200;
+
+/**
+ * - `ban`: the player can make no call but those that are for banned players.
+ * - `mute`: the player can send no text that others see.
+ * - `hold`: nothing leaves the player's holdings.
+ * - `signed-out`: the player's sessions before `session` have ended. `ended`: this one session has.
+ * - `closed`: no player can make a call, or any call of a feature.
+ */
+export const sanctionKinds = ['ban', 'mute', 'hold', 'signed-out', 'ended', 'closed'] as const;
+export type SanctionKind = (typeof sanctionKinds)[number];
+
+export const sanctionColumns = {
+  kind: t.word(...sanctionKinds),
+  /** 0 for a closed call. */
+  player: t.int,
+  session: t.int,
+  /** `feature.call` or `feature`; empty for a player's sanction. */
+  call: t.text(64),
+  /** Players read it. */
+  reason: t.text(SANCTION_REASON_MAX),
+  /** Unix ms, as all times here. */
+  atMs: t.int,
+  /** 0 once it is lifted; `null` for good. */
+  untilMs: t.int.optional,
+  /** Rises from each change of any sanction to the next. */
+  change: t.int,
+  /** From then on it could be in force in no log, whatever that has missed; `null` for never. */
+  forgottenAtMs: t.time.optional,
+};
+export type Sanction = ObjectOf<typeof sanctionColumns>;
+
+/** Names a sanction: a later one of the same name takes its place. */
+export function aboutOf({
+  kind,
+  player,
+  session,
+  call,
+}: Pick<Sanction, 'kind' | 'player' | 'session' | 'call'>): string {
+  if (kind === 'closed') return `${kind} ${call}`;
+  return kind === 'ended' ? `${kind} ${player} ${session}` : `${kind} ${player}`;
+}
+export const ABOUT_MAX = 80;
+
+export function isInForce({ untilMs }: Pick<Sanction, 'untilMs'>, nowMs: number): boolean {
+  return untilMs === null || untilMs > nowMs;
+}
+
+/** `list`: the first changes after `after`, in their order. */
+export const sanctionsPage = { list: t.list(t.object(sanctionColumns), SANCTIONS_AT_ONCE) };
+/** The list up to there. */
+export const sanctionsUpTo = { upTo: t.int };
+export const sanctionsAfter = { after: t.int };
+
+const changes = shape(schemaOf(sanctionsAfter), schemaOf(sanctionsPage), []);
+/** What the log of `moderation` has decided. */
+export const decidedSanctions = { name: `${MODERATION}.changes`, shape: changes } satisfies ServiceCall<
+  unknown,
+  unknown
+>;
+/** What some log knows of it. */
+export const knownSanctions = { name: `${SANCTIONS}.changes`, shape: changes } satisfies ServiceCall<unknown, unknown>;
+/** How far it does. */
+export const sanctionsKnown = {
+  name: `${SANCTIONS}.known`,
+  shape: shape(schemaOf({}), schemaOf(sanctionsUpTo), []),
+} satisfies ServiceCall<unknown, unknown>;
+/** Has it know more. */
+export const learnSanctions = {
+  name: `${SANCTIONS}.learn`,
+  shape: shape(schemaOf(sanctionsPage), schemaOf(sanctionsUpTo), []),
+} satisfies ServiceCall<unknown, unknown>;
+
+/**
+ * Why logs and gateways refuse a call, with the public reason as detail. Nothing of the call has happened.
+ * `call-closed`: nobody can make it for now. `may-not-give`: guests can't give goods away, nor can players who have just come in by a
+ * code of support.
+ */
+export type SanctionRefusal =
+  | 'player-banned'
+  | 'player-muted'
+  | 'goods-held'
+  | 'may-not-give'
+  | 'call-closed'
+  | Extract<GroupRefusal, 'session-expired'>;

@@ -1,0 +1,40 @@
+// Describes a rule that doesn't return, and an operator's decision to skip it.
+//
+// A node's watchdog writes a `Hang`. Supervisors store each `Skip` in the world's folder, and send both to each other.
+import { boolean, integer, object, type Schema, text } from '../schema.ts';
+
+/** Names one run of a rule. `index` is 0 if the rule runs outside an entry, as a query does. */
+export interface RuleRun {
+  /** The log's number, or 0 if it isn't known. */
+  readonly log: number;
+  readonly index: number;
+  /** A region may have different entries at one index. The entry's epoch and time distinguish them. */
+  readonly term: number;
+  readonly timeMs: number;
+  readonly rule: string;
+  /** It's 0 if no player has called. */
+  readonly player: number;
+  /** Which of the entry's events the rule handles, from 1. Outside an entry, it's the event's id. It's 0 for any other rule. */
+  readonly event: number;
+}
+
+export interface Hang extends RuleRun {
+  /** The world runs the rule by itself, as it does a timer. So the rule would hang again in the next entry. */
+  readonly isRecurring: boolean;
+  readonly forMs: number;
+  /** The node's process has ended in the rule. */
+  readonly hasEnded: boolean;
+}
+
+export interface Skip extends RuleRun {
+  /** The rule also fails in all later runs, until the world gets other code. */
+  readonly isOff: boolean;
+  /** The digest of the code in which reads are skipped. It's empty for an entry. */
+  readonly code: string;
+}
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const run = { log: count, index: count, term: count, timeMs: count, rule: text(1, 512), player: count, event: count };
+
+export const hangSchema: Schema<Hang> = object({ ...run, isRecurring: boolean(), forMs: count, hasEnded: boolean() });
+export const skipSchema: Schema<Skip> = object({ ...run, isOff: boolean(), code: text(0, 64) });

@@ -1,0 +1,55 @@
+// Describes the calls of `$map`, the feature that stores which nodes, logs and tiles a growing world has.
+//
+// Nodes make them as services. The map is a set of parts, such as one for each node, so a change sends only what differs.
+import { type Shape, shape } from '../calls/call-shape.ts';
+import { boolean, type Infer, integer, list, nothing, nullable, object, text } from '../schema.ts';
+
+export const MAP = '$map';
+/** The audit log has a row of this table for each change of the topology. */
+export const TOPOLOGY_CHANGES = 'topology.changes';
+/** A write names its author in a part with this key. Readers of the map ignore that part. */
+export const AUTHOR_PART = 'author';
+/** The part with the salts of signatures. The audit log shows that it changed, but not its values. */
+export const SALTS_PART = 'salts';
+export const NODES_MAX = 2_048;
+/** Released calls refuse higher numbers, and their old entries must replay alike. Number 1,001 is the store's. */
+export const LOG_NUMBER_MAX = 1_000;
+export const LOGS_MAX: number = LOG_NUMBER_MAX;
+/** The parts of one command or one page stay below this, so that a command is under its 64 KiB. */
+export const PAGE_BYTES_MAX = 56_000;
+const PARTS_PER_PAGE_MAX = 4_096;
+
+const revision = integer(0, Number.MAX_SAFE_INTEGER);
+const key = text(0, 64);
+
+/** `json` is `null` for a part that was removed. */
+export const mapPart = object({ key, json: nullable(text(0, PAGE_BYTES_MAX)) });
+export type MapPart = Infer<typeof mapPart>;
+const parts = list(mapPart, PARTS_PER_PAGE_MAX);
+
+/**
+ * Writes parts if the map is still at revision `from`, and brings it to `to` with the last page. Only a whole map may have
+ * several pages. Its last page removes all other parts.
+ */
+const write = object({ from: revision, to: revision, isWhole: boolean(), isLast: boolean(), parts });
+export type MapWrite = Infer<typeof write>;
+export const writeMap: Shape<MapWrite, null, 'outdated'> = shape(write, nothing, ['outdated']);
+
+/** Asks for the parts that changed after a revision, in the order of their keys, beginning behind `after`. */
+const since = object({ revision, after: key });
+/** With `isWhole`, the pages have all parts, and the reader drops its others. The log may never have known those. */
+const page = object({ latest: revision, parts, isWhole: boolean(), isLast: boolean() });
+export type MapPage = Infer<typeof page>;
+export const mapSince: Shape<Infer<typeof since>, MapPage, never> = shape(since, page, []);
+
+/** Returns the first parts that fit one page. Keys and JSON are ASCII or nearly so, and a part always fits alone. */
+export function firstPage(all: Iterable<MapPart>): readonly MapPart[] {
+  const taken: MapPart[] = [];
+  let bytes = 0;
+  for (const part of all) {
+    bytes += part.key.length + (part.json?.length ?? 0) + 8;
+    if (taken.length > 0 && (bytes > PAGE_BYTES_MAX || taken.length === PARTS_PER_PAGE_MAX)) break;
+    taken.push(part);
+  }
+  return taken;
+}

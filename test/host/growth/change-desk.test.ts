@@ -1,0 +1,46 @@
+// What a supervisor tells an operator about a split.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { answerWish, type WishedWorld } from '../../../src/host/growth/change-desk.ts';
+import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
+import { viewOf } from '../../../src/host/status/view.ts';
+import type { RegionPlan } from '../../../src/services/topology/topology.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
+
+const wish = { kind: 'split-zone', from: 'eu', on: null, around: null, map: null, nonce: 7 } as const;
+
+/** No region has a player. With `zone`, the map has the zone of `wish`. */
+function emptyWorld(zone?: Partial<RegionPlan>): WishedWorld {
+  const eu = topology.regions.find(({ name }) => name === 'eu') ?? assert.fail();
+  const zones = zone === undefined ? [] : [{ ...eu, number: 105, name: 'eu-105', zoneOf: 103, nonce: 7, ...zone }];
+  const around = { upMs: 0, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
+  const view = viewOf(topology, sampleOf({}), undefined, around);
+  const regions = view.regions.map((region) => ({ ...region, isAnswering: true, players: 0 }));
+  return {
+    clock: new VirtualClock(),
+    nodeControl: () => undefined,
+    topology: () => ({ ...topology, revision: 1, regions: [...topology.regions, ...zones] }),
+    view: () => Promise.resolve({ ...view, regions }),
+    membersOf: () => undefined,
+    adopt: () => assert.fail('no topology changes'),
+    learn: () => assert.fail('no topology changes'),
+    event: () => {},
+    inHand: new OperationLock(),
+    isEnding: () => false,
+  };
+}
+
+test('a split by players is refused in a region without any, unless it is a repeat', async () => {
+  const answer = await answerWish(emptyWorld(), { kind: 'wish', wish });
+  assert.match(answer.kind === 'refused' ? answer.sentence : '', /eu has no players to divide.*--at/);
+  assert.notEqual((await answerWish(emptyWorld({}), { kind: 'wish', wish })).kind, 'refused');
+});
+
+test('a split names its zone, also if that stays as a spare', async () => {
+  const question = { kind: 'wish-progress', wish, revision: 1 } as const;
+  const finished = await answerWish(emptyWorld({}), question);
+  assert.deepEqual(finished.kind === 'wish-progress' && [finished.awaited, finished.zone], [[], 'eu-105']);
+  const empty = await answerWish(emptyWorld({ isSpare: true }), question);
+  assert.match(empty.kind === 'refused' ? empty.sentence : '', /No tile has moved.* eu-105 stays as a spare/);
+});

@@ -1,0 +1,33 @@
+// The log's side of the world's map.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
+import { MAP, mapSince, type MapWrite, writeMap } from '../../src/wire/topology/topology-calls.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { createGroupMachine } from '../../src/world/group-machine.ts';
+import { mapFeature } from '../../src/world/topology-feature.ts';
+
+const SINCE = { name: `${MAP}.since`, shape: mapSince };
+
+test("two nodes that write their maps back at once don't mix or lose pages, also across a restore", () => {
+  const open = () => createGroupMachine([mapFeature as Feature], surroundingsOf(seedTopology({ world: 'seed' }), 4));
+  const pageOf = (to: number, key: string, isLast: boolean): MapWrite => {
+    return { from: 0, to, isWhole: true, isLast, parts: [{ key, json: String(to) }] };
+  };
+  let machine = open();
+  [pageOf(7, 'a', false), pageOf(6, 'b', false), pageOf(7, 'c', true)].forEach((write, at) => {
+    const command = serviceCommand({ name: `${MAP}.write`, shape: writeMap }, write);
+    machine.apply({ index: at + 1, timeMs: 1, command });
+    const saved = machine.snapshot();
+    machine = open();
+    machine.restore(saved);
+  });
+  const page = serviceValue(SINCE, machine.query(serviceQuery(SINCE, { revision: 0, after: '' }), 3, 1));
+  assert.deepEqual(page?.parts, [
+    { key: 'a', json: '7' },
+    { key: 'c', json: '7' },
+  ]);
+});
