@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type bossWorld from '../examples/boss.ts';
 import { askControl } from '../src/adapters/node/processes/control.ts';
 import { connect } from '../src/client/index.ts';
-import type { WishAnswer, WishQuestion } from '../src/host/growth/change-desk.ts';
-import type { MapWish } from '../src/services/changes/changes.ts';
+import type { ChangeAnswer, ChangeQuestion } from '../src/host/growth/change-desk.ts';
+import type { TopologyChange } from '../src/services/changes/changes.ts';
 import { MERGE, northOfEdge, SPLIT } from '../test/support/edge-world.ts';
 import { freeBasePort } from '../test/support/free-base-port.ts';
 import { type Ending, urlOf } from '../test/support/players.ts';
@@ -58,7 +58,7 @@ export async function benchTilePause(rounds: number): Promise<void> {
 
 async function measure(world: Up, fight: Fight, rounds: number): Promise<ReadonlyMap<string, readonly number[]>> {
   const pauses = new Map<string, readonly number[]>();
-  const time = async (move: string, wish?: MapWish): Promise<void> => {
+  const time = async (move: string, wish?: TopologyChange): Promise<void> => {
     fight.longestMs = 0;
     if (wish !== undefined) await fulfil(world, wish);
     await sleep(AFTER_MS);
@@ -99,10 +99,10 @@ async function strikeOn(
 }
 
 /** Asks the supervisor itself, because a command's process would take one of the two cores. */
-async function fulfil({ folder }: Up, wish: MapWish): Promise<void> {
-  const ask = async (question: WishQuestion): Promise<WishAnswer | undefined> => {
+async function fulfil({ folder }: Up, wish: TopologyChange): Promise<void> {
+  const ask = async (question: ChangeQuestion): Promise<ChangeAnswer | undefined> => {
     const reply = await askControl(folder, question);
-    return reply.kind === 'answered' ? (reply.answer as WishAnswer) : undefined;
+    return reply.kind === 'answered' ? (reply.answer as ChangeAnswer) : undefined;
   };
   const wished = await ask({ kind: 'wish', wish });
   prove(wished?.kind === 'wished', `the world didn't take ${wish.kind}: ${JSON.stringify(wished)}`);

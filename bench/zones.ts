@@ -9,7 +9,7 @@ import { MotionLane } from '../src/client/motion.ts';
 import type { Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { Spaces } from '../src/services/space/spaces.ts';
-import type { MappedTile } from '../src/services/topology/tile-plans.ts';
+import type { PlannedTile } from '../src/services/topology/tile-plans.ts';
 import type { RegionPlan } from '../src/services/topology/topology.ts';
 import { encodeCorrection } from '../src/wire/space/motion.ts';
 import { decodePeerMessage } from '../src/wire/peers/peer.ts';
@@ -118,7 +118,7 @@ class City {
     }
   }
 
-  #start(self: NodeId, regions: readonly RegionPlan[], tiles: readonly MappedTile[]): void {
+  #start(self: NodeId, regions: readonly RegionPlan[], tiles: readonly PlannedTile[]): void {
     const clock = this.#meter.clock(this.#clock, self);
     const queued: { readonly to: NodeId; readonly frame: Uint8Array }[] = [];
     const receive = (to: NodeId, frame: Uint8Array): void => {
@@ -143,7 +143,7 @@ class City {
 }
 
 /** Deals the tiles from west to east, so that each zone gets about as many players. */
-function dealt(walks: readonly Walk[], zones: number): readonly MappedTile[] {
+function dealt(walks: readonly Walk[], zones: number): readonly PlannedTile[] {
   const all = walks.map((walk) => tileAt(walk.at(0), SHIFT)).sort((a, b) => a.x - b.x || a.y - b.y);
   const byName = new Map<string, ZoneTile & { readonly log: number }>();
   for (const [at, tile] of all.entries()) {

@@ -94,7 +94,7 @@ export type {
   Streams,
   Tap,
 } from './runtime/ports.ts';
-export type { GivenSetting as NodeSetting, NodeDoors, Storage } from './services/node-role.ts';
+export type { GivenSetting as NodeSetting, NodePorts, NodePorts as NodeDoors, Storage } from './services/node-role.ts';
 export { startWorldNode, type WorldNode } from './services/node.ts';
 export { Incarnations, type IncarnationStore } from './services/topology/incarnations.ts';
 export { soundTopology, validateTopology } from './services/topology/topology-rules.ts';

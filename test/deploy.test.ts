@@ -9,7 +9,7 @@ import { parseAllDocuments } from 'yaml';
 
 import { CERTS_FOLDER } from '../src/adapters/node/keys/certificates.ts';
 import { topologyFaults } from '../src/host/topology-file.ts';
-import { withWish } from '../src/services/changes/changes.ts';
+import { withChange } from '../src/services/changes/changes.ts';
 import { OPERATOR_PORT, parseTopology, seedTopology } from '../src/services/topology/topology.ts';
 import { wordsAfter } from './support/pods.ts';
 
@@ -122,7 +122,7 @@ test('a gateway of Kubernetes has a certificate, joins nodes of the world, and g
   assert.equal(host, `${name}.${spec.serviceName}`);
   const unset = { site: null, httpPort: null, peerPort: null, url: null, playersMax: null };
   const wish = { kind: 'add-nodes', nodes: [name], role: 'gateway', host, joins: [], ...unset } as const;
-  const grown = withWish(topology, wish, { running: [] });
+  const grown = withChange(topology, wish, { running: [] });
   assert.ok(typeof grown !== 'string', String(grown));
   const { httpPort, peerPort } = grown.nodes.at(-1) ?? {};
   assert.deepEqual(ports, [

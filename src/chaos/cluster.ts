@@ -16,7 +16,7 @@ import { type Answer, answerOperator } from '../host/operator.ts';
 import { type ChangeableWorld, OperationLock } from '../host/repair/changeable-world.ts';
 import { type FinishableWorld, ReplacementDriver } from '../host/repair/finishing.ts';
 import { beginReplacement } from '../host/repair/replacing.ts';
-import type { RunDoors } from '../host/run.ts';
+import type { RunPorts } from '../host/run.ts';
 import { selectNodes } from '../host/selectors.ts';
 import { Supervisor } from '../host/supervisor.ts';
 import { type WorldView } from '../host/status/view.ts';
@@ -47,7 +47,7 @@ export interface ClusterOptions {
   readonly isWan: boolean;
   /** Links are broken by the kernel, not by the gates of the nodes. */
   readonly isKernel: boolean;
-  readonly doors: Pick<RunDoors, 'clock' | 'entropy' | 'script'>;
+  readonly doors: Pick<RunPorts, 'clock' | 'entropy' | 'script'>;
   notify(event: ProcessEvent): void;
   /** How a replacement goes on, in words. */
   happened(text: string): void;

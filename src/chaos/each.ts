@@ -4,15 +4,14 @@
 // again alone by the line that it prints. It goes on after a broken promise and after a drill that can't
 // start, and ends with the worst code.
 import { StartError } from '../adapters/node/start-error.ts';
-import type { RunDoors } from '../host/run.ts';
+import type { RunPorts } from '../host/run.ts';
 import type { NemesisName } from './schedule.ts';
 import { type ChaosOptions, type Drilled, reportOf, runDrill } from './run.ts';
 
 const EXIT_UNUSABLE = 2;
 /** The worst first: violated, not started, unknown, ok. */
 const EXIT_CODES: readonly number[] = [1, EXIT_UNUSABLE, 3, 0];
-const COLUMNS =
-  'Nemesis,Seed,Faults,Done,Rejected,Unavailable,Uncertain,p50 / p99 / longest ms,Leader changes,Verdict';
+const COLUMNS = 'Nemesis,Seed,Faults,Done,Rejected,Unavailable,Uncertain,p50 / p99 / longest ms,Leader changes,Verdict';
 const HEAD = `| ${COLUMNS.replaceAll(',', ' | ')} |`;
 
 /** One of many drills. */
@@ -26,7 +25,7 @@ export interface Row {
 }
 
 /** Runs all drills, one after the other; the worst of their exit codes. */
-export async function runEach(options: ChaosOptions, doors: RunDoors): Promise<number> {
+export async function runEach(options: ChaosOptions, doors: RunPorts): Promise<number> {
   const { nemeses, seed, out, isJson } = options;
   const { terminal } = doors;
   const rows: Row[] = [];
@@ -43,7 +42,9 @@ export async function runEach(options: ChaosOptions, doors: RunDoors): Promise<n
     else if (row.came?.isStopped !== false) break;
   }
   const code = worstOf(rows);
-  const table = describeRows(rows).map((line) => `${line}\n`).join('');
+  const table = describeRows(rows)
+    .map((line) => `${line}\n`)
+    .join('');
   if (!isJson) terminal.print(table);
   else {
     terminal.note(table);
@@ -80,7 +81,7 @@ export function worstOf(rows: readonly Row[]): number {
   return worst ?? EXIT_UNUSABLE;
 }
 
-async function drillOnce(name: string, options: ChaosOptions, doors: RunDoors): Promise<Row> {
+async function drillOnce(name: string, options: ChaosOptions, doors: RunPorts): Promise<Row> {
   let came: Drilled | string | undefined;
   try {
     const code = await runDrill(options, doors, (drilled) => {
@@ -100,7 +101,9 @@ function nameOf(chosen: readonly NemesisName[]): string {
 
 function lineOf({ name, seed, came }: Row): string {
   if (came === undefined || typeof came === 'string') {
-    const empty = COLUMNS.split(',').slice(3).map(() => '');
+    const empty = COLUMNS.split(',')
+      .slice(3)
+      .map(() => '');
     return `| ${[name, seed, ...empty, 'not run'].join(' | ')} |`;
   }
   const { verdict, story, faults } = came;

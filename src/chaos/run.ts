@@ -8,7 +8,7 @@ import { makeTempFolder, mustTakeFiles, removeFolder } from '../adapters/node/fi
 import { enterOwnNetwork } from '../adapters/node/peers/own-network.ts';
 import { pause } from '../crowd/insist.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
-import type { RunDoors } from '../host/run.ts';
+import type { RunPorts } from '../host/run.ts';
 import { renderPlain } from '../host/status/screen.ts';
 import { Stops } from '../host/stops.ts';
 import type { WorldView } from '../host/status/view.ts';
@@ -86,7 +86,7 @@ interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes'> 
 }
 
 /** Runs a drill; the exit code. Throws `StartError` when the world can't start, or no fault can come. */
-export function runChaos(options: ChaosOptions, doors: RunDoors): Promise<number> {
+export function runChaos(options: ChaosOptions, doors: RunPorts): Promise<number> {
   return runDrill(options, doors, (drilled) => {
     if (options.isJson) doors.terminal.print(`${JSON.stringify(reportOf(drilled))}\n`);
   });
@@ -100,7 +100,7 @@ export function reportOf({ seed, verdict, story, faults, isStopped, traces }: Dr
 /** As `runChaos`, but prints nothing for scripts: `judged` is told what it came to, unless it never began. */
 export async function runDrill(
   options: ChaosOptions,
-  doors: RunDoors,
+  doors: RunPorts,
   judged: (drilled: Drilled) => void,
 ): Promise<number> {
   mustTakeFiles(options.out);
@@ -125,7 +125,7 @@ export async function runDrill(
 
 class Drill {
   readonly #options: ChaosOptions;
-  readonly #doors: RunDoors;
+  readonly #doors: RunPorts;
   readonly #folder: string;
   readonly #ending = new AbortController();
   /** The operator wants no verdict any more. */
@@ -135,7 +135,7 @@ class Drill {
   #beganMs: number = Number.POSITIVE_INFINITY;
   #tale: ReportedStory | undefined;
 
-  constructor(options: ChaosOptions, doors: RunDoors, folder: string) {
+  constructor(options: ChaosOptions, doors: RunPorts, folder: string) {
     this.#options = options;
     this.#doors = doors;
     this.#folder = folder;

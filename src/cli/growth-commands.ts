@@ -3,9 +3,9 @@
 // Each command sends one wish (`services/changes/changes.ts`), and waits until the nodes have carried it out.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { WishOptions } from '../host/growth/change-command.ts';
+import type { ChangeOptions } from '../host/growth/change-command.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
-import type { MapWish } from '../services/changes/changes.ts';
+import type { TopologyChange } from '../services/changes/changes.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../wire/clients/gateway-list.ts';
 import { type AskOptions, duration, host, names, wholeNumber, withData, withJson } from './options.ts';
 import { PORT_MAX } from './world-commands.ts';
@@ -15,41 +15,41 @@ const WAIT_MS = 600_000;
 const COUNT_MAX = 200;
 const PLAYERS_MAX = 1_000_000;
 
-export const WISH_HELP = `
+export const CHANGE_HELP = `
 The nodes do the work, so it goes on if you stop this command. It's safe to run the command again.
 
 Exit codes: 0 finished, or begun with --no-wait; 1 refused, or not finished in time; 2 wrong usage.`;
 
-export interface WishCommandOptions extends AskOptions {
+export interface ChangeCommandOptions extends AskOptions {
   readonly wait: boolean;
   readonly timeout?: number;
 }
 
 /** Adds the options that every command has that changes the map. */
-export function withWishOptions(command: Command): Command {
+export function withChangeOptions(command: Command): Command {
   return withJson(withData(command))
     .option('--no-wait', 'return as soon as the change has begun')
     .option('--timeout <span>', 'stop waiting after this time (default: 10m)', duration);
 }
 
 /** Sends the wish, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
-export async function sendWish(
-  wish: MapWish,
-  options: WishCommandOptions & { readonly keepKeys?: boolean },
-  finished: WishOptions['finished'],
+export async function sendChange(
+  wish: TopologyChange,
+  options: ChangeCommandOptions & { readonly keepKeys?: boolean },
+  finished: ChangeOptions['finished'],
 ): Promise<void> {
-  const { runWish } = await import('../host/growth/change-command.ts');
+  const { runChange } = await import('../host/growth/change-command.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { data: folder, json: isJson, wait, timeout = WAIT_MS, keepKeys: keepsKeys } = options;
   const waitMs = wait ? timeout : 0;
-  process.exitCode = await runWish(
+  process.exitCode = await runChange(
     wish,
     { folder, isJson, waitMs, finished, keepsKeys },
     { terminal: openTerminal(), clock },
   );
 }
 
-interface GatewayOptions extends WishCommandOptions {
+interface GatewayOptions extends ChangeCommandOptions {
   readonly url?: string;
   readonly playersMax?: number;
 }
@@ -68,15 +68,15 @@ interface AddOptions extends GatewayOptions {
 export function nodeSubcommands(node: Command): void {
   addCommand(node);
   drainCommand(node);
-  withWishOptions(withGatewayOptions(node.command('set')))
+  withChangeOptions(withGatewayOptions(node.command('set')))
     .summary("change a gateway's public address or its limit")
     .description('Changes what a region node or a gateway tells clients. The node keeps running.')
     .argument('<name>', 'the node', plainName)
-    .addHelpText('after', `\nExample:\n  bluemarble node set eu --url wss://eu.example.com\n${WISH_HELP}`)
+    .addHelpText('after', `\nExample:\n  bluemarble node set eu --url wss://eu.example.com\n${CHANGE_HELP}`)
     .action((name: string, options: GatewayOptions, command: Command) => {
       const { url = null, playersMax = null } = options;
       if (url === null && playersMax === null) command.error('error: give --url or --players-max');
-      return sendWish({ kind: 'set-node', node: name, url, playersMax }, options, `${name} has its new settings.`);
+      return sendChange({ kind: 'set-node', node: name, url, playersMax }, options, `${name} has its new settings.`);
     });
 }
 
@@ -110,7 +110,7 @@ function addCommand(node: Command): void {
     .option('--count <n>', 'add so many nodes, called NAME-1, NAME-2 and so on', wholeNumber(1, COUNT_MAX))
     .option('--http-port <n>', 'its port for players and operators (default: a free one)', wholeNumber(1, PORT_MAX))
     .option('--peer-port <n>', 'its port for other nodes (default: a free one)', wholeNumber(1, PORT_MAX));
-  withWishOptions(withGatewayOptions(add))
+  withChangeOptions(withGatewayOptions(add))
     .addHelpText(
       'after',
       `
@@ -119,7 +119,7 @@ On several machines, the node needs a certificate: see docs/operate/grow.md.
 Examples:
   bluemarble node add gate --kind gateway --count 3
   bluemarble node add global-6 --kind global --host 10.0.0.4 --join auth,guild
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
     .action((name: string, options: AddOptions) => {
       const { kind: role, count, join: joins = [], site = null, url = null, playersMax = null } = options;
@@ -129,12 +129,12 @@ ${WISH_HELP}`,
       const wish = { nodes, role, host: at, site, httpPort, peerPort, joins, url, playersMax };
       const finished = joins.length === 0 ? `${who}.` : `${who}, and joined ${joins.join(', ')}.`;
       const known = `${finished} Nothing was added, because the world had ${nodes.length === 1 ? 'it' : 'them'} already.`;
-      return sendWish({ kind: 'add-nodes', ...wish }, options, ({ isChanged }) => (isChanged ? finished : known));
+      return sendChange({ kind: 'add-nodes', ...wish }, options, ({ isChanged }) => (isChanged ? finished : known));
     });
 }
 
 function drainCommand(node: Command): void {
-  withWishOptions(node.command('drain').option('--cancel', 'keep the nodes. Logs that have moved stay moved', false))
+  withChangeOptions(node.command('drain').option('--cancel', 'keep the nodes. Logs that have moved stay moved', false))
     .option('--keep-keys', 'end no tokens or keys. You must then wipe the drained folder')
     .summary('remove nodes while players play')
     .description('Moves the logs and players of nodes to other nodes, and then removes the nodes from the world.')
@@ -151,19 +151,19 @@ Issued keys keep working, but renew those from before 0.3.0 first: docs/operate/
 Examples:
   bluemarble node drain gate-3
   bluemarble node drain global-2 eu
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
-    .action((named: readonly string[], options: WishCommandOptions & { readonly cancel: boolean }) => {
+    .action((named: readonly string[], options: ChangeCommandOptions & { readonly cancel: boolean }) => {
       const nodes = [...new Set(named)];
       const [who, isOne] = [nodes.join(', '), nodes.length === 1];
       return options.cancel
-        ? sendWish({ kind: 'cancel-drain', nodes }, options, `${who} ${isOne ? 'stays' : 'stay'} in the world.`)
-        : sendWish({ kind: 'drain-nodes', nodes }, options, `${who} ${isOne ? 'has' : 'have'} left the world.`);
+        ? sendChange({ kind: 'cancel-drain', nodes }, options, `${who} ${isOne ? 'stays' : 'stay'} in the world.`)
+        : sendChange({ kind: 'drain-nodes', nodes }, options, `${who} ${isOne ? 'has' : 'have'} left the world.`);
     });
 }
 
 export function membersCommand(program: Command): void {
-  withWishOptions(program.command('members').option('--cancel', "undo the log's unfinished change instead", false))
+  withChangeOptions(program.command('members').option('--cancel', "undo the log's unfinished change instead", false))
     .option('--spread', 'with all as the log: move copies until the world survives the loss of any one machine', false)
     .summary('choose the nodes of a group or a region')
     .description("Changes a group's members or a region's copies while players play.")
@@ -177,27 +177,27 @@ Examples:
   bluemarble members eu eu,asia,na-west
   bluemarble members eu --cancel
   bluemarble members all --spread
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
     .action(
       (
         log: string,
         nodes: readonly string[] | undefined,
-        options: WishCommandOptions & { readonly cancel: boolean; readonly spread: boolean },
+        options: ChangeCommandOptions & { readonly cancel: boolean; readonly spread: boolean },
         command: Command,
       ) => {
         if (options.spread && log === 'all' && !options.cancel)
-          return sendWish({ kind: 'spread-logs' }, options, 'All copies are spread over the machines.');
+          return sendChange({ kind: 'spread-logs' }, options, 'All copies are spread over the machines.');
         if (options.spread) command.error('error: --spread moves all logs: write `bluemarble members all --spread`');
         if (options.cancel === (nodes !== undefined)) command.error('error: either name the nodes, or give --cancel');
         const finished =
           nodes === undefined ? `${log} has no unfinished change.` : `${log} runs on ${nodes.join(', ')}.`;
-        return sendWish({ kind: 'set-members', log, nodes: nodes ?? null }, options, finished);
+        return sendChange({ kind: 'set-members', log, nodes: nodes ?? null }, options, finished);
       },
     );
 }
 
-interface ShardOptions extends WishCommandOptions {
+interface ShardOptions extends ChangeCommandOptions {
   readonly members?: readonly string[];
   readonly acceptMissingSpends?: true;
 }
@@ -207,8 +207,8 @@ export function shardCommand(program: Command): void {
     .command('shard')
     .summary('add a shard to the economy')
     .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
-    .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${WISH_HELP}`);
-  withWishOptions(
+    .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${CHANGE_HELP}`);
+  withChangeOptions(
     shard.command('add').option('--members <nodes>', "its global nodes (default: the first shard's)", names),
   )
     .option('--accept-missing-spends', 'add it although rules without `spends` may fail for its players')
@@ -225,14 +225,14 @@ The command refuses, and names the rules, if some may use players' goods without
 Examples:
   bluemarble shard add
   bluemarble shard add economy-3 --members global-6,global-7,global-8
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
     .action(async (given: string | undefined, options: ShardOptions) => {
       const { nextShardName } = await import('../host/growth/change-command.ts');
       const name = given ?? (await nextShardName({ folder: options.data, isJson: options.json }, openTerminal()));
       if (name === undefined) process.exitCode = 1;
       else
-        await sendWish(
+        await sendChange(
           {
             kind: 'add-shard',
             shard: name,

@@ -11,7 +11,7 @@ import { AuditHistoryFiles } from '../adapters/node/audit/audit-history.ts';
 import { openParentLink, type ParentLink } from '../adapters/node/processes/children.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import { catchStrayFaults, trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
-import { claimDataFolder, incarnationFile, keepMap } from '../adapters/node/files/data-folder.ts';
+import { claimDataFolder, incarnationFile, keepTopology } from '../adapters/node/files/data-folder.ts';
 import { diskRoom, lookInto, openDisk, openFolder, setAside } from '../adapters/node/files/disk.ts';
 import { openSecrets, systemEntropy } from '../adapters/node/keys/secrets.ts';
 import { FaultGate } from '../adapters/node/peers/fault-gate.ts';
@@ -42,8 +42,8 @@ import {
   takePublished,
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
-import type { WishMessage } from '../host/growth/change-desk.ts';
-import { readTopology, withKeptMap } from '../host/topology-file.ts';
+import type { ChangeMessage } from '../host/growth/change-desk.ts';
+import { readTopology, withKeptTopology } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
@@ -57,10 +57,10 @@ import { OUTCOMES_FOLDER } from '../runtime/outcomes/outcome-files.ts';
 import { watchHeap } from '../adapters/node/processes/heap.ts';
 import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
-import type { NodeDoors, Storage } from '../services/node-role.ts';
+import type { NodePorts, Storage } from '../services/node-role.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
-import { withWish } from '../services/changes/changes.ts';
-import { hasMap } from '../services/topology/growth.ts';
+import { withChange } from '../services/changes/changes.ts';
+import { isInLog } from '../services/topology/growth.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
@@ -77,7 +77,7 @@ import { keepFolderOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
 import { sharedHalfOf } from '../adapters/node/keys/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
 import { NodeSkips } from '../host/hangs/node-skips.ts';
-import { CodeLoader, type LoadOrder, type NodePorts } from '../host/publish/code-loader.ts';
+import { CodeLoader, type LoadOrder, type ListeningPorts } from '../host/publish/code-loader.ts';
 import { whereOf } from '../services/gateway/identities.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
@@ -137,7 +137,7 @@ function whyNot({ data }: NodeOptions, cause: unknown): string | undefined {
   return `The data in ${data} is damaged (${cause.message}): see "A folder is damaged" in docs/operate/runbook.md.`;
 }
 
-type FolderDoors =
+type FolderPorts =
   | 'openStorage'
   | 'openCopy'
   | 'openBooks'
@@ -149,7 +149,7 @@ type FolderDoors =
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
   const { topology: written, live, ...code } = await readWorld(options);
-  const topology = withKeptMap(written, options.data);
+  const topology = withKeptTopology(written, options.data);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
   if (parent === undefined) keepFolderOutOfGit(options.data);
@@ -163,7 +163,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const worldFolder = dirname(resolve(options.topologyFile));
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
-  const doors: NodeDoors = {
+  const doors: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,
     logger,
@@ -225,7 +225,7 @@ function portsOf(
     readonly logger: OwnedLogger;
   },
   more: () => object,
-): NodePorts {
+): ListeningPorts {
   const { options, plan, proofs, logger } = o;
   const playersPort = node.players === undefined ? undefined : options.playersPort;
   const served = {
@@ -251,7 +251,7 @@ function adopted(
   later: Topology,
   o: NodeOptions & { readonly peers: OpenedPeers; readonly isSupervised: boolean },
 ): void {
-  if (hasMap(later)) keepMap(o.data, later);
+  if (isInLog(later)) keepTopology(o.data, later);
   o.peers.adopt(plansOf(later));
   // A supervisor stops a drained node. Without one, the node stops by itself.
   const isOver = later.nodes.some((node) => node.name === o.name && isDrained(later, node));
@@ -267,7 +267,7 @@ function fromOutside(
 }
 
 /** Of a machine that may just have booted: a supervisor starts the node again by itself, a service manager may not. */
-function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodeDoors['machine'] {
+function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodePorts['machine'] {
   return {
     pid: process.pid,
     residentBytes: () => process.memoryUsage.rss(),
@@ -299,14 +299,14 @@ function proofsOf(
   return o.isSupervised ? prove() : onceBooted(prove, { clock: systemClock, note });
 }
 
-type EngineDoors = 'archiving' | 'cache' | 'openLog' | 'streams';
+type EnginePorts = 'archiving' | 'cache' | 'openLog' | 'streams';
 
 /** The servers of a studio that the world uses. Each adapter is loaded where it is wanted. */
 async function enginesOf(
   { topology, stock }: { readonly topology: Topology; readonly stock: readonly string[] | undefined },
   options: NodeOptions,
   logger: OwnedLogger,
-): Promise<Pick<NodeDoors, EngineDoors>> {
+): Promise<Pick<NodePorts, EnginePorts>> {
   const { engines: { archive, cache, events, log } = {}, world } = topology;
   const task = { worldFolder: dirname(resolve(options.topologyFile)), world, stock, folder: resolve(options.data) };
   const etcd = log === undefined ? undefined : new (await import('../adapters/log/etcd.ts')).Etcd(log, 'awaited');
@@ -326,7 +326,7 @@ async function enginesOf(
 }
 
 /** What a node keeps in its data folder. */
-function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<NodeDoors, FolderDoors> {
+function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<NodePorts, FolderPorts> {
   const history = new AuditHistoryFiles(folder);
   return {
     history,
@@ -416,7 +416,7 @@ function heard(
   if (message.kind === 'load') return void o.loader.load(message as LoadOrder);
   if (message.kind === 'skips') return o.takeSkips();
   if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
-  if (message.kind === 'wish') return void changeMap(node, o, message as WishMessage & { readonly number: number });
+  if (message.kind === 'wish') return void changeMap(node, o, message as ChangeMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
   if (message.kind !== 'world-ends') return node.operate(message);
   node.worldEnds();
@@ -426,11 +426,11 @@ function heard(
 async function changeMap(
   node: WorldNode,
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
-  asked: WishMessage & { readonly number: number },
+  asked: ChangeMessage & { readonly number: number },
 ): Promise<void> {
   const { wish, running, mayReturn, renewal, by = 'operator' } = asked;
   const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
-  const answer = await node.changeMap((now) => withWish(now, wish, facts), { by: String(by), change: wish.kind });
+  const answer = await node.changeMap((now) => withChange(now, wish, facts), { by: String(by), change: wish.kind });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

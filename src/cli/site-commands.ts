@@ -1,6 +1,6 @@
 // `bluemarble site add`: a site appoints the primaries of its own regions.
 import type { Command } from 'commander';
-import { sendWish, WISH_HELP, type WishCommandOptions, withWishOptions } from './growth-commands.ts';
+import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
 import { names } from './options.ts';
 
 export function siteCommand(program: Command): void {
@@ -10,9 +10,9 @@ export function siteCommand(program: Command): void {
     .description('A site is a few data centres within 2 ms of each other.')
     .addHelpText(
       'after',
-      `\nExample:\n  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3\n${WISH_HELP}`,
+      `\nExample:\n  bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3\n${CHANGE_HELP}`,
     );
-  withWishOptions(site.command('add'))
+  withChangeOptions(site.command('add'))
     .summary('give a site its own witnesses while players play')
     .description('Gives a site its own witnesses, and hands it each region whose copies all lie in the site.')
     .argument('<name>', 'the name of the site')
@@ -24,10 +24,10 @@ The site needs three running global nodes. A region can't leave its site again.
 
 Example:
   bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
-    .action((name: string, nodes: readonly string[] | undefined, options: WishCommandOptions) => {
+    .action((name: string, nodes: readonly string[] | undefined, options: ChangeCommandOptions) => {
       const finished = `Site ${name} appoints the primaries of all regions whose copies lie in it.`;
-      return sendWish({ kind: 'add-site', name, nodes: [...new Set(nodes)] }, options, finished);
+      return sendChange({ kind: 'add-site', name, nodes: [...new Set(nodes)] }, options, finished);
     });
 }

@@ -1,7 +1,7 @@
 // `bluemarble zone split` and `zone merge`: a region hands tiles to another core, or takes them back.
 import { randomInt } from 'node:crypto';
 import { type Command, InvalidArgumentError } from 'commander';
-import { sendWish, WISH_HELP, type WishCommandOptions, withWishOptions } from './growth-commands.ts';
+import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
 import { wholeNumber } from './options.ts';
 
 const UNITS_PER_DEGREE = 10_000_000;
@@ -9,7 +9,7 @@ const DEFAULT_KM = 10;
 const KM_MAX = 300;
 const NONCE_MAX: number = 2 ** 47;
 
-interface SplitOptions extends WishCommandOptions {
+interface SplitOptions extends ChangeCommandOptions {
   readonly on?: string;
   readonly at?: { readonly lat: number; readonly lon: number };
   readonly km?: number;
@@ -21,8 +21,8 @@ export function zoneCommands(program: Command): void {
     .command('zone')
     .summary('split a busy region into zones, or merge a zone back')
     .description("A zone runs some of a region's tiles on another node.")
-    .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${WISH_HELP}`);
-  withWishOptions(zone.command('split'))
+    .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${CHANGE_HELP}`);
+  withChangeOptions(zone.command('split'))
     .summary('hand a busy area to another node')
     .description('Moves tiles, with their players, creatures and things, into a new zone while players play.')
     .argument('<region>', 'the region or zone that is too busy')
@@ -40,26 +40,26 @@ Examples:
   bluemarble zone split eu
   bluemarble zone split eu --at 48.857,2.352 --km 15 --on eu-2
   bluemarble zone split eu --map town
-${WISH_HELP}`,
+${CHANGE_HELP}`,
     )
     .action((from: string, options: SplitOptions, command: Command) => {
       const { on = null, map = null, at, km } = options;
       if (at === undefined && km !== undefined) command.error('error: --km needs --at');
       const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
       const wish = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
-      return sendWish(
+      return sendChange(
         wish,
         options,
         ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its tiles.`,
       );
     });
-  withWishOptions(zone.command('merge'))
+  withChangeOptions(zone.command('merge'))
     .summary("give a zone's tiles back to its region")
     .description("Moves all tiles of a zone back to its region while players play. It also stops the zone's split.")
     .argument('<zone>', 'the zone, such as eu-105')
-    .addHelpText('after', `\nThe empty zone stays as a spare log, and a later split uses it again.\n${WISH_HELP}`)
-    .action((name: string, options: WishCommandOptions) =>
-      sendWish({ kind: 'merge-zone', zone: name }, options, `${name} has given all its tiles back.`),
+    .addHelpText('after', `\nThe empty zone stays as a spare log, and a later split uses it again.\n${CHANGE_HELP}`)
+    .action((name: string, options: ChangeCommandOptions) =>
+      sendChange({ kind: 'merge-zone', zone: name }, options, `${name} has given all its tiles back.`),
     );
 }
 

@@ -2,7 +2,7 @@
 //
 // `main.tsx` has one, and `change-form.tsx` shows it. The nodes do the work, so a change goes on when its form closes.
 // Invariant: only the open form's change is followed.
-import type { WishAnswer } from '../wire/topology/change-answer.ts';
+import type { ChangeAnswer } from '../wire/topology/change-answer.ts';
 
 /** What a button has asked for. Nothing is sent until the operator confirms it. */
 export type Proposal = { readonly kind: 'add' } | { readonly kind: 'split' | 'merge' | 'drain'; readonly name: string };
@@ -17,7 +17,7 @@ export interface Progress {
 }
 
 /** A question of `host/growth/change-desk.ts`. The supervisor checks the wish. */
-export interface WishQuestion {
+export interface ChangeQuestion {
   readonly kind: 'wish' | 'wish-progress';
   readonly wish: object;
   readonly revision?: number;
@@ -25,7 +25,7 @@ export interface WishQuestion {
 
 export interface ChangesOptions {
   /** Resolves to `undefined` if the supervisor doesn't answer, or refuses the key. */
-  ask(question: WishQuestion): Promise<WishAnswer | undefined>;
+  ask(question: ChangeQuestion): Promise<ChangeAnswer | undefined>;
   /** Resolves when it's time to ask for the progress again. */
   pause(): Promise<void>;
   changed(): void;
@@ -100,7 +100,7 @@ function wishOf(proposal: Proposal, { node = '', role, host = '' }: Entered, non
   }
 }
 
-function whyNot(answer: WishAnswer | undefined): string {
+function whyNot(answer: ChangeAnswer | undefined): string {
   return answer?.kind === 'later' ? answer.sentence : NO_ANSWER;
 }
 

@@ -5,8 +5,8 @@
 import type { LinkFault } from '../wire/peers/link-faults.ts';
 import type { SupportAnswer, SupportQuestion } from '../wire/staff/support-questions.ts';
 import type { TablesAnswer, TablesQuestion } from '../wire/page/table-questions.ts';
-import type { WishAnswer } from '../wire/topology/change-answer.ts';
-import type { WishQuestion } from './changes.ts';
+import type { ChangeAnswer } from '../wire/topology/change-answer.ts';
+import type { ChangeQuestion } from './changes.ts';
 
 const STORED = 'operator';
 
@@ -19,11 +19,11 @@ export type Order =
 export const VANISH: LinkFault = { cut: 'silent', delayMs: 0, jitterMs: 0, lossPerMille: 0 };
 export const SLOW: LinkFault = { cut: 'no', delayMs: 300, jitterMs: 50, lossPerMille: 20 };
 
-type Asked = TablesQuestion | SupportQuestion | WishQuestion;
+type Asked = TablesQuestion | SupportQuestion | ChangeQuestion;
 type AnswerTo<Question> = Question extends SupportQuestion
   ? SupportAnswer
-  : Question extends WishQuestion
-    ? WishAnswer
+  : Question extends ChangeQuestion
+    ? ChangeAnswer
     : TablesAnswer;
 
 export class Operator {

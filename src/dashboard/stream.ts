@@ -2,7 +2,7 @@
 //
 // `main.tsx` owns one. Each look is answered with its number once it is shown, so that a page that can't keep up is
 // sent less. The world sends a look every second, so a link that stays silent is dead: another one takes its place.
-import { type MapWish, wishText } from '../wire/page/map-views.ts';
+import { type SceneRequest, sceneRequestText } from '../wire/page/map-views.ts';
 import { CROWD, type Crowd, decodeCrowd, type FromPage, type FromWorld, WHO_MAX } from '../wire/page/watch.ts';
 
 const RETRY_MS_MIN = 50;
@@ -24,7 +24,7 @@ export class Stream {
   #hasHeard = false;
   #failures = 0;
   #near = 0;
-  #mapWish: MapWish | undefined;
+  #sceneRequest: SceneRequest | undefined;
 
   constructor(url: string, listener: StreamListener) {
     this.#url = url;
@@ -40,9 +40,9 @@ export class Stream {
   }
 
   /** Asks for the scenes of a map from now on, or for none. */
-  lookAtMap(wish: MapWish | undefined): void {
-    if ((wish && wishText(wish)) === (this.#mapWish && wishText(this.#mapWish))) return;
-    this.#mapWish = wish;
+  lookAtMap(wish: SceneRequest | undefined): void {
+    if ((wish && sceneRequestText(wish)) === (this.#sceneRequest && sceneRequestText(this.#sceneRequest))) return;
+    this.#sceneRequest = wish;
     this.#say(wish === undefined ? { hidesMap: true } : { map: wish });
   }
 
@@ -58,7 +58,7 @@ export class Stream {
     socket.binaryType = 'arraybuffer';
     socket.addEventListener('open', () => {
       if (this.#near > 0) this.#say({ near: this.#near });
-      if (this.#mapWish !== undefined) this.#say({ map: this.#mapWish });
+      if (this.#sceneRequest !== undefined) this.#say({ map: this.#sceneRequest });
     });
     socket.addEventListener('message', ({ data }: { readonly data: unknown }) => {
       if (socket !== this.#socket) return;

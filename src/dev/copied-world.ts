@@ -10,7 +10,7 @@ import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
-import { hasMap, holdersOf, isZone, namedRegions, zonesOf } from '../services/topology/growth.ts';
+import { isInLog, holdersOf, isZone, namedRegions, zonesOf } from '../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
@@ -67,7 +67,7 @@ export async function copiedWorld(
   const changed = changedLogs({ ...change, topology: undivided, logs: withAllShards(topology, change.logs) });
   for (const log of changed) {
     // This log holds the real world's map and witnesses, which the simulated nodes must not follow.
-    if (hasMap(world.topology) && log.plan.features.includes(placement.name)) continue;
+    if (isInLog(world.topology) && log.plan.features.includes(placement.name)) continue;
     const zones = ofZones.filter(({ number }) => zonesOf(topology, log.number).some((zone) => zone.number === number));
     logs.set(log.number, await copyOf(log, zones, { code, topology, alive }));
   }
@@ -199,12 +199,12 @@ function asSimulated(real: Topology, logs: ReadonlyMap<number, CopiedLog>): Topo
   const groups = topology.groups.map(({ log: _outside, founders: _former, ...group }) => {
     return begun({ ...group, members: group.members.slice(0, MEMBERS) });
   });
-  return withoutMap({ ...topology, groups, regions: topology.regions.map(begun) });
+  return asUnlogged({ ...topology, groups, regions: topology.regions.map(begun) });
 }
 
 /** The copy founds a new world. It has no sites, no unfinished changes, and no nodes without logs. */
-function withoutMap(topology: Topology): Topology {
-  if (!hasMap(topology)) return topology;
+function asUnlogged(topology: Topology): Topology {
+  if (!isInLog(topology)) return topology;
   const groups = topology.groups
     .filter(({ site }) => site === undefined)
     .map((group) => omitted(group, ['wanted', 'admitted', 'isOpening']));

@@ -25,7 +25,7 @@ import { DEV_WORLD, findWorld, KEY_FILE, publishWorld, type World } from '../hos
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import { COPIES_FOLDER, type CopyStorage } from '../runtime/copy-journal.ts';
 import { Journal } from '../runtime/journal.ts';
-import type { NodeDoors } from '../services/node-role.ts';
+import type { NodePorts } from '../services/node-role.ts';
 import type { IncarnationStore } from '../services/topology/incarnations.ts';
 import { STORE_NAME } from '../services/topology/store-plan.ts';
 import { type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
@@ -167,7 +167,7 @@ export class DevFolder {
 
   doorsOf({
     name,
-  }: NodePlan): Pick<NodeDoors, 'openStorage' | 'openCopy' | 'openStore' | 'setCopyAside' | 'setStoreAside'> {
+  }: NodePlan): Pick<NodePorts, 'openStorage' | 'openCopy' | 'openStore' | 'setCopyAside' | 'setStoreAside'> {
     const folder = `${this.path}/${name}`;
     return {
       openStorage: () => openCopy(folder),

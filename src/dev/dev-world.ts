@@ -14,7 +14,7 @@ import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
 import { pauseFor } from '../runtime/in-pieces.ts';
 import type { Clock, Entropy, Issuers, Logger, PeerListener, Peers } from '../runtime/ports.ts';
-import type { NodeDoors } from '../services/node-role.ts';
+import type { NodePorts } from '../services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
 import { isOfRules } from '../services/open-rules.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
@@ -28,7 +28,7 @@ import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.
 
 const LOOK_MS = 5;
 
-export interface DevWorldOptions extends Pick<NodeDoors, 'secrets' | 'loadLand' | 'parcelOf' | 'fail'> {
+export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'loadLand' | 'parcelOf' | 'fail'> {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly version: string;
@@ -176,7 +176,7 @@ export class DevWorld {
     }
   }
 
-  #doorsOf(plan: NodePlan, topology: Topology): NodeDoors {
+  #doorsOf(plan: NodePlan, topology: Topology): NodePorts {
     const { entropy, folder } = this.#o;
     return {
       ...this.#o,

@@ -3,9 +3,9 @@
 // `up.ts` and `backup` use it for a world whose nodes may know a later map than `world.json`.
 import { StartError } from '../adapters/node/start-error.ts';
 import { listed } from '../services/changes/unfinished-changes.ts';
-import { hasMap, highestOf } from '../services/topology/growth.ts';
+import { isInLog, highestOf } from '../services/topology/growth.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import { withKeptMap } from './topology-file.ts';
+import { withKeptTopology } from './topology-file.ts';
 
 /** The log may have committed revisions that no node has kept. An edit without the log must outnumber them all. */
 const OFFLINE_REVISIONS = 1_000;
@@ -17,17 +17,17 @@ interface PlacedWorld {
 }
 
 /** Returns the world with the latest map that one of its local nodes has kept. */
-export function withKeptMaps<Placed extends PlacedWorld>(world: Placed): Placed {
+export function withKeptTopologies<Placed extends PlacedWorld>(world: Placed): Placed {
   const { folder, here } = world;
   const names = here ?? world.topology.nodes.map(({ name }) => name);
-  const topology = names.reduce((latest, name) => withKeptMapIfSound(latest, `${folder}/${name}`), world.topology);
+  const topology = names.reduce((latest, name) => withKeptTopologyIfSound(latest, `${folder}/${name}`), world.topology);
   return topology === world.topology ? world : { ...world, topology, here: nodesHere(world, topology) };
 }
 
 /** A node with a damaged map says so when it starts. The other nodes must start all the same. */
-function withKeptMapIfSound(topology: Topology, nodeFolder: string): Topology {
+function withKeptTopologyIfSound(topology: Topology, nodeFolder: string): Topology {
   try {
-    return withKeptMap(topology, nodeFolder);
+    return withKeptTopology(topology, nodeFolder);
   } catch (cause) {
     if (!(cause instanceof StartError)) throw cause;
     return topology;
@@ -50,7 +50,7 @@ export function namedHere(
   found: PlacedWorld | undefined,
   only: readonly string[] | undefined,
 ): readonly string[] | undefined {
-  if (found === undefined || only === undefined || !hasMap(found.topology)) return only ?? found?.here;
+  if (found === undefined || only === undefined || !isInLog(found.topology)) return only ?? found?.here;
   const { here, topology } = found;
   const near = withNeighbours(topology, here ?? only);
   if (here !== undefined) return near.filter((name) => here.includes(name) || only.includes(name));
@@ -63,7 +63,7 @@ export function hereAtStart(
   named: readonly string[],
   latest: Topology,
 ): readonly string[] {
-  if (!hasMap(latest)) return named;
+  if (!isInLog(latest)) return named;
   if (found === undefined) return withNeighbours(latest, named);
   return nodesHere({ topology: found.topology, here: named }, latest) ?? named;
 }
@@ -76,14 +76,14 @@ export function withNeighbours({ nodes }: Topology, names: readonly string[]): r
 
 /** Marks an edit of a stopped world's nodes as its latest map. The nodes then write it into the log. */
 export function editedOffline(before: Topology, edited: Topology): Topology {
-  if (!hasMap(before) || JSON.stringify(before.nodes) === JSON.stringify(edited.nodes)) return edited;
+  if (!isInLog(before) || JSON.stringify(before.nodes) === JSON.stringify(edited.nodes)) return edited;
   return { ...edited, revision: (before.revision ?? 0) + OFFLINE_REVISIONS, highest: highestOf(edited) };
 }
 
 /** Says what a topology file doesn't change, because the world has other nodes by now. */
 export function ignoredFileNotes(file: string, given: Topology, world: Topology): readonly string[] {
   const lacking = world.nodes.filter(({ name }) => given.nodes.every((node) => node.name !== name));
-  const further = hasMap(world) ? given.nodes.filter(({ id }) => id > highestOf(world).node) : [];
+  const further = isInLog(world) ? given.nodes.filter(({ id }) => id > highestOf(world).node) : [];
   const names = (nodes: Topology['nodes']): string => listed(nodes.map(({ name }) => name));
   return [
     ...(lacking.length === 0

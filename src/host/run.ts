@@ -9,7 +9,7 @@ import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
-import { hasMap } from '../services/topology/growth.ts';
+import { isInLog } from '../services/topology/growth.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
 import type { HappeningKind } from '../wire/page/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
@@ -46,7 +46,7 @@ import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
 import { drainOwnGateway } from './growth/own-gateway.ts';
 import { PlayersPorts } from './growth/players-ports.ts';
-import { answerWish, askOwnNode, isWishQuestion, type WishedWorld } from './growth/change-desk.ts';
+import { answerChange, askOwnNode, isChangeQuestion, type GrowingWorld } from './growth/change-desk.ts';
 import { loadWorldKey } from '../adapters/node/keys/world-key.ts';
 import { withMovedRevoked } from '../services/topology/revocations.ts';
 import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
@@ -80,7 +80,7 @@ export interface RunOptions extends ShowOptions, NodeWishes, BotsOptions, Pick<J
   readonly isChanging?: boolean;
 }
 
-export interface RunDoors extends CommandPorts {
+export interface RunPorts extends CommandPorts {
   readonly entropy: Entropy;
   /** The CLI's own script: every child is one of its commands. */
   readonly script: string;
@@ -89,7 +89,7 @@ export interface RunDoors extends CommandPorts {
 export class Run {
   readonly #local: LocalWorld;
   readonly #options: RunOptions;
-  readonly #doors: RunDoors;
+  readonly #doors: RunPorts;
   readonly #show: Show;
   readonly #stops: Stops;
   readonly #supervisor: Supervisor;
@@ -113,7 +113,7 @@ export class Run {
   #isEnding = false;
   #isChanging: boolean;
 
-  constructor(world: World, options: RunOptions, doors: RunDoors) {
+  constructor(world: World, options: RunOptions, doors: RunPorts) {
     this.#local = new LocalWorld(world, {
       supervisor: () => this.#supervisor,
       event: (text) => this.#show.event(text),
@@ -219,10 +219,10 @@ export class Run {
     if (skipped !== undefined) return skipped;
     const watch = this.#watch;
     if (watch === undefined) {
-      const kind = isWishQuestion(question) ? 'later' : 'refused';
+      const kind = isChangeQuestion(question) ? 'later' : 'refused';
       return { kind, sentence: 'The world is still starting: try again in a second.' };
     }
-    if (isWishQuestion(question)) return answerWish(this.#changeable(watch), question);
+    if (isChangeQuestion(question)) return answerChange(this.#changeable(watch), question);
     const answer = await answerOperator(
       {
         clock: this.#doors.clock,
@@ -252,7 +252,7 @@ export class Run {
     return { topology, worldKey, answer: (question) => this.answer(question) };
   }
 
-  #changeable(watch: Watch): FinishableWorld & WishedWorld {
+  #changeable(watch: Watch): FinishableWorld & GrowingWorld {
     return {
       clock: this.#doors.clock,
       topology: () => this.#world.topology,
@@ -464,7 +464,7 @@ export class Run {
 
   /** Rates need a recent poll of all nodes to compare with. */
   async #lookAfresh(watch: Watch): Promise<WorldView> {
-    if (hasMap(this.#world.topology) && watch.upMs - watch.view.upMs > STALE_MS) {
+    if (isInLog(this.#world.topology) && watch.upMs - watch.view.upMs > STALE_MS) {
       await this.#look(watch);
       await waitFor(this.#doors.clock, RATE_MS_MIN).over;
     }

@@ -2,7 +2,7 @@
 //
 // `cli/node` reads the one that it is given, `up.ts` one for `bluemarble up --topology`, and `bluemarble topology` prints that of
 // the default world to start from.
-import { keptMapIn } from '../adapters/node/files/data-folder.ts';
+import { keptTopologyIn } from '../adapters/node/files/data-folder.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { readTopologyFile } from '../adapters/node/files/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
@@ -36,8 +36,8 @@ export function readTopology(file: string, own: NamedFeatures | undefined): Topo
 }
 
 /** Returns the map that the node in this folder has kept, if that is later than `topology`. Otherwise returns `topology`. */
-export function withKeptMap(topology: Topology, nodeFolder: string): Topology {
-  const json = keptMapIn(nodeFolder);
+export function withKeptTopology(topology: Topology, nodeFolder: string): Topology {
+  const json = keptTopologyIn(nodeFolder);
   if (json === undefined) return topology;
   const kept = orRefuse(
     () => parseTopology(json),

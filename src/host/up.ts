@@ -9,7 +9,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { NAMED_API_LEVEL } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
-import { hasMap } from '../services/topology/growth.ts';
+import { isInLog } from '../services/topology/growth.ts';
 import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
@@ -39,13 +39,13 @@ import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
-import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptMaps } from './logged-topology.ts';
+import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptTopologies } from './logged-topology.ts';
 import { printResult } from './lines.ts';
 import { formerFeaturesOf } from './publish/publishing.ts';
 import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';
 import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
-import { Run, type RunDoors, type RunOptions } from './run.ts';
+import { Run, type RunPorts, type RunOptions } from './run.ts';
 import { plannedRisks } from './status/machine-risks.ts';
 import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { planChange } from './code/world-change.ts';
@@ -70,26 +70,26 @@ export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish, Join
  * Runs a world to its end; the exit code. Throws `StartError` when it can't start: nothing runs
  * then, and a new folder holds nothing that would hinder another try.
  */
-export async function runUp(options: UpOptions, doors: RunDoors): Promise<number> {
+export async function runUp(options: UpOptions, doors: RunPorts): Promise<number> {
   const booting = { clock: doors.clock, note: doors.terminal.note };
   const joined = options.join && (await onceBooted(() => joinWorld(options, doors), booting));
   if (joined === undefined && findWorld(options.folder, options.only)?.here?.length === 0) return sayDrained(doors);
   return runPlanned({ ...options, joined }, doors);
 }
 
-function sayDrained({ terminal }: RunDoors): number {
+function sayDrained({ terminal }: RunPorts): number {
   terminal.note(`${ALL_DRAINED} To use it again, start it with --join.\n`);
   return 0;
 }
 
 /** The machine was away while its nodes were drained. It records that, and sets their folders aside. */
-async function endDrained(world: World, doors: RunDoors): Promise<number> {
+async function endDrained(world: World, doors: RunPorts): Promise<number> {
   const answer = async (): Promise<object> => ({ kind: 'refused', sentence: ALL_DRAINED });
   await (await claimWorld(world, { clock: doors.clock, answer })).release();
   return sayDrained(doors);
 }
 
-async function runPlanned(options: UpOptions, doors: RunDoors): Promise<number> {
+async function runPlanned(options: UpOptions, doors: RunPorts): Promise<number> {
   const { clock, entropy, terminal } = doors;
   const booting = { clock, note: terminal.note };
   const {
@@ -156,7 +156,7 @@ export interface DryRunOptions extends UpWish {
 }
 
 /** `bluemarble up --dry-run`: what a start would change, tried on the world's state, and nothing done. 2 for what a start refuses. */
-export async function dryRun(options: DryRunOptions, doors: Omit<RunDoors, 'script'>): Promise<number> {
+export async function dryRun(options: DryRunOptions, doors: Omit<RunPorts, 'script'>): Promise<number> {
   const { folder, isJson, trialMs: limitMs } = options;
   const { terminal, clock } = doors;
   const plan = await planUp(options, doors.entropy, askOthers(folder));
@@ -289,20 +289,20 @@ function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldF
 function foundWorld(wish: UpWish): World | undefined {
   const { folder, only, joined } = wish;
   const stored = findWorld(folder, only);
-  const found = stored && withKeptMaps(stored);
+  const found = stored && withKeptTopologies(stored);
   if (found === undefined || joined === undefined) return spread(found, wish);
   return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
 }
 
 /** On several machines, and once a world has a map, the same words start it for years. */
 function isFounding(given: Topology, former: World, here: World['here']): boolean {
-  if (hasMap(former.topology)) return given.world === former.topology.world;
+  if (isInLog(former.topology)) return given.world === former.topology.world;
   return here !== undefined && isKnown(given, former);
 }
 
 /** A machine that has joined never had the studio's file. It runs the code that it got from the others. */
 function keptInstead(reported: World | undefined, found: World | undefined): WorldFile | undefined {
-  if (reported?.own === undefined || !hasMap(reported.topology)) return undefined;
+  if (reported?.own === undefined || !isInLog(reported.topology)) return undefined;
   const { folder, own } = reported;
   const isAtHand = found !== undefined && hasFile(own.file);
   return isAtHand || !isCodeKept(folder, own.digest) ? undefined : keptFile(folder, own);

@@ -12,7 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
-import { hasMap } from '../services/topology/growth.ts';
+import { isInLog } from '../services/topology/growth.ts';
 import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
@@ -227,7 +227,7 @@ export function adoptReplaced(world: World, topology: Topology, gone: readonly R
 export function leftInPlace({ folder, topology }: World): readonly RetiredNode[] {
   const { nodes, retired, highest } = topology;
   const isDrained = (id: number): boolean => id <= (highest?.node ?? 0) && nodes.every((node) => node.id !== id);
-  const names = hasMap(topology)
+  const names = isInLog(topology)
     ? namesIn(folder).filter((name) => !name.includes('.'))
     : nodes.map(({ name }) => name);
   return names.flatMap((name) => {
@@ -270,7 +270,7 @@ export function findWorld(folder: string, nodes: readonly string[] = []): World 
 /** The folders of nodes on this machine, which keep the audit log; those of replaced nodes too. */
 export function booksIn({ folder, topology }: World): readonly string[] {
   const isOf = (name: string, node: string): boolean => name === node || name.startsWith(`${node}.retired-`);
-  const isOfDrained = (name: string): boolean => hasMap(topology) && /\.retired-\d+$/.test(name);
+  const isOfDrained = (name: string): boolean => isInLog(topology) && /\.retired-\d+$/.test(name);
   const names = namesIn(folder).filter(
     (name) => isOfDrained(name) || topology.nodes.some((node) => isOf(name, node.name)),
   );
@@ -344,7 +344,7 @@ function grownWorld(former: World, own: OwnTopology | undefined): World {
 
 function sharded(world: World, count: number | undefined): World {
   if (count === undefined) return world;
-  if (hasMap(world.topology)) {
+  if (isInLog(world.topology)) {
     // A service file may keep its --shards after `bluemarble shard add`.
     if (count <= Math.max(1, shardsOf(world.topology).length)) return world;
     throw new StartError('This world adds shards while it runs. Start it without --shards, and run `shard add`.');

@@ -6,9 +6,9 @@
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
-import type { NodeDoors, NodeSetting } from './node-role.ts';
+import type { NodePorts, NodeSetting } from './node-role.ts';
 import type { BatchedSender } from './calls/batched-sender.ts';
-import { hasMap } from './topology/growth.ts';
+import { isInLog } from './topology/growth.ts';
 import { nodePlan } from './topology/topology.ts';
 
 const ASK_EVERY_MS = 250;
@@ -26,7 +26,7 @@ export class ClusterJoin {
   /** The nodes that this one has shared a group with, as of the last map. */
   #others: readonly NodeId[];
   #isAsking = false;
-  readonly #doors: NodeDoors;
+  readonly #doors: NodePorts;
   readonly #sender: BatchedSender;
   /** For the operator who reads why this node must not go on. */
   readonly #name: string;
@@ -52,7 +52,7 @@ export class ClusterJoin {
 
   /** The node has a later topology. It swaps what it knows with each new fellow member. */
   adopt(): void {
-    if (!hasMap(this.#setting.topology)) return;
+    if (!isInLog(this.#setting.topology)) return;
     const { others } = this.#doors.incarnations;
     for (const other of others) if (!this.#others.includes(other)) this.#notify(other, true);
     this.#others = others;
@@ -80,7 +80,7 @@ export class ClusterJoin {
       this.#doors.fail(new CorruptionError(strangerSentence(this.#name)));
       return;
     }
-    if (asks && (hasMap(this.#setting.topology) || incarnations.others.includes(from))) this.#notify(from, false);
+    if (asks && (isInLog(this.#setting.topology) || incarnations.others.includes(from))) this.#notify(from, false);
     this.#groups.adopt();
     if (heard !== 'settled') return;
     this.#whenSettled?.();

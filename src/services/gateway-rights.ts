@@ -11,7 +11,7 @@ import type { LinkNews } from '../wire/peers/link-news.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
 import { NOTE_SESSION } from '../wire/economy/restriction-calls.ts';
 import { TELL_VISITS } from '../wire/accounts/visit-calls.ts';
-import { MAP } from '../wire/topology/topology-calls.ts';
+import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
 import { GATHER } from '../wire/zones/zones.ts';
 import type { NodeSetting } from './node-role.ts';
 import { isWorldRevised } from './releases.ts';
@@ -64,7 +64,7 @@ export function forbiddenIn(setting: NodeSetting, from: NodeId, message: PeerMes
   if (findNode(setting.topology, from)?.isGateway !== true || from === setting.node) return undefined;
   const beyond = beyondGateway(message);
   if (beyond === undefined || isLimitedGateway(setting, from)) return beyond;
-  return beyond === `${MAP}.write` && isWorldRevised(setting) ? beyond : undefined;
+  return beyond === `${TOPOLOGY_FEATURE}.write` && isWorldRevised(setting) ? beyond : undefined;
 }
 
 function beyondGateway(message: PeerMessage): string | undefined {

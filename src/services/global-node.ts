@@ -21,7 +21,7 @@ import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { GroupChanges } from './groups/group-changes.ts';
 import { HeldGroups } from './groups/held-groups.ts';
-import { hasMap } from './topology/growth.ts';
+import { isInLog } from './topology/growth.ts';
 import { shardsOf } from './topology/surroundings.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
@@ -180,7 +180,7 @@ function openGlobal(
     },
     memberOf(group) {
       const { topology, node } = setting;
-      const plan = hasMap(topology) ? topology.groups.find(({ number }) => number === group) : undefined;
+      const plan = isInLog(topology) ? topology.groups.find(({ number }) => number === group) : undefined;
       return plan?.members.find((member) => member !== node && peers.connected(member));
     },
   });

@@ -1,7 +1,7 @@
 // The hooks by which a simulated world tunes a shipped node and looks inside it.
 //
 // The hosts in `sim/cluster` pass one to `startWorldNode`. A real process passes none. Ports such as the clock, the disks
-// and the links aren't here: `NodeDoors` has them.
+// and the links aren't here: `NodePorts` has them.
 import type { NodeId, PlayerId } from '../base/id.ts';
 import type { StateMachine } from '../protocols/state-machine.ts';
 import type { GroupLoop, GroupLoopOptions } from '../runtime/group-loop.ts';

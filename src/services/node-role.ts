@@ -46,7 +46,7 @@ import type {
 import type { Fault } from '../world/entry-work.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
 import type { NodeLinks } from './links/node-links.ts';
-import type { WorldMap } from './changes/topology-log.ts';
+import type { TopologyLog } from './changes/topology-log.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
@@ -80,7 +80,7 @@ export interface Archiving {
 }
 
 /** The ports through which a node reaches its machine, such as the clock, the disk and the network. */
-export interface NodeDoors {
+export interface NodePorts {
   /** The time and timers. */
   readonly clock: Clock;
   /** Secure random bytes. */
@@ -163,7 +163,7 @@ export interface GivenSetting extends WorldCode {
   /** The ID of the node to start. It must be in the topology. */
   readonly node: NodeId;
   /** The ports through which the node reaches its machine. */
-  readonly doors: NodeDoors;
+  readonly doors: NodePorts;
   /** Whether the world's nodes are started separately, so that other nodes may run another release. */
   readonly isApart?: boolean;
 }
@@ -181,7 +181,7 @@ export interface NodeSetting extends GivenSetting {
   /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
   /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
-  readonly map?: Pick<WorldMap, 'change' | 'watch'> | undefined;
+  readonly map?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
   readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** See `NodeProbe.threw`. */

@@ -10,7 +10,7 @@ import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/statu
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
-import { type MapAuthor, type MapEdit, type MapResult, WorldMap } from './changes/topology-log.ts';
+import { type ChangeAuthor, type TopologyEdit, type EditResult, TopologyLog } from './changes/topology-log.ts';
 import { metricsText } from './metrics.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
@@ -74,7 +74,7 @@ export interface WorldNode {
   /** Returns the topology that the node uses now. */
   topology(): Topology;
   /** Changes the world's map through its log, for all nodes. The first change creates the map. */
-  changeMap(edit: MapEdit, author?: MapAuthor): Promise<MapResult>;
+  changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
   /** Hands the logs that this node leads to other nodes, and goes on running. Resolves to whether none is left. */
@@ -172,7 +172,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   };
 }
 
-function finishDrains(setting: NodeSetting, role: NodeRole, map: WorldMap): DrainFinisher {
+function finishDrains(setting: NodeSetting, role: NodeRole, map: TopologyLog): DrainFinisher {
   const drains = new DrainFinisher({
     self: setting.node,
     entropy: setting.doors.entropy,
@@ -214,7 +214,7 @@ interface LaterParts {
 }
 
 interface SharedParts {
-  readonly map: WorldMap;
+  readonly map: TopologyLog;
   readonly links: NodeLinks;
   readonly setting: NodeSetting;
   readonly known: KnownTopology;
@@ -252,7 +252,7 @@ function sharedParts(
   // Only global nodes hold what every new player adds to.
   const toGateways = nodePlan(known.now, node).kind === 'global' ? links.toGateways.bind(links) : undefined;
   const playerRoom = new PlayerRoom({ ...doors, troubles, toGateways });
-  const map = new WorldMap({
+  const map = new TopologyLog({
     ...doors,
     self: node,
     route: () => later.route(),

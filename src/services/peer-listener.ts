@@ -6,7 +6,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { decodePeerMessage } from '../wire/peers/peer.ts';
 import type { CommonClock } from './common-clock.ts';
 import type { NodeLinks } from './links/node-links.ts';
-import type { WorldMap } from './changes/topology-log.ts';
+import type { TopologyLog } from './changes/topology-log.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import { nodeName } from './topology/topology.ts';
@@ -15,7 +15,7 @@ import { forbiddenIn, isLimitedGateway } from './gateway-rights.ts';
 interface ListeningParts {
   readonly setting: NodeSetting;
   readonly common: CommonClock;
-  readonly map: WorldMap;
+  readonly map: TopologyLog;
   readonly links: NodeLinks;
 }
 
@@ -38,7 +38,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
         else if (message.kind === 'map') {
           map.hinted(message.revision);
-          if (!isLimitedGateway(setting, from)) links.mapCopies.hinted(from, message.revision);
+          if (!isLimitedGateway(setting, from)) links.topologyCopies.hinted(from, message.revision);
         } else if (message.kind !== 'ask' || setting.releases?.refuses(from, message) !== true)
           role.received(from, message);
       } catch (cause) {

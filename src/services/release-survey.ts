@@ -7,7 +7,7 @@ import type { NodeId } from '../base/id.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { LinkNews } from '../wire/peers/link-news.ts';
 import { linkFrame } from '../wire/peers/peer.ts';
-import { mapGroupOf } from './topology/sites.ts';
+import { worldGroupOf } from './topology/sites.ts';
 import { Timers } from './timers.ts';
 import type { Topology } from './topology/topology.ts';
 
@@ -74,7 +74,7 @@ export class ReleaseSurvey {
 
   #ask(): void {
     const { peers, self } = this.#o;
-    const surveyor = mapGroupOf(this.#o.topology())?.members.find((node) => node === self || peers.connected(node));
+    const surveyor = worldGroupOf(this.#o.topology())?.members.find((node) => node === self || peers.connected(node));
     if (surveyor !== undefined) peers.send(surveyor, linkFrame({ kind: 'survey-asked' }));
     peers.flush();
     this.#timers.after(ASK_EVERY_MS, () => {

@@ -10,7 +10,7 @@ import { linkFrame } from '../wire/peers/peer.ts';
 import { REVISION } from '../world/revision.ts';
 import { Timers } from './timers.ts';
 import { isSparse } from './topology/growth.ts';
-import { mapGroupOf } from './topology/sites.ts';
+import { worldGroupOf } from './topology/sites.ts';
 import type { NodePlan, Topology } from './topology/topology.ts';
 
 const GATHER_EVERY_MS = 2_000;
@@ -90,7 +90,7 @@ export class WorldUpgrade {
   }
 
   get #isInWorldGroup(): boolean {
-    return mapGroupOf(this.#o.topology())?.members.includes(this.#o.self) ?? true;
+    return worldGroupOf(this.#o.topology())?.members.includes(this.#o.self) ?? true;
   }
 
   /** Links open on demand in a sparse world. So the members of the group `world` keep one to each node. */

@@ -14,7 +14,7 @@ import {
   COPIES_MAX,
   type CopyReport,
   type FollowedPage,
-  followMap,
+  followTopology,
   type FoundedRegion,
   type Foundation,
   foundRegions,
@@ -199,7 +199,7 @@ export const placement: Feature<Placement> = {
         : rejected('not-primary'),
     ),
     /** Takes the place of `found` once the world has a map. The copies in the map only found a region. */
-    follow: command('service', followMap, (state: Placement, page, context) => {
+    follow: command('service', followTopology, (state: Placement, page, context) => {
       const { version, above, upTo, regions, kept } = page;
       state.version = Math.max(state.version, version);
       const listed = new Set([...regions.map(({ number }) => number), ...kept]);

@@ -8,7 +8,7 @@ import { crc32c } from '../base/crc32c.ts';
 import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import { boolean, integer, isWrittenAlike, list, object, type Schema, text } from '../wire/schema.ts';
 import { HUB_MARK } from '../wire/economy/journeys.ts';
-import { MAP } from '../wire/topology/topology-calls.ts';
+import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
 import { ZONES } from '../wire/zones/zones.ts';
 import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
@@ -53,7 +53,7 @@ export const LOG_RULES: readonly string[] = [
 ];
 
 /** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
-const JOINED_NAMES: readonly string[] = [MAP, ZONES, HUB_MARK, ISSUED_KEYS];
+const JOINED_NAMES: readonly string[] = [TOPOLOGY_FEATURE, ZONES, HUB_MARK, ISSUED_KEYS];
 
 /** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {

@@ -8,7 +8,7 @@ import type { CommandEnvelope } from '../wire/calls/command.ts';
 import { boolean, object, text } from '../wire/schema.ts';
 import { changeRules, type FeatureVersions, versionOfFeature } from './feature-versions.ts';
 import type { Feature } from './feature.ts';
-import { mapFeature } from './topology-feature.ts';
+import { topologyFeature } from './topology-feature.ts';
 import { argsOf } from './replies.ts';
 import { hubMark } from './shards/hub-mark.ts';
 import { zonesFeature } from './zones/zones-feature.ts';
@@ -26,7 +26,7 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
 /** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
 export const joinedFeatures: readonly Feature[] = [
   hubMark,
-  mapFeature as Feature,
+  topologyFeature as Feature,
   zonesFeature as Feature,
   issuedKeysFeature as Feature,
 ];

@@ -9,25 +9,25 @@ import {
   AUTHOR_PART,
   TOPOLOGY_CHANGES,
   firstPage,
-  MAP,
-  type MapPage,
-  type MapPart,
-  mapPart,
-  mapSince,
-  type MapWrite,
-  writeMap,
+  TOPOLOGY_FEATURE,
+  type TopologyPage,
+  type TopologyPart,
+  topologyPart,
+  topologySince,
+  type TopologyWrite,
+  writeTopology,
   SALTS_PART,
 } from '../wire/topology/topology-calls.ts';
 import { command, type Feature, query } from './feature.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import { isRevised } from './revision.ts';
 
-interface StoredPart extends MapPart {
+interface StoredPart extends TopologyPart {
   /** The revision that wrote the part. */
   readonly revision: number;
 }
 
-interface MapState {
+interface TopologyState {
   revision: number;
   /** Removed parts stay, so that a node which returns after a month learns of them. */
   readonly parts: Map<string, StoredPart>;
@@ -41,13 +41,13 @@ interface MapState {
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-export const mapFeature: Feature<MapState> = {
-  name: MAP,
+export const topologyFeature: Feature<TopologyState> = {
+  name: TOPOLOGY_FEATURE,
   promise: 'linearizable',
   version: 1,
   needs: [],
   commands: {
-    write: command('service', writeMap, (state: MapState, write, { here, nowMs }) => {
+    write: command('service', writeTopology, (state: TopologyState, write, { here, nowMs }) => {
       if (write.from !== state.revision || write.to <= write.from) return rejected('outdated');
       if (isRevised(here)) state.noted.push(factOf(state, write, nowMs));
       applyWrite(state, write);
@@ -55,7 +55,9 @@ export const mapFeature: Feature<MapState> = {
     }),
   },
   queries: {
-    since: query('service', mapSince, (state: MapState, { revision, after }) => done(pageOf(state, revision, after))),
+    since: query('service', topologySince, (state: TopologyState, { revision, after }) =>
+      done(pageOf(state, revision, after)),
+    ),
   },
   create: () => ({ revision: 0, wholeAt: 0, parts: new Map(), staged: new Map(), noted: [] }),
   facts: ({ noted }) => noted.splice(0),
@@ -66,11 +68,11 @@ export const mapFeature: Feature<MapState> = {
     count.encode(writer, wholeAt);
     for (const all of [parts, staged]) {
       count.encode(writer, all.size);
-      for (const part of all.values()) mapPart.encode(writer.varint(part.revision), part);
+      for (const part of all.values()) topologyPart.encode(writer.varint(part.revision), part);
     }
   },
   *load(reader) {
-    const readPart = (): StoredPart => ({ revision: reader.varint(), ...mapPart.decode(reader) });
+    const readPart = (): StoredPart => ({ revision: reader.varint(), ...topologyPart.decode(reader) });
     const readParts = (): StoredPart[] => Array.from({ length: count.decode(reader) }, readPart);
     const [revision, wholeAt] = [count.decode(reader), count.decode(reader)];
     const parts = new Map(readParts().map((part) => [part.key, part]));
@@ -79,7 +81,7 @@ export const mapFeature: Feature<MapState> = {
 };
 
 /** Lists each part as `[key, before, after]`. */
-function factOf(state: MapState, { to, isWhole, parts }: MapWrite, atMs: number): Fact {
+function factOf(state: TopologyState, { to, isWhole, parts }: TopologyWrite, atMs: number): Fact {
   const author = parts.find(({ key }) => key === AUTHOR_PART)?.json ?? '';
   const changed = parts
     .filter(({ key }) => key !== AUTHOR_PART)
@@ -95,7 +97,7 @@ function stagedKey({ revision, key }: StoredPart): string {
   return `${revision} ${key}`;
 }
 
-function applyWrite(state: MapState, { to: revision, isWhole, isLast, parts }: MapWrite): void {
+function applyWrite(state: TopologyState, { to: revision, isWhole, isLast, parts }: TopologyWrite): void {
   const written = parts.map((part) => ({ ...part, revision }));
   if (!isLast) {
     for (const part of written) state.staged.set(stagedKey(part), part);
@@ -111,7 +113,7 @@ function applyWrite(state: MapState, { to: revision, isWhole, isLast, parts }: M
   state.revision = revision;
 }
 
-function pageOf({ revision: latest, wholeAt, parts }: MapState, known: number, after: string): MapPage {
+function pageOf({ revision: latest, wholeAt, parts }: TopologyState, known: number, after: string): TopologyPage {
   if (known >= latest) return { latest, parts: [], isWhole: false, isLast: true };
   const changed = [...parts.values()]
     .filter(({ key, revision }) => revision > known && key > after)

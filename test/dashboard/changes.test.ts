@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { Changes, type Entered, type Proposal, type WishQuestion } from '../../src/dashboard/changes.ts';
-import { parseWish } from '../../src/services/changes/changes.ts';
-import type { WishAnswer } from '../../src/wire/topology/change-answer.ts';
+import { Changes, type Entered, type Proposal, type ChangeQuestion } from '../../src/dashboard/changes.ts';
+import { parseChange } from '../../src/services/changes/changes.ts';
+import type { ChangeAnswer } from '../../src/wire/topology/change-answer.ts';
 
-const WISHED: WishAnswer = { kind: 'wished', isChanged: true, revision: 4 };
-const progress = (...awaited: string[]): WishAnswer => ({ kind: 'wish-progress', awaited, problems: [] });
+const WISHED: ChangeAnswer = { kind: 'wished', isChanged: true, revision: 4 };
+const progress = (...awaited: string[]): ChangeAnswer => ({ kind: 'wish-progress', awaited, problems: [] });
 
 /** The supervisor gives these answers in turn. */
-function open(proposal: Proposal, ...answers: readonly (WishAnswer | undefined)[]) {
-  const asked: WishQuestion[] = [];
+function open(proposal: Proposal, ...answers: readonly (ChangeAnswer | undefined)[]) {
+  const asked: ChangeQuestion[] = [];
   const shown: string[] = [];
   const changes: Changes = new Changes({
     ask: async (question) => answers[asked.push(question) - 1],
@@ -33,7 +33,7 @@ test('each form sends a wish that supervisors understand, and only once it is co
     const { changes, asked } = open(proposal, WISHED, progress());
     assert.equal(asked.length, 0);
     await changes.send(entered);
-    assert.partialDeepStrictEqual(parseWish(asked[0]?.wish), meant);
+    assert.partialDeepStrictEqual(parseChange(asked[0]?.wish), meant);
   }
 });
 

@@ -38,7 +38,7 @@ class Watched {
 
   get page(): MapPage {
     const offer = (frame: unknown): void => this.model.heard(JSON.parse(String(frame)), this.nowMs);
-    return { mapWish: this.model.wish, hasRoom: true, offer };
+    return { sceneRequest: this.model.wish, hasRoom: true, offer };
   }
 
   lay(id: number, grid: TileGrid): void {
@@ -160,7 +160,7 @@ test('a scene says how many things its limit has left out', async () => {
 test('the supervisor asks only for pages that show a map and keep up, and once for equal wishes', async () => {
   const world = new Watched();
   await world.feed.feed([
-    { ...world.page, mapWish: undefined },
+    { ...world.page, sceneRequest: undefined },
     { ...world.page, hasRoom: false },
   ]);
   assert.equal(world.questions.length, 0);

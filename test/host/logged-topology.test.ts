@@ -7,7 +7,7 @@ import test from 'node:test';
 
 import { nodeId } from '../../src/base/id.ts';
 import { PlayersPorts } from '../../src/host/growth/players-ports.ts';
-import { editedOffline, hereAtStart, namedHere, withKeptMaps } from '../../src/host/logged-topology.ts';
+import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from '../../src/host/logged-topology.ts';
 import { renderScreen } from '../../src/host/status/screen.ts';
 import { type NodeFacts, viewOf } from '../../src/host/status/view.ts';
 import { movedBy } from '../../src/host/topology-file.ts';
@@ -47,7 +47,7 @@ test("a start takes the map that a node has kept, and finds a drained node's fol
   writeFileSync(join(folder, 'global-1', 'map.json'), JSON.stringify(GROWN));
   writeFileSync(join(folder, 'west', 'map.json'), 'damaged');
   writeFileSync(join(folder, 'west', 'node.json'), JSON.stringify({ node: 4 }));
-  const world = withKeptMaps({ folder, basePort: 7_400, topology: FOUNDED, here: ONLY });
+  const world = withKeptTopologies({ folder, basePort: 7_400, topology: FOUNDED, here: ONLY });
   assert.deepEqual([world.topology.revision, world.here], [9, ['global-1', 'gate']]);
   assert.deepEqual(leftInPlace(world), [{ id: 4, name: 'west' }]);
 });

@@ -7,8 +7,8 @@ import { ByteWriter } from '../../src/base/bytes.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { seal } from '../../src/services/gateway/token.ts';
 import { withoutDrained } from '../../src/services/changes/drained-nodes.ts';
-import type { WishFacts } from '../../src/services/changes/change-kind.ts';
-import { withWish } from '../../src/services/changes/changes.ts';
+import type { ChangeFacts } from '../../src/services/changes/change-kind.ts';
+import { withChange } from '../../src/services/changes/changes.ts';
 import { makeCallerKey, ProvenKeys, readCallerKey } from '../../src/services/outside/caller-key.ts';
 import { claimOfKey, issueKey, readKey } from '../../src/services/outside/service-key.ts';
 import { KnownTopology } from '../../src/services/topology/lineage.ts';
@@ -29,9 +29,9 @@ const world: Topology = { ...seed, nodes: [...seed.nodes, ...added], highest: { 
 /** A key from before 0.3.0. */
 const secrets = openSecrets(new Uint8Array(32).fill(1));
 
-function drained(now: Topology, name: string, facts: Partial<WishFacts> = {}): Topology {
+function drained(now: Topology, name: string, facts: Partial<ChangeFacts> = {}): Topology {
   const all = { running: [], isRevised: true, renewal: { salt: 'late', isKeyShared: false }, ...facts };
-  const next = withWish(now, { kind: 'drain-nodes', nodes: [name] }, all);
+  const next = withChange(now, { kind: 'drain-nodes', nodes: [name] }, all);
   assert.ok(typeof next !== 'string', String(next));
   const nodes = next.nodes.map(({ handsOver: _, ...node }) => node);
   return withoutDrained(

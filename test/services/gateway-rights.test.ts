@@ -8,8 +8,8 @@ import { nodeId } from '../../src/base/id.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { forbiddenIn } from '../../src/services/gateway-rights.ts';
 import { drainWarnings, withoutDrained } from '../../src/services/changes/drained-nodes.ts';
-import type { WishFacts } from '../../src/services/changes/change-kind.ts';
-import { type MapWish, withWish } from '../../src/services/changes/changes.ts';
+import type { ChangeFacts } from '../../src/services/changes/change-kind.ts';
+import { type TopologyChange, withChange } from '../../src/services/changes/changes.ts';
 import type { NodeSetting } from '../../src/services/node-role.ts';
 import { isRevoked } from '../../src/services/topology/revocations.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -68,10 +68,10 @@ test("a gateway may make the services' commands that its sources name, and no co
 });
 
 test("an operator's drain and a move to another machine revoke a certificate, but not during an upgrade", () => {
-  const revokes = (...steps: readonly (readonly [MapWish, Partial<WishFacts>?])[]): boolean => {
+  const revokes = (...steps: readonly (readonly [TopologyChange, Partial<ChangeFacts>?])[]): boolean => {
     let now = topology;
     for (const [wish, facts] of steps) {
-      const next = withWish(now, wish, { running: [], isRevised: true, ...facts });
+      const next = withChange(now, wish, { running: [], isRevised: true, ...facts });
       assert.ok(typeof next !== 'string', String(next));
       now = withoutDrained(next, [GATE], 'salt');
     }
@@ -90,7 +90,7 @@ test('a drain says what it leaves to the operator, and keeps a running node with
   const apart = { ...topology, nodes: nodes.map((node) => ({ ...node, host: node.name })) };
   const said = (name: string, isRevised: boolean, dead = ''): string => {
     const running = nodes.map((node) => node.name).filter((each) => each !== dead);
-    const next = withWish(apart, { kind: 'drain-nodes', nodes: [name] }, { running, isRevised });
+    const next = withChange(apart, { kind: 'drain-nodes', nodes: [name] }, { running, isRevised });
     return typeof next === 'string' ? next : drainWarnings(next, [name], true).join(' ');
   };
   assert.match(said('gate-10', true), /ends no tokens or keys. The world.key of gate-10 .*replace-key/);

@@ -1,7 +1,16 @@
 // A program that brings its own ports has all that a node wants of it from the package.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Checkpoints, Incarnations, Journal, type NodeDoors, nodeId, seedTopology, startWorldNode, stockFeatures } from '../../src/index.ts';
+import {
+  Checkpoints,
+  Incarnations,
+  Journal,
+  type NodePorts,
+  nodeId,
+  seedTopology,
+  startWorldNode,
+  stockFeatures,
+} from '../../src/index.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';
 import { memoryLogger, plainSecrets } from '../support/tiny-world.ts';
@@ -14,7 +23,7 @@ test('a node runs on ports of its own, with what the package exports', async () 
   let known: unknown;
   const store = { found: () => known, keep: (next: unknown) => void (known = next) };
   const never = (): never => assert.fail('a global node has no copy of a region');
-  const doors: NodeDoors = {
+  const doors: NodePorts = {
     clock,
     entropy,
     logger: memoryLogger(),

@@ -5,7 +5,7 @@ import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
 import { encodeUpdate } from '../../src/wire/space/motion.ts';
 import type { SeenThing } from '../../src/wire/space/things.ts';
 import { EdgeWorld, GATEWAY, northOfEdge } from './edge-world.ts';
-import type { MapWish } from '../../src/services/changes/changes.ts';
+import type { TopologyChange } from '../../src/services/changes/changes.ts';
 import type { TestLink } from './tiny-world.ts';
 import { thingsShownTo } from './world-walker.ts';
 
@@ -37,7 +37,7 @@ export class EdgeTown extends EdgeWorld {
     });
   }
 
-  async carryOut(wish: MapWish): Promise<void> {
+  async carryOut(wish: TopologyChange): Promise<void> {
     assert.equal(await this.wish(wish), 'done');
     await this.finished();
   }

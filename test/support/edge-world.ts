@@ -3,7 +3,7 @@ import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { tileAt } from '../../src/base/zone-tiles.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { unfinishedChanges } from '../../src/services/changes/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../src/services/changes/changes.ts';
+import { type TopologyChange, withChange } from '../../src/services/changes/changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
@@ -27,14 +27,14 @@ export function northOfEdge(metres: number): Place {
 
 export const ZONE = 'eu-105';
 /** Takes only the tile north of the edge. */
-export const SPLIT: Extract<MapWish, { kind: 'split-zone' }> = {
+export const SPLIT: Extract<TopologyChange, { kind: 'split-zone' }> = {
   kind: 'split-zone',
   from: 'eu',
   on: null,
   around: { ...northOfEdge(300), metres: 100 },
   nonce: 1,
 };
-export const MERGE: MapWish = { kind: 'merge-zone', zone: ZONE };
+export const MERGE: TopologyChange = { kind: 'merge-zone', zone: ZONE };
 
 export class EdgeWorld {
   readonly world: ChangingWorld;
@@ -58,16 +58,16 @@ export class EdgeWorld {
   }
 
   /** Resolves with the refusal, or with `done`. The caller lets the time pass. */
-  async send(wish: MapWish): Promise<string> {
+  async send(wish: TopologyChange): Promise<string> {
     const { world } = this;
     const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features } };
-    const found = await world.node(GATEWAY).changeMap((now) => withWish(now, wish, facts));
+    const found = await world.node(GATEWAY).changeMap((now) => withChange(now, wish, facts));
     return found.kind === 'refused' ? found.sentence : found.kind;
   }
 
   /** Like `send`, and lets the time pass until the map has answered. */
-  async wish(wish: MapWish): Promise<string> {
+  async wish(wish: TopologyChange): Promise<string> {
     const { world } = this;
     let result: string | undefined;
     void this.send(wish).then((found) => (result = found));

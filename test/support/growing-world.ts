@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import type { NodeId } from '../../src/base/id.ts';
 import { nodeId } from '../../src/base/id.ts';
-import type { MapEdit } from '../../src/services/changes/topology-log.ts';
+import type { TopologyEdit } from '../../src/services/changes/topology-log.ts';
 import { nextNodeId } from '../../src/services/topology/growth.ts';
 import type { NodePlan, Topology } from '../../src/services/topology/topology.ts';
 import { REGION, type SeedWorld } from './seed-world.ts';
@@ -19,7 +19,7 @@ export async function liveUntil({ clock }: SeedWorld, what: string, holds: () =>
   }
 }
 
-export async function changeMap(world: SeedWorld, edit: MapEdit, at: NodeId = REGION): Promise<Topology> {
+export async function changeMap(world: SeedWorld, edit: TopologyEdit, at: NodeId = REGION): Promise<Topology> {
   const results: unknown[] = [];
   void world
     .node(at)

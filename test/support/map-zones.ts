@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { unfinishedChanges } from '../../src/services/changes/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../src/services/changes/changes.ts';
+import { type TopologyChange, withChange } from '../../src/services/changes/changes.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import type { Place } from '../../src/wire/calls/calls.ts';
 import { MAP_PUSH, type MapNews } from '../../src/wire/space/map-calls.ts';
@@ -162,14 +162,14 @@ export class MapZones {
   }
 
   /** Resolves with the refusal, or with `done`. */
-  async wish(wish: MapWish): Promise<string> {
+  async wish(wish: TopologyChange): Promise<string> {
     const { world } = this;
     const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features, digest: '' } };
     let result: string | undefined;
     const gateway = world.node(GATEWAY);
     void gateway
-      .changeMap((now) => withWish(now, wish, facts))
+      .changeMap((now) => withChange(now, wish, facts))
       .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
     await this.until(
       'the map has answered',

@@ -7,7 +7,7 @@ import type { CopyStorage } from '../../src/runtime/copy-journal.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { isOfStore } from '../../src/services/calls/group-calls.ts';
 import type { IncarnationStore } from '../../src/services/topology/incarnations.ts';
-import type { NodeDoors } from '../../src/services/node-role.ts';
+import type { NodePorts } from '../../src/services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
@@ -49,7 +49,7 @@ export class SeedWorld {
   readonly heapPercents: Map<NodeId, number> = new Map();
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
-  readonly #doorsOf: ((id: NodeId) => Partial<NodeDoors>) | undefined;
+  readonly #doorsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
   #seed = 0;
   /** Only a world whose own features need the store pays for its gossip. */
   readonly #hasStore: boolean;
@@ -59,7 +59,7 @@ export class SeedWorld {
     tuned: Partial<Topology> = {},
     own: readonly Feature[] = [],
     studio?: StudioCode,
-    doorsOf?: (id: NodeId) => Partial<NodeDoors>,
+    doorsOf?: (id: NodeId) => Partial<NodePorts>,
   ) {
     this.#doorsOf = doorsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import type { MapEdit } from '../../src/services/changes/topology-log.ts';
+import type { TopologyEdit } from '../../src/services/changes/topology-log.ts';
 import { holdersOf } from '../../src/services/topology/growth.ts';
 import type { GroupPlan, Topology } from '../../src/services/topology/topology.ts';
 import { FIRST_GOLD } from '../../src/system/holdings.ts';
@@ -33,7 +33,7 @@ export class TradingWorld extends ChangingWorld {
     return this.node(REGION).topology();
   }
 
-  override async change(edit: MapEdit): Promise<void> {
+  override async change(edit: TopologyEdit): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const result = await this.resolved(this.node(REGION).changeMap(edit));
       assert.notEqual(result.kind, 'refused', JSON.stringify(result));

@@ -5,21 +5,27 @@ import test from 'node:test';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
-import { MAP, mapSince, type MapWrite, writeMap } from '../../src/wire/topology/topology-calls.ts';
+import {
+  TOPOLOGY_FEATURE,
+  topologySince,
+  type TopologyWrite,
+  writeTopology,
+} from '../../src/wire/topology/topology-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { createGroupMachine } from '../../src/world/group-machine.ts';
-import { mapFeature } from '../../src/world/topology-feature.ts';
+import { topologyFeature } from '../../src/world/topology-feature.ts';
 
-const SINCE = { name: `${MAP}.since`, shape: mapSince };
+const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 
 test("two nodes that write their maps back at once don't mix or lose pages, also across a restore", () => {
-  const open = () => createGroupMachine([mapFeature as Feature], surroundingsOf(seedTopology({ world: 'seed' }), 4));
-  const pageOf = (to: number, key: string, isLast: boolean): MapWrite => {
+  const open = () =>
+    createGroupMachine([topologyFeature as Feature], surroundingsOf(seedTopology({ world: 'seed' }), 4));
+  const pageOf = (to: number, key: string, isLast: boolean): TopologyWrite => {
     return { from: 0, to, isWhole: true, isLast, parts: [{ key, json: String(to) }] };
   };
   let machine = open();
   [pageOf(7, 'a', false), pageOf(6, 'b', false), pageOf(7, 'c', true)].forEach((write, at) => {
-    const command = serviceCommand({ name: `${MAP}.write`, shape: writeMap }, write);
+    const command = serviceCommand({ name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology }, write);
     machine.apply({ index: at + 1, timeMs: 1, command });
     const saved = machine.snapshot();
     machine = open();

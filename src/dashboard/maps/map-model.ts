@@ -3,7 +3,7 @@
 // `map-stage.ts` owns one and draws it. The stream sends `wish` after each change. It's pure: time comes in.
 import type { Point, TileGrid } from '../../base/tile-grid.ts';
 import { type FetchedGrid, KeptTiles } from '../../client/kept-tiles.ts';
-import type { Figure, MapList, MapScene, MapWish, SceneMap, SeenRow } from '../../wire/page/map-views.ts';
+import type { Figure, MapList, MapScene, SceneRequest, SceneMap, SeenRow } from '../../wire/page/map-views.ts';
 
 /** Scenes come this often, so a figure takes as long to glide to its new position. */
 const GLIDE_MS = 250;
@@ -20,7 +20,7 @@ export interface Mark extends Point {
   readonly isDoor: boolean;
 }
 
-type Choice = Omit<MapWish, 'tilesFrom'>;
+type Choice = Omit<SceneRequest, 'tilesFrom'>;
 
 const START: Choice = { map: null, player: 0, thing: null };
 
@@ -37,7 +37,7 @@ export class MapModel {
   /** Where the figures were drawn when the last scene came. */
   #starts = new Map<string, Point>();
 
-  get wish(): MapWish {
+  get wish(): SceneRequest {
     const isChosenShown = this.#choice.map === null || this.#choice.map === this.#map?.id;
     return { ...this.#choice, tilesFrom: isChosenShown && this.#grid !== undefined ? this.#grid.next : 0 };
   }
@@ -126,7 +126,7 @@ export class MapModel {
     ];
   }
 
-  #show(map: SceneMap, wish: MapWish, nowMs: number): void {
+  #show(map: SceneMap, wish: SceneRequest, nowMs: number): void {
     const drawn = map.id === this.#map?.id ? this.marks(nowMs) : [];
     this.#starts = new Map(drawn.map((mark) => [nameOf(mark), mark]));
     this.#grid = this.#kept.of(map);

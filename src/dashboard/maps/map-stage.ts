@@ -2,7 +2,7 @@
 //
 // `main.tsx` shows it in place of the globe. It draws only while something moves, and does nothing while it's hidden.
 import type { Point } from '../../base/tile-grid.ts';
-import type { MapList, MapScene, MapWish } from '../../wire/page/map-views.ts';
+import type { MapList, MapScene, SceneRequest } from '../../wire/page/map-views.ts';
 import { isWay } from '../gait.ts';
 import { distance, Gestures, type ViewMove } from '../gestures.ts';
 import { partOf } from '../part-of.ts';
@@ -21,7 +21,7 @@ const TABLE_HUES = ['region-4', 'region-2', 'region-5', 'region-6', 'region-7', 
 
 export interface MapStageListener {
   /** Gets `undefined` while the stage is hidden. */
-  wishes(wish: MapWish | undefined): void;
+  wishes(wish: SceneRequest | undefined): void;
   /** Something that the panels show has changed. */
   changed(): void;
   nameOf(player: number): string;

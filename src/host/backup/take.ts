@@ -22,7 +22,7 @@ import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
 import { printResult } from '../lines.ts';
-import { editedOffline, withKeptMaps } from '../logged-topology.ts';
+import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
@@ -74,12 +74,12 @@ export async function takeBackup(wish: BackupWish, doors: CommandPorts): Promise
   }
 }
 
-interface StoppableDoors extends CommandPorts {
+interface StoppablePorts extends CommandPorts {
   /** Aborted by Ctrl-C. */
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson }: BackupWish, doors: StoppableDoors): Promise<void> {
+async function writeBackup({ folder, into, isJson }: BackupWish, doors: StoppablePorts): Promise<void> {
   const { clock, terminal } = doors;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
@@ -132,7 +132,7 @@ function removeUnfinished(draft: string): void {
 }
 
 /** Copies of regions follow their primaries: one that is left out must not be the only one that knows its region's end. */
-async function calm({ view }: Parts, { clock, stopped }: StoppableDoors): Promise<void> {
+async function calm({ view }: Parts, { clock, stopped }: StoppablePorts): Promise<void> {
   let hindrance: string | undefined;
   await pauseUntil(clock, CALM_MS_MAX, async () => {
     hindrance = hindranceIn(await view());
@@ -204,7 +204,7 @@ async function fetchAll(
   parts: Parts,
   { cuts }: Moment,
   draft: string,
-  { clock, stopped }: StoppableDoors,
+  { clock, stopped }: StoppablePorts,
 ): Promise<readonly SummedFile[]> {
   const fetched = new Map<string, SummedFile>();
   const read = async (file: FetchedFile, from: number): Promise<Uint8Array> => {
@@ -241,7 +241,7 @@ async function describe(
   { nodes }: Moment,
   draft: string,
 ): Promise<readonly SummedFile[]> {
-  const { topology: latest } = withKeptMaps({ folder: draft, topology: world.topology });
+  const { topology: latest } = withKeptTopologies({ folder: draft, topology: world.topology });
   const [change] = isRunning ? unfinishedChanges(latest) : [];
   if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
     throw new StartError(

@@ -37,7 +37,7 @@ import type { Part } from '../../world/parts.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
 import { changeOf } from '../../services/changes/unfinished-changes.ts';
-import { withKeptMaps } from '../logged-topology.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
 import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
@@ -317,7 +317,7 @@ function worldIn(folder: string): World {
   if (world === undefined) {
     throw new StartError(`There is no world in ${folder}: name its folder with --data.`);
   }
-  return withKeptMaps(world);
+  return withKeptTopologies(world);
 }
 
 function regionIn({ topology }: Pick<World, 'topology'>, name: string): RegionPlan {

@@ -4,12 +4,12 @@
 // another supervisor.
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
-import type { MapWish } from '../../services/changes/changes.ts';
+import type { TopologyChange } from '../../services/changes/changes.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { waitFor } from '../waits.ts';
-import type { WishAnswer, WishQuestion } from './change-desk.ts';
+import type { ChangeAnswer, ChangeQuestion } from './change-desk.ts';
 
 const AGAIN_MS = 500;
 /** An election or the restart of a supervisor takes a fraction of this. */
@@ -19,17 +19,17 @@ const STALLED_MS = 5_000;
 const PROBLEMS_SHOWN_MAX = 5;
 const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
 
-export interface WishOptions extends AskOptions {
+export interface ChangeOptions extends AskOptions {
   /** How long to wait for the end of the change. 0 returns as soon as the map has the wish. */
   readonly waitMs: number;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
   /** The sentence for a finished change. */
-  readonly finished: string | ((report: Pick<WishReport, 'isChanged' | 'zone'>) => string);
+  readonly finished: string | ((report: Pick<ChangeReport, 'isChanged' | 'zone'>) => string);
 }
 
 /** What `--json` prints. */
-export interface WishReport {
+export interface ChangeReport {
   /** `unknown`: no answer came, so the map may have the wish or not. */
   readonly state: 'finished' | 'unfinished' | 'refused' | 'unknown';
   /** False if the map had the wish already. */
@@ -45,18 +45,18 @@ export interface WishReport {
   readonly text: string;
 }
 
-type Heard = WishAnswer | { readonly kind: 'no-world' };
+type Heard = ChangeAnswer | { readonly kind: 'no-world' };
 
 /** Returns the exit code. */
-export async function runWish(wish: MapWish, options: WishOptions, ports: CommandPorts): Promise<number> {
+export async function runChange(wish: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
   const { folder, isJson, waitMs } = options;
-  const end = (report: WishReport, code: number): number => {
+  const end = (report: ChangeReport, code: number): number => {
     if (isJson || code === 0) printResult(ports.terminal, isJson, report, [report.text]);
     if (code !== 0) ports.terminal.note(`${report.text}\n`);
     for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
     return code;
   };
-  const answer = await sendWish(wish, options, ports);
+  const answer = await sendChange(wish, options, ports);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
   if (answer.kind === 'refused') {
@@ -90,7 +90,11 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
   return newest?.players === 0 ? newest.shard : `${hub?.shard ?? 'economy'}-${Math.max(1, shards.length) + 1}`;
 }
 
-async function sendWish(wish: MapWish, { folder, keepsKeys }: WishOptions, { clock }: CommandPorts): Promise<Heard> {
+async function sendChange(
+  wish: TopologyChange,
+  { folder, keepsKeys }: ChangeOptions,
+  { clock }: CommandPorts,
+): Promise<Heard> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {
@@ -103,10 +107,10 @@ async function sendWish(wish: MapWish, { folder, keepsKeys }: WishOptions, { clo
 }
 
 async function follow(
-  question: WishQuestion,
-  { folder, waitMs, finished, isChanged }: WishOptions & Pick<WishReport, 'isChanged'>,
+  question: ChangeQuestion,
+  { folder, waitMs, finished, isChanged }: ChangeOptions & Pick<ChangeReport, 'isChanged'>,
   { clock, terminal }: CommandPorts,
-): Promise<Pick<WishReport, 'state' | 'zone' | 'awaited' | 'text'>> {
+): Promise<Pick<ChangeReport, 'state' | 'zone' | 'awaited' | 'text'>> {
   const untilMs = clock.monotonicMs() + waitMs;
   let shown: readonly string[] = [];
   let awaited: readonly string[] = [];
@@ -136,10 +140,10 @@ async function follow(
   }
 }
 
-async function askAnySupervisor(folder: string, question: WishQuestion): Promise<Heard> {
+async function askAnySupervisor(folder: string, question: ChangeQuestion): Promise<Heard> {
   const near = await askControl(folder, question);
   const reply = near.kind === 'answered' ? near : await askRemoteSupervisor(folder, question);
-  if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as WishAnswer;
+  if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as ChangeAnswer;
   if (reply.kind === 'no-part' && near.kind === 'nobody') return { kind: 'no-world' };
   const tried = reply.kind === 'nobody' ? ` Tried: ${reply.tried.join(', ')}.` : '';
   return { kind: 'later', sentence: `No supervisor answers.${tried}` };

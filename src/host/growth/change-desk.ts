@@ -5,14 +5,14 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
 import { isOfRules } from '../../services/open-rules.ts';
-import type { WishFacts } from '../../services/changes/change-kind.ts';
-import { awaitedBy, type MapWish, parseWish } from '../../services/changes/changes.ts';
-import type { MapResult } from '../../services/changes/topology-log.ts';
+import type { ChangeFacts } from '../../services/changes/change-kind.ts';
+import { awaitedBy, type TopologyChange, parseChange } from '../../services/changes/changes.ts';
+import type { EditResult } from '../../services/changes/topology-log.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX } from '../../services/zones/returning-players.ts';
 import { zoneOfSplit } from '../../services/changes/zone-edits.ts';
 import { problemsOf } from '../../wire/status/troubles.ts';
-import type { WishAnswer } from '../../wire/topology/change-answer.ts';
+import type { ChangeAnswer } from '../../wire/topology/change-answer.ts';
 import type { ChangeableWorld } from '../repair/changeable-world.ts';
 import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
@@ -30,43 +30,49 @@ import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.t
 const NODE_MS_MAX = 8_000;
 const START_MS_MAX = 3_000;
 const FORWARD_MS_MAX = 12_000;
-const CHOOSING: readonly MapWish['kind'][] = ['split-zone', 'drain-nodes', 'spread-logs', 'add-site', 'add-shard'];
+const CHOOSING: readonly TopologyChange['kind'][] = [
+  'split-zone',
+  'drain-nodes',
+  'spread-logs',
+  'add-site',
+  'add-shard',
+];
 
 /** Says who wants a change, for the audit log. */
-interface Wisher extends Pick<WishFacts, 'mayReturn'> {
+interface Requester extends Pick<ChangeFacts, 'mayReturn'> {
   readonly by?: string | undefined;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
 }
 
-export type WishQuestion =
+export type ChangeQuestion =
   /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
-  | ({ readonly kind: 'wish'; readonly wish: MapWish; readonly isForwarded?: boolean } & Wisher)
+  | ({ readonly kind: 'wish'; readonly wish: TopologyChange; readonly isForwarded?: boolean } & Requester)
   /** `revision` is the first one that has the wish. */
-  | { readonly kind: 'wish-progress'; readonly wish: MapWish; readonly revision: number };
+  | { readonly kind: 'wish-progress'; readonly wish: TopologyChange; readonly revision: number };
 
-export type { WishAnswer };
+export type { ChangeAnswer };
 
-/** What a supervisor sends its node. The node answers with a `MapResult`. */
-export interface WishMessage extends Wisher, Pick<WishFacts, 'running' | 'renewal'> {
+/** What a supervisor sends its node. The node answers with a `EditResult`. */
+export interface ChangeMessage extends Requester, Pick<ChangeFacts, 'running' | 'renewal'> {
   readonly kind: 'wish';
-  readonly wish: MapWish;
+  readonly wish: TopologyChange;
 }
 
-export interface WishedWorld extends ChangeableWorld {
+export interface GrowingWorld extends ChangeableWorld {
   /** Resolves when this machine has saved the topology, or has a later one. */
   learn(topology: Topology): Promise<unknown>;
 }
 
-export function isWishQuestion(question: unknown): question is WishQuestion {
+export function isChangeQuestion(question: unknown): question is ChangeQuestion {
   const kind = typeof question === 'object' && question !== null && 'kind' in question ? question.kind : undefined;
   return kind === 'wish' || kind === 'wish-progress';
 }
 
-export async function answerWish(world: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
-  let wish: MapWish;
+export async function answerChange(world: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
+  let wish: TopologyChange;
   try {
-    wish = parseWish(question.wish);
+    wish = parseChange(question.wish);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
@@ -79,7 +85,7 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
   const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
   const staffSalt = world.topology().salts?.staff ?? '';
-  const ask = (): Promise<MapResult | undefined> => askOwnNode(world, wish, view, question);
+  const ask = (): Promise<EditResult | undefined> => askOwnNode(world, wish, view, question);
   const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
@@ -96,11 +102,11 @@ export async function answerWish(world: WishedWorld, question: WishQuestion): Pr
 
 /** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs but gateways. */
 export async function askOwnNode(
-  world: WishedWorld,
-  wish: MapWish,
+  world: GrowingWorld,
+  wish: TopologyChange,
   view: WorldView,
-  { by, mayReturn, keepsKeys }: Wisher = {},
-): Promise<MapResult | undefined> {
+  { by, mayReturn, keepsKeys }: Requester = {},
+): Promise<EditResult | undefined> {
   const facts = factsOf(view);
   const [node] = world
     .topology()
@@ -110,15 +116,15 @@ export async function askOwnNode(
   if (node === undefined) return undefined;
   const limit = waitFor(world.clock, NODE_MS_MAX);
   const renewal = wish.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
-  const message: WishMessage = { kind: 'wish', wish, by, mayReturn, renewal, ...facts };
-  const result = (await Promise.race([node.ask(message), limit.over])) as MapResult | undefined;
+  const message: ChangeMessage = { kind: 'wish', wish, by, mayReturn, renewal, ...facts };
+  const result = (await Promise.race([node.ask(message), limit.over])) as EditResult | undefined;
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
   return result ?? { kind: 'unavailable' };
 }
 
 /** A world on one machine has one folder, which no drain takes away. */
-function renewalIn({ machines, home }: WishedWorld): WishFacts['renewal'] {
+function renewalIn({ machines, home }: GrowingWorld): ChangeFacts['renewal'] {
   if (machines === undefined || home === undefined) return undefined;
   return {
     salt: newSalt(systemEntropy),
@@ -128,19 +134,19 @@ function renewalIn({ machines, home }: WishedWorld): WishFacts['renewal'] {
 
 /** A publish checks its code against the zones in the map, so it must not begin while a split is being written. */
 async function beforeAnyPublish(
-  { inHand }: WishedWorld,
-  ask: () => Promise<MapResult | undefined>,
-): Promise<MapResult | undefined> {
+  { inHand }: GrowingWorld,
+  ask: () => Promise<EditResult | undefined>,
+): Promise<EditResult | undefined> {
   const asked = await inHand.during('a region is being split', async () => ({ result: await ask() }));
   return asked === undefined ? { kind: 'unavailable' } : asked.result;
 }
 
-function factsOf({ nodes }: WorldView): WishFacts {
+function factsOf({ nodes }: WorldView): ChangeFacts {
   return { running: nodes.filter(({ condition }) => condition === 'up').map(({ name }) => name) };
 }
 
 /** A publish or a repair has planned its steps on the present map. Gateways may come and go all the same. */
-function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: WorldView): string | undefined {
+function hindranceOf(world: GrowingWorld, wish: TopologyChange, { inHand, troubles }: WorldView): string | undefined {
   const { nodes } = world.topology();
   const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
   if (wish.kind === 'add-nodes' && wish.role === 'gateway') return undefined;
@@ -152,7 +158,7 @@ function hindranceOf(world: WishedWorld, wish: MapWish, { inHand, troubles }: Wo
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */
-function emptySplit(world: WishedWorld, wish: MapWish, { regions }: WorldView): string | undefined {
+function emptySplit(world: GrowingWorld, wish: TopologyChange, { regions }: WorldView): string | undefined {
   if (wish.kind !== 'split-zone' || wish.around !== null || (wish.map ?? null) !== null) return undefined;
   if (hasJustFailedOver(world)) return undefined;
   const topology = world.topology();
@@ -164,7 +170,7 @@ function emptySplit(world: WishedWorld, wish: MapWish, { regions }: WorldView): 
 }
 
 /** The players of the failed node may still be reconnecting. */
-function hasJustFailedOver(world: WishedWorld): boolean {
+function hasJustFailedOver(world: GrowingWorld): boolean {
   const sinceMs = world.clock.wallMs() - RETURN_MS_MAX;
   const regions = [...(world.latest?.().statuses.values() ?? [])].flatMap(({ placement }) => placement?.regions ?? []);
   return regions.some(({ appointments }) =>
@@ -173,24 +179,24 @@ function hasJustFailedOver(world: WishedWorld): boolean {
 }
 
 /** A wish that chooses among the running nodes gives those that are starting a moment. */
-function startingNode({ kind }: MapWish, view: WorldView): Hindrance | undefined {
+function startingNode({ kind }: TopologyChange, view: WorldView): Hindrance | undefined {
   const starting = view.nodes.find(({ condition, isGateway }) => isStarting(condition) && isGateway !== true);
   return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
 }
 
-async function forwarded({ machines, topology }: WishedWorld, question: WishQuestion): Promise<WishAnswer> {
+async function forwarded({ machines, topology }: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
   const reports = 'isForwarded' in question ? [] : [...trustedReports(topology(), machines?.reports)];
   const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
   const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
-  return (answer as WishAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
+  return (answer as ChangeAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
 }
 
 function progressOf(
   topology: Topology,
-  { wish, revision }: Extract<WishQuestion, { kind: 'wish-progress' }>,
+  { wish, revision }: Extract<ChangeQuestion, { kind: 'wish-progress' }>,
   view: WorldView,
   statuses: Statuses = new Map(),
-): WishAnswer {
+): ChangeAnswer {
   if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
   const awaited = awaitedBy(topology, wish, factsOf(view));
   if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };

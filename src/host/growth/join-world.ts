@@ -16,13 +16,13 @@ import type { MachineReport } from '../machines/machine-questions.ts';
 import { withNeighbours } from '../logged-topology.ts';
 import { waitFor } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
-import type { WishAnswer } from './change-desk.ts';
+import type { ChangeAnswer } from './change-desk.ts';
 import { revokedSentence } from '../../services/topology/revocations.ts';
 import { speakerOf } from '../machines/certificate-rights.ts';
 
 const AGAIN_MS = 1_000;
 const REPORT_MS_MAX = 2_000;
-const WISH_MS_MAX = 15_000;
+const CHANGE_MS_MAX = 15_000;
 
 export interface JoinOptions {
   readonly folder: string;
@@ -106,8 +106,8 @@ async function joinAt(caller: MachineCaller, machine: MachineAddress, o: Applica
   const { certified, gateway } = o;
   let { topology } = o.report;
   if (gateway !== undefined) {
-    const reply = await caller.ask(machine, { kind: 'wish', wish: gateway }, WISH_MS_MAX);
-    const answer = reply.kind === 'answered' ? (reply.answer as WishAnswer | null) : null;
+    const reply = await caller.ask(machine, { kind: 'wish', wish: gateway }, CHANGE_MS_MAX);
+    const answer = reply.kind === 'answered' ? (reply.answer as ChangeAnswer | null) : null;
     if (answer?.kind === 'refused' && answer.isUsage === true) throw new StartError(answer.sentence);
     if (answer?.kind !== 'wished') return answer !== null && 'sentence' in answer ? answer.sentence : 'No answer came.';
     const after = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);

@@ -5,11 +5,11 @@
 // 2. The saved revision never falls.
 // 3. The folder of a node that has left is renamed, and never deleted.
 import { isDrained } from '../../services/changes/unfinished-changes.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { TopologyAdopter } from '../joining/catching-up.ts';
-import { nodesHere, withKeptMaps } from '../logged-topology.ts';
+import { nodesHere, withKeptTopologies } from '../logged-topology.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Supervisor } from '../supervisor.ts';
@@ -78,12 +78,12 @@ export class LocalWorld {
     const isAhead = [...statuses].some(
       ([name, status]) => isHere(this.#world, name) && (status.revision ?? 0) > revision,
     );
-    if (isAhead) await this.learner.learn(withKeptMaps(this.#world).topology);
+    if (isAhead) await this.learner.learn(withKeptTopologies(this.#world).topology);
   }
 
   #save(given: Topology, code?: Parameters<WorldHome['publish']>[1]): void {
     const before = this.#world;
-    const topology = withLatestMap(given, before.topology);
+    const topology = withLatestRevision(given, before.topology);
     const isNewMap = topology.revision !== before.topology.revision;
     const world = { ...before, ...code, topology, here: isNewMap ? nodesHere(before, topology) : before.here };
     publishWorld(world);
@@ -95,7 +95,7 @@ export class LocalWorld {
 
   /** Nobody hears what still runs here under a retired identity. Its successor starts if its place is still here. */
   async #adoptFromOthers(topology: Topology, gone: readonly RetiredNode[]): Promise<void> {
-    if (hasMap(topology)) return this.#save(topology);
+    if (isInLog(topology)) return this.#save(topology);
     const nodeControls = gone.flatMap(({ name }) => this.#o.supervisor().nodeControl(name) ?? []);
     await Promise.all(nodeControls.map((nodeControl) => nodeControl.kill()));
     this.adoptReplaced(topology, gone);
@@ -132,7 +132,7 @@ export class LocalWorld {
 }
 
 /** A publish plans its features on one map, and may save them after a later map has arrived. */
-function withLatestMap(given: Topology, saved: Topology): Topology {
+function withLatestRevision(given: Topology, saved: Topology): Topology {
   const { revision } = saved;
   if (revision === undefined || (given.revision ?? 0) >= revision) return given;
   return { ...withHistory(saved, given), revision };

@@ -4,7 +4,7 @@
 // next start finds it there.
 import type { AddNodes } from '../../services/changes/added-nodes.ts';
 import { waitFor } from '../waits.ts';
-import { answerWish, type WishedWorld } from './change-desk.ts';
+import { answerChange, type GrowingWorld } from './change-desk.ts';
 
 /** That outlasts an election. With a last attempt, it stays within the 30 s that Kubernetes gives a pod. */
 const TRY_MS_MAX = 8_000;
@@ -12,14 +12,14 @@ const AGAIN_MS = 500;
 
 /** Returns a sentence for the supervisor's output. `isHurried` ends the attempts early. */
 export async function drainOwnGateway(
-  world: WishedWorld,
+  world: GrowingWorld,
   { nodes }: AddNodes,
   isHurried: () => boolean,
 ): Promise<string> {
   const { clock } = world;
   const untilMs = clock.monotonicMs() + TRY_MS_MAX;
   for (;;) {
-    const answer = await answerWish(world, {
+    const answer = await answerChange(world, {
       kind: 'wish',
       wish: { kind: 'drain-nodes', nodes },
       by: nodes.join(),

@@ -8,7 +8,7 @@ import type { Skip } from '../../wire/status/hangs.ts';
 import type { WorldView } from '../../wire/status/world-view.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
-import { withKeptMaps } from '../logged-topology.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
 import { toType } from '../refusals.ts';
 import { waitFor } from '../waits.ts';
 import { DEV_WORLD, findWorld, livingNodes, type World } from '../world-folder.ts';
@@ -30,7 +30,7 @@ export async function runSkip(question: SkipQuestion, options: AskOptions, ports
   const { folder, isJson } = options;
   const stopped = (await supervisorOf(folder)) === undefined ? findWorld(folder) : undefined;
   if (stopped === undefined || stopped.here !== undefined) return skipInRunning(question, options, ports);
-  const answer = await skipInStopped(question, withKeptMaps(stopped));
+  const answer = await skipInStopped(question, withKeptTopologies(stopped));
   if (answer.kind === 'refused') return refuse(answer, terminal);
   const lines = [
     ...answer.lines,

@@ -4,7 +4,7 @@
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
 import { unpackKept } from '../../adapters/node/code/kept-module.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { goneSince, isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
@@ -56,7 +56,7 @@ export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter):
     ({ topology }) => lineageOf(mine, topology).kind === 'earlier' && !isAcrossRestore(mine, topology),
   );
   if (later === undefined) return;
-  if (hasMap(later.topology)) return void (await learner.learn(later.topology));
+  if (isInLog(later.topology)) return void (await learner.learn(later.topology));
   const gone = goneSince(mine, later.topology);
   const lost = lostIn(later.topology).filter(({ id }) => mine.lost?.includes(id) !== true);
   const names = [...gone, ...lost].map(({ name }) => name).join(', ');

@@ -5,7 +5,7 @@
 // that the others know. At the first start, or after a full stop, no machine answers. This machine then uses its own
 // data, and later machines compare theirs with it.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -56,7 +56,7 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
       );
     }
     if (known !== undefined) refuseAcrossRestore(known, report.topology, host);
-    if (known !== undefined && !hasMap(known.topology) && !hasMap(report.topology)) {
+    if (known !== undefined && !isInLog(known.topology) && !isInLog(report.topology)) {
       refuseFewerShards(known.topology, [report]);
       const topology = withShardsOf(known.topology, report.topology);
       if (topology !== known.topology) known = { ...known, topology };
@@ -64,8 +64,10 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
     known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
   }
   // A map says by itself which nodes run here.
-  const isMapped = known !== undefined && hasMap(known.topology);
-  const moved = here.find((name) => !isMapped && found !== undefined && hostOf(found, name) !== hostOf(known, name));
+  const isKnownFromLog = known !== undefined && isInLog(known.topology);
+  const moved = here.find(
+    (name) => !isKnownFromLog && found !== undefined && hostOf(found, name) !== hostOf(known, name),
+  );
   if (moved === undefined)
     return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
   throw new StartError(
@@ -104,7 +106,7 @@ export function withFormerCode(known: KnownWorld, wanted: Pick<SharedWorld, 'own
  * with different shards would route players' gold differently.
  */
 export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
-  if (hasMap(topology)) return;
+  if (isInLog(topology)) return;
   const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);
   const count = countOf(topology);
   const fewer = others.find((other) => countOf(other.topology) < count);

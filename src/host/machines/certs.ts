@@ -35,7 +35,7 @@ import {
   writeWorldKey,
 } from '../../adapters/node/keys/world-key.ts';
 import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { addressFaults } from '../../services/topology/topology-rules.ts';
 import { type NodePlan, parseTopology, type Topology } from '../../services/topology/topology.ts';
@@ -148,7 +148,7 @@ async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, te
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
   if (lineageOf(given, known).kind !== 'earlier') return { ...given, ...(known.revoked && { revoked: known.revoked }) };
   // The file only founds a world with a map, so nobody needs to update it.
-  if (hasMap(known)) return known;
+  if (isInLog(known)) return known;
   const moved = known.nodes.filter(({ host, name }) =>
     given.nodes.some((node) => node.name === name && node.host !== host),
   );

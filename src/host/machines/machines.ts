@@ -13,7 +13,7 @@ import {
 } from '../../adapters/node/http/machine-server.ts';
 import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
 import { atHost } from '../../base/host.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { commonLevel } from '../code/code-levels.ts';
@@ -301,7 +301,7 @@ export class MultiMachineSupervisor {
 /** Returns the addresses of a world's supervisors, in the order of their first nodes. Each host is one machine. */
 export function addressesOf(topology: Topology): readonly MachineAddress[] {
   const { nodes, operatorPort: port = OPERATOR_PORT, world } = topology;
-  const changing = hasMap(topology) ? { mayHaveOthers: true } : {};
+  const changing = isInLog(topology) ? { mayHaveOthers: true } : {};
   return Array.from(
     Map.groupBy(nodes, ({ host }) => host),
     ([host, plans]) => ({ host, port, world, names: plans.map(({ name }) => name), ...changing }),

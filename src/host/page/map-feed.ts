@@ -1,13 +1,13 @@
 // Fetches the views of a world's maps from their primary, and passes them to the open pages.
 //
 // `page-broadcaster.ts` calls it four times a second while a page is open. Pages that look at the same share one scene.
-import { framesOfMapViews, mapsQuery, type MapsQuestion, wishText } from '../../wire/page/map-views.ts';
+import { framesOfMapViews, mapsQuery, type MapsQuestion, sceneRequestText } from '../../wire/page/map-views.ts';
 import type { PageStream } from './page-stream.ts';
 
 /** The list comes with every so many scenes. */
 const LIST_EVERY = 4;
 
-export type MapPage = Pick<PageStream, 'mapWish' | 'hasRoom' | 'offer'>;
+export type MapPage = Pick<PageStream, 'sceneRequest' | 'hasRoom' | 'offer'>;
 
 export class MapFeed {
   readonly #ask: (path: string) => Promise<Uint8Array | undefined>;
@@ -20,9 +20,11 @@ export class MapFeed {
 
   /** Asks nothing unless a page shows maps and keeps up. Without an answer, pages keep their last picture. */
   async feed(pages: Iterable<MapPage>): Promise<void> {
-    const waiting = [...pages].flatMap((page) => (page.mapWish && page.hasRoom ? [{ page, wish: page.mapWish }] : []));
+    const waiting = [...pages].flatMap((page) =>
+      page.sceneRequest && page.hasRoom ? [{ page, wish: page.sceneRequest }] : [],
+    );
     if (waiting.length === 0) return;
-    const groups = [...Map.groupBy(waiting, ({ wish }) => wishText(wish)).values()];
+    const groups = [...Map.groupBy(waiting, ({ wish }) => sceneRequestText(wish)).values()];
     const question: MapsQuestion = {
       wantsList: this.#turn++ % LIST_EVERY === 0,
       wishes: groups.flatMap(([first]) => first?.wish ?? []),

@@ -5,7 +5,7 @@
 // Invariant: nothing is queued here, however slow the page is.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerLink } from '../../runtime/ports.ts';
-import type { MapWish } from '../../wire/page/map-views.ts';
+import type { SceneRequest } from '../../wire/page/map-views.ts';
 import type { ZoneCrowd } from '../../wire/page/share.ts';
 import {
   CROWD_DOTS_MAX,
@@ -35,7 +35,7 @@ export class PageStream {
   #crowdVersion = 0;
   #lastHappening = 0;
   #near = 0;
-  #mapWish: MapWish | undefined;
+  #sceneRequest: SceneRequest | undefined;
   #land = '';
   #isAsking = false;
 
@@ -51,8 +51,8 @@ export class PageStream {
   }
 
   /** What the page looks at, while it shows a map. */
-  get mapWish(): MapWish | undefined {
-    return this.#mapWish;
+  get sceneRequest(): SceneRequest | undefined {
+    return this.#sceneRequest;
   }
 
   /** Whether the page can take a large frame now. */
@@ -101,7 +101,7 @@ export class PageStream {
       const { seen, near, who, find, map, hidesMap } = fromPage.parse(JSON.parse(text), 'message');
       if (seen !== null) this.#seen = Math.max(this.#seen, Math.min(seen, this.#sent));
       if (near !== null) this.#near = near;
-      if (map !== null || hidesMap === true) this.#mapWish = map ?? undefined;
+      if (map !== null || hidesMap === true) this.#sceneRequest = map ?? undefined;
       if (find !== null) void this.#ask({ find });
       else if (who !== null) void this.#ask({ who });
     } catch (cause) {

@@ -20,7 +20,7 @@ export interface LoadOrder {
 }
 
 /** A node's HTTP ports. Closing them sends players elsewhere, and no client or load balancer waits at a closed port. */
-export interface NodePorts {
+export interface ListeningPorts {
   open(): Promise<void>;
   close(): Promise<void>;
 }
@@ -30,7 +30,7 @@ export interface CodeLoaderOptions {
   readonly folder: string;
   readonly clock: Clock;
   readonly node: Pick<WorldNode, 'handOver'>;
-  readonly ports: NodePorts;
+  readonly ports: ListeningPorts;
   readonly peers: Pick<OpenedPeers, 'reconnect'>;
 }
 

@@ -19,7 +19,7 @@ import { withWorkFolder } from './work-folder.ts';
 const SEND_MS_MAX = 10_000;
 const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
 
-export interface StateDoors extends CommandPorts {
+export interface StatePorts extends CommandPorts {
   /** Ends the process after Ctrl-C. */
   exit(): void;
 }
@@ -27,7 +27,7 @@ export interface StateDoors extends CommandPorts {
 /** Runs `publish` in a folder that has the world's state, and returns its exit code. A copy is removed afterwards. */
 export async function withWorldState(
   folder: string,
-  doors: StateDoors,
+  doors: StatePorts,
   publish: (folder: string) => Promise<number>,
 ): Promise<number> {
   if (!isOperatorsFolder(folder)) return publish(folder);
@@ -53,7 +53,7 @@ async function fetchState(folder: string, into: string, { clock, terminal }: Com
 /** `status` is from before the copy. By a later one, the trial would find the copy outdated. */
 async function publishIn(
   { state, folder, status }: { readonly state: string; readonly folder: string; readonly status: Answer },
-  { terminal, exit }: StateDoors,
+  { terminal, exit }: StatePorts,
   publish: (folder: string) => Promise<number>,
 ): Promise<number> {
   const inUse = `A world runs in ${state}. Stop it, and publish again.`;

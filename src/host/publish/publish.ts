@@ -125,7 +125,7 @@ function refuseWhileHanging({ topology }: World, { nodes }: WorldView): void {
   if (hang !== undefined) throw new StartError(`Nothing was published. ${hangText(topology, hang)}.`);
 }
 
-type PublishDoors = Pick<CommandPorts, 'terminal' | 'clock'>;
+type PublishPorts = Pick<CommandPorts, 'terminal' | 'clock'>;
 
 interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
   readonly world: World;
@@ -139,7 +139,7 @@ interface PlannedChange extends Pick<ChangeToTry, 'topology' | 'logs'> {
 async function runTrials(
   { world, read, view, obstacles, ...change }: PlannedChange,
   { folder, file, isDryRun, trialMs: limitMs, rehearse }: PublishOptions,
-  { terminal, clock }: PublishDoors,
+  { terminal, clock }: PublishPorts,
 ): Promise<{ readonly logs: readonly LogTrial[]; readonly rehearsed: readonly string[]; readonly rollback: Rollback }> {
   const wanted = { world, view, logs: withAllShards(change.topology, change.logs), terminal };
   const toTry = { ...change, folder, own: { file, digest: read.digest }, ends: logEnds(view) };
@@ -177,7 +177,7 @@ async function loadInSupervisor(digest: string, { folder }: AskOptions): Promise
 async function askUntilDecided(
   code: { readonly file: string; readonly digest: string; readonly over: string },
   options: AskOptions,
-  { terminal, clock }: PublishDoors,
+  { terminal, clock }: PublishPorts,
 ): ReturnType<typeof ask> {
   let endMs = clock.monotonicMs() + PUBLISH_MS_MAX;
   for (let fewestLeft = Infinity; ;) {
@@ -201,7 +201,7 @@ async function askUntilDecided(
 async function restorePrevious(
   { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
   options: AskOptions,
-  doors: PublishDoors,
+  doors: PublishPorts,
 ): Promise<readonly string[]> {
   // An interrupted command has recorded the file already. Then only the refusal shows that the removal is unfinished.
   const isRepeated = world.own?.digest === read.digest;

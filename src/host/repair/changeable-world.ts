@@ -5,8 +5,8 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Operation } from '../../services/calls/operation.ts';
-import type { MapWish } from '../../services/changes/changes.ts';
-import type { MapResult } from '../../services/changes/topology-log.ts';
+import type { TopologyChange } from '../../services/changes/changes.ts';
+import type { EditResult } from '../../services/changes/topology-log.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Machines } from '../machines/machines.ts';
@@ -48,7 +48,7 @@ export interface ChangeableWorld {
    */
   adopt(topology: Topology, retired: NodePlan): void | Promise<void>;
   /** Changes the world's map through a local node. Returns `undefined` if none runs. It's absent in a fault test. */
-  wish?(wish: MapWish, by?: string): Promise<MapResult | undefined>;
+  wish?(wish: TopologyChange, by?: string): Promise<EditResult | undefined>;
   /** The other machines. It's absent in a world on one machine, and in a fault test. */
   readonly machines?: Pick<Machines, 'askOne' | 'lacking' | 'reports' | 'notifyAll'> | undefined;
   /** Names the operation in progress on another machine, according to the latest view. */

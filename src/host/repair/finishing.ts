@@ -6,7 +6,7 @@
 // spare them.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { ageOf } from '../../services/topology/topology.ts';
 import {
   exchangesIn,
@@ -53,7 +53,7 @@ export class ReplacementDriver {
       isUp: (node) => running.includes(node),
     });
     // In a world with a map, each leader exchanges its members by itself.
-    for (const { group, next } of hasMap(topology) ? [] : exchanges)
+    for (const { group, next } of isInLog(topology) ? [] : exchanges)
       if (next !== undefined) this.#exchange(group, next);
     void this.#restartOne();
   }

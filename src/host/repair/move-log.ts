@@ -5,7 +5,7 @@
 // 1. The destination has the whole log before the topology names it. So an interruption leaves the group where it was.
 // 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
 import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operation.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
 import { absenceOf, askUntilClear } from './hindrances.ts';
@@ -27,7 +27,7 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (group === undefined) return { done: false, text: `There is no group ${name}.` };
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
-  if (hasMap(topology))
+  if (isInLog(topology))
     return { done: false, text: "A world whose nodes were changed by commands can't move its logs." };
   if (topology.engines?.log === undefined) {
     return {

@@ -6,7 +6,7 @@ import type { NodeId } from '../../base/id.ts';
 import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
-import { mapGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
+import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import {
   type StrandedGroup,
@@ -317,9 +317,9 @@ export function withLost(
   if (more.length === 0) return topology;
   const next = { ...topology, lost: [...lost, ...more], rewind: rewindByLoss(topology.rewind, nowMs) };
   const { revision } = topology;
-  const keepers = stranded.find(({ group }) => group === mapGroupOf(topology)?.name);
-  const losesMap = revision !== undefined && keepers?.silent.every(({ id }) => next.lost.includes(id)) === true;
-  return losesMap ? { ...next, revision: revision + LOST_REVISIONS } : next;
+  const keepers = stranded.find(({ group }) => group === worldGroupOf(topology)?.name);
+  const losesTopology = revision !== undefined && keepers?.silent.every(({ id }) => next.lost.includes(id)) === true;
+  return losesTopology ? { ...next, revision: revision + LOST_REVISIONS } : next;
 }
 
 function rescueHindrance(

@@ -6,7 +6,7 @@
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { hasMap } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
@@ -52,7 +52,7 @@ export async function beginReplacement(
   try {
     begun =
       (await replacementHindrance(world, name, untilMs - clock.monotonicMs())) ??
-      (await (hasMap(world.topology()) ? wishSuccessor : adoptSuccessor)(world, name, host, by));
+      (await (isInLog(world.topology()) ? requestSuccessor : adoptSuccessor)(world, name, host, by));
   } catch (cause) {
     inHand.release();
     throw cause;
@@ -93,7 +93,7 @@ function adoptSuccessor(world: ChangeableWorld, name: string, host: string | und
 }
 
 /** Writes the replacement into the world's map, from which all machines learn it. */
-async function wishSuccessor(
+async function requestSuccessor(
   world: ChangeableWorld,
   name: string,
   host: string | undefined,
@@ -119,7 +119,7 @@ async function followReplacement(world: ChangeableWorld, { id, old, reported, to
   await world.view();
   const condition = world.nodeControl(name)?.facts.condition;
   // In a world with a map, each supervisor starts its new nodes by itself.
-  if (!hasMap(topology) && (condition === 'down' || condition === 'failed')) await world.nodeControl(name)?.restart();
+  if (!isInLog(topology) && (condition === 'down' || condition === 'failed')) await world.nodeControl(name)?.restart();
   if (isAway(world, id)) {
     const { host: at } = topology.nodes.find((node) => node.id === id) ?? old;
     const how = `start it with \`bluemarble up --only ${name}\`, and it takes its place`;

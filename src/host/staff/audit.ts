@@ -30,7 +30,7 @@ import { operatedWorld } from '../machines/operators-folder.ts';
 import { findWorld, type World } from '../world-folder.ts';
 import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
-import { mapGroupOf } from '../../services/topology/sites.ts';
+import { worldGroupOf } from '../../services/topology/sites.ts';
 import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
 
 /** One entry may hold a batch of many commands. */
@@ -129,7 +129,7 @@ function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined)
   if (topology === undefined) return true;
   const group = topology.groups.find(({ name }) => name === log);
   if (group === undefined || kind === 'player' || kind === 'item') return group !== undefined;
-  return group === mapGroupOf(topology) || (kind === 'staff' && group.features.includes('accounts'));
+  return group === worldGroupOf(topology) || (kind === 'staff' && group.features.includes('accounts'));
 }
 
 /** If the request names no subject, it prints why and returns an exit code. */

@@ -26,7 +26,7 @@ import type { RelayedCall } from '../machines/relayed-questions.ts';
 import { waitFor } from '../waits.ts';
 import { KEY_FILE, type World } from '../world-folder.ts';
 import type { Salts } from '../../services/topology/salts.ts';
-import { withKeptMaps } from '../logged-topology.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
 import { type IssuedKey, NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 
 /** This is longer than an election, or the restart of a node. */
@@ -339,7 +339,7 @@ export async function postSigned(
 
 function saltsIn(folder: string): Salts | undefined {
   const world = operatedWorld(folder);
-  return world && withKeptMaps(world).topology.salts;
+  return world && withKeptTopologies(world).topology.salts;
 }
 
 function requestOf({ call, args, id, ...said }: Sent, answerMs: number): UnsignedCall {

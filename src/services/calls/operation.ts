@@ -10,7 +10,7 @@ import { serviceCommand } from '../../wire/calls/command.ts';
 import { REASON_MAX, skipUndo } from '../../wire/calls/saga-calls.ts';
 import { type Infer, integer, list, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { MOVED_AT_ONCE, movePlayers } from '../../wire/economy/shard-calls.ts';
-import { hasMap } from '../topology/growth.ts';
+import { isInLog } from '../topology/growth.ts';
 import { homeIn, shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 
@@ -85,7 +85,7 @@ function change(wanted: Operation, { groups, witness, topology }: Operated): voi
   const group = [...groups.values()].find((each) => each.name === wanted.group);
   const [first] = nodes;
   // In a world with a map, the leader changes its members itself. The supervisor's topology may be outdated.
-  if (kind === 'reconfigure' && hasMap(topology)) return;
+  if (kind === 'reconfigure' && isInLog(topology)) return;
   if (kind === 'reconfigure') group?.reconfigure(nodes);
   // The node that takes over must be the last to hear of the loss: it answers players a moment later.
   else if (kind === 'take-over') group?.takeOver(goneOf(nodes, topology));

@@ -108,7 +108,7 @@ export interface RouteOptions {
   readonly firstNumber: number;
 }
 
-interface RouteDoors extends Pick<RouteOptions, 'clock' | 'peers'> {
+interface RoutePorts extends Pick<RouteOptions, 'clock' | 'peers'> {
   readonly entropy: Entropy;
 }
 
@@ -425,7 +425,7 @@ function isHopeless({ target, unsettled, leaderlessSinceMs }: OpenAsk, nowMs: nu
 
 /** The way from a node to every log of the world; both roles of nodes open one. */
 export function openRoute(
-  { topology, doors }: { readonly topology: Topology; readonly doors: RouteDoors },
+  { topology, doors }: { readonly topology: Topology; readonly doors: RoutePorts },
   sender: BatchedSender,
   isDoubted?: (node: NodeId) => boolean,
 ): Route {

@@ -10,7 +10,7 @@ import { nextNodeId } from '../topology/growth.ts';
 import { type NodePlan, OPERATOR_PORT, type Topology } from '../topology/topology.ts';
 import { goalOf, logNamed, plainName, plainNames, withMembers } from './log-members.ts';
 import { changeOf, listed, noSuchNode } from './unfinished-changes.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
 /** `null` leaves a setting as it is. */
 interface GatewaySettings {
@@ -49,7 +49,7 @@ const NAMES_TAKEN: readonly string[] = [OPERATOR, 'authority', 'certs', 'code'];
 const port = nullable(integer(1, 65_535));
 const settings = { url: nullable(text(1, ADDRESS_MAX)), playersMax: nullable(integer(1, Number.MAX_SAFE_INTEGER)) };
 
-export const addNodes: WishKind<AddNodes> = {
+export const addNodes: ChangeKind<AddNodes> = {
   schema: object({
     kind: oneOf(['add-nodes']),
     nodes: plainNames,
@@ -81,7 +81,7 @@ export const addNodes: WishKind<AddNodes> = {
   },
 };
 
-export const setNode: WishKind<SetNode> = {
+export const setNode: ChangeKind<SetNode> = {
   schema: object({ kind: oneOf(['set-node']), node: plainName, ...settings }),
   edit(now, { node: name, url, playersMax }) {
     const plan = now.nodes.find((node) => node.name === name);

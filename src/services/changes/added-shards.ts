@@ -7,7 +7,7 @@ import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
 import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
 import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
 export interface AddShard {
   readonly kind: 'add-shard';
@@ -18,7 +18,7 @@ export interface AddShard {
   readonly acceptsMissingSpends?: boolean | null;
 }
 
-export const addShard: WishKind<AddShard> = {
+export const addShard: ChangeKind<AddShard> = {
   schema: object({
     kind: oneOf(['add-shard']),
     shard: plainName,

@@ -12,7 +12,7 @@ import { spreadNodes } from '../topology/spread-copies.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
-import type { WishFacts, WishKind } from './change-kind.ts';
+import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 
 /** The group's name has five characters more. */
 const SITE_NAME_MAX = 27;
@@ -24,14 +24,14 @@ export interface AddSite {
   readonly nodes: readonly string[];
 }
 
-export const addSite: WishKind<AddSite> = {
+export const addSite: ChangeKind<AddSite> = {
   schema: object({ kind: oneOf(['add-site']), name: plainName, nodes: plainNames }),
   edit: (now, site, facts) => withSite(now, site, facts),
   awaited: (now, { name }) =>
     now.regions.filter(({ wantedSite }) => wantedSite === name).flatMap((plan) => changeOf(now, plan) ?? []),
 };
 
-function withSite(topology: Topology, site: AddSite, { running, code }: WishFacts): Topology | string {
+function withSite(topology: Topology, site: AddSite, { running, code }: ChangeFacts): Topology | string {
   const { name } = site;
   const refusal = refusalOf(topology, site);
   if (refusal !== undefined) return refusal;

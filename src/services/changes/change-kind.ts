@@ -6,7 +6,7 @@ import type { WorldCode } from '../topology/log-rules.ts';
 import type { Topology } from '../topology/topology.ts';
 
 /** What a supervisor and its node know beyond the map. */
-export interface WishFacts {
+export interface ChangeFacts {
   /** The names of the nodes that run and answer. */
   readonly running: readonly string[];
   /** The code that the node runs, with which a new log begins. Only `edit` gets it. */
@@ -19,10 +19,10 @@ export interface WishFacts {
   readonly renewal?: { readonly salt: string; readonly isKeyShared: boolean } | undefined;
 }
 
-export interface WishKind<Wish> {
+export interface ChangeKind<Wish> {
   readonly schema: Schema<Wish>;
   /** Returns the map with the wish as its goal, or a sentence that refuses it. A second call changes nothing more. */
-  edit(now: Topology, wish: Wish, facts: WishFacts): Topology | string;
+  edit(now: Topology, wish: Wish, facts: ChangeFacts): Topology | string;
   /** Returns a clause for each unfinished step. Returns a sentence instead if another change has undone the wish. */
-  awaited(now: Topology, wish: Wish, facts: WishFacts): readonly string[] | string;
+  awaited(now: Topology, wish: Wish, facts: ChangeFacts): readonly string[] | string;
 }

@@ -1,7 +1,7 @@
 // Lists the wishes that operators can send, and turns each into an edit of the map.
 //
-// A wish travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `WishKind`, and
-// add it to `MapWish` and `KINDS`.
+// A wish travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `ChangeKind`, and
+// add it to `TopologyChange` and `KINDS`.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
@@ -9,12 +9,12 @@ import { type AddShard, addShard } from './added-shards.ts';
 import { type AddSite, addSite } from './added-site.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
-import { type ReplaceNode, replaceInMap } from './replaced-nodes.ts';
+import { type ReplaceNode, replaceInTopology } from './replaced-nodes.ts';
 import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
-import type { WishFacts, WishKind } from './change-kind.ts';
+import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-changes.ts';
 
-export type MapWish =
+export type TopologyChange =
   | AddNodes
   | SetNode
   | DrainNodes
@@ -27,14 +27,14 @@ export type MapWish =
   | SplitZone
   | MergeZone;
 
-const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { kind: Kind }>> } = {
+const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<TopologyChange, { kind: Kind }>> } = {
   'add-nodes': addNodes,
   'set-node': setNode,
   'drain-nodes': drainNodes,
   'cancel-drain': cancelDrain,
   'set-members': setMembers,
   'spread-logs': spreadLogs,
-  'replace-node': replaceInMap,
+  'replace-node': replaceInTopology,
   'add-shard': addShard,
   'add-site': addSite,
   'split-zone': splitZone,
@@ -42,21 +42,21 @@ const KINDS: { readonly [Kind in MapWish['kind']]: WishKind<Extract<MapWish, { k
 };
 
 /** Throws `InvalidInputError` for anything that this release doesn't know as a wish. */
-export function parseWish(input: unknown): MapWish {
+export function parseChange(input: unknown): TopologyChange {
   const kind = typeof input === 'object' && input !== null && 'kind' in input ? String(input.kind) : '';
   if (!Object.hasOwn(KINDS, kind)) throw new InvalidInputError(`this release doesn't know the change "${kind}"`);
-  return kindOf(kind as MapWish['kind']).schema.parse(input, 'change');
+  return kindOf(kind as TopologyChange['kind']).schema.parse(input, 'change');
 }
 
-export function withWish(now: Topology, wish: MapWish, facts: WishFacts): Topology | string {
+export function withChange(now: Topology, wish: TopologyChange, facts: ChangeFacts): Topology | string {
   return kindOf(wish.kind).edit(now, wish, facts);
 }
 
-/** See `WishKind.awaited`. */
-export function awaitedBy(now: Topology, wish: MapWish, facts: WishFacts): readonly string[] | string {
+/** See `ChangeKind.awaited`. */
+export function awaitedBy(now: Topology, wish: TopologyChange, facts: ChangeFacts): readonly string[] | string {
   return kindOf(wish.kind).awaited(now, wish, facts);
 }
 
-function kindOf(kind: MapWish['kind']): WishKind<MapWish> {
-  return KINDS[kind] as WishKind<MapWish>;
+function kindOf(kind: TopologyChange['kind']): ChangeKind<TopologyChange> {
+  return KINDS[kind] as ChangeKind<TopologyChange>;
 }

@@ -5,11 +5,11 @@
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock, Entropy } from '../../runtime/ports.ts';
-import { mapGroupOf } from '../topology/sites.ts';
+import { worldGroupOf } from '../topology/sites.ts';
 import type { Topology } from '../topology/topology.ts';
 import { withoutDrained } from './drained-nodes.ts';
 import { isDrained } from './unfinished-changes.ts';
-import type { WorldMap } from './topology-log.ts';
+import type { TopologyLog } from './topology-log.ts';
 import { newSalt } from '../topology/salts.ts';
 
 const LOOK_MS = 500;
@@ -20,7 +20,7 @@ export interface DrainFinisherOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly entropy: Entropy;
-  readonly map: Pick<WorldMap, 'change' | 'watch'>;
+  readonly map: Pick<TopologyLog, 'change' | 'watch'>;
   topology(): Topology;
   leads(group: string): boolean;
 }
@@ -51,7 +51,7 @@ export class DrainFinisher {
     const topology = this.#o.topology();
     if (this.#isStopped || this.#cancelLook !== undefined) return;
     if (!topology.nodes.some(({ isDraining }) => isDraining === true)) return;
-    if (mapGroupOf(topology)?.members.includes(self) !== true) return;
+    if (worldGroupOf(topology)?.members.includes(self) !== true) return;
     this.#cancelLook = clock.wakeAt(nextTickMs(clock.monotonicMs(), LOOK_MS), () => {
       this.#cancelLook = undefined;
       this.#look();
@@ -62,7 +62,7 @@ export class DrainFinisher {
   #look(): void {
     const { clock, map } = this.#o;
     const [topology, nowMs] = [this.#o.topology(), clock.monotonicMs()];
-    const isLeader = this.#o.leads(mapGroupOf(topology)?.name ?? '');
+    const isLeader = this.#o.leads(worldGroupOf(topology)?.name ?? '');
     const drained = isLeader ? topology.nodes.filter((node) => isDrained(topology, node)) : [];
     this.#drainedSinceMs = new Map(drained.map(({ id }) => [id, this.#drainedSinceMs.get(id) ?? nowMs]));
     const leaving = [...this.#drainedSinceMs].flatMap(([id, sinceMs]) => (nowMs - sinceMs >= LEAVE_MS ? [id] : []));

@@ -21,7 +21,7 @@ import {
   logsOf,
   noSuchNode,
 } from './unfinished-changes.ts';
-import type { WishFacts, WishKind } from './change-kind.ts';
+import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import { afterLateRevocation, afterRemoval, endedBy, keyWarnings, withEndedKeys } from './ended-keys.ts';
 
@@ -35,7 +35,7 @@ export interface CancelDrain {
   readonly nodes: readonly string[];
 }
 
-export const drainNodes: WishKind<DrainNodes> = {
+export const drainNodes: ChangeKind<DrainNodes> = {
   schema: object({ kind: oneOf(['drain-nodes']), nodes: plainNames }),
   edit(now, { nodes }, facts) {
     const isKnown = (name: string): boolean => now.nodes.some((node) => node.name === name);
@@ -65,7 +65,7 @@ export const drainNodes: WishKind<DrainNodes> = {
   },
 };
 
-export const cancelDrain: WishKind<CancelDrain> = {
+export const cancelDrain: ChangeKind<CancelDrain> = {
   schema: object({ kind: oneOf(['cancel-drain']), nodes: plainNames }),
   edit(now, { nodes }, facts) {
     for (const name of nodes) {
@@ -123,12 +123,12 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
 }
 
 /** A dead node may be drained all the same, because an upgrade can't finish with it. */
-function wouldKeepHistory({ name, isGateway, isDraining }: NodePlan, { isRevised, running }: WishFacts): boolean {
+function wouldKeepHistory({ name, isGateway, isDraining }: NodePlan, { isRevised, running }: ChangeFacts): boolean {
   return isRevised === false && isGateway !== true && isDraining !== true && running.includes(name);
 }
 
 /** `history-keeper.ts` removes this mark once other nodes have the node's audit history. */
-function withHandOver(now: Topology, node: NodePlan, { isRevised }: WishFacts): NodePlan {
+function withHandOver(now: Topology, node: NodePlan, { isRevised }: ChangeFacts): NodePlan {
   if (isRevised !== true || node.isDraining === true || node.isGateway === true) return node;
   const held = logsOf(now).filter((log) => confirmedOf(log).includes(node.id));
   return { ...node, handsOver: held.map(({ number }) => number) };
@@ -145,7 +145,7 @@ function unmarked({
 }
 
 /** Gives every log a goal without draining nodes. */
-function withoutDraining(now: Topology, facts: WishFacts): Topology | string {
+function withoutDraining(now: Topology, facts: ChangeFacts): Topology | string {
   const draining = now.nodes.filter(({ isDraining }) => isDraining === true);
   let next = now;
   for (const log of logsOf(now)) {
@@ -161,7 +161,7 @@ function withoutDraining(now: Topology, facts: WishFacts): Topology | string {
 }
 
 /** The CRDT store follows the regions. Every region has three nodes that stay, so the store keeps three, too. */
-function withStoreGoal(now: Topology, { running }: WishFacts): Topology {
+function withStoreGoal(now: Topology, { running }: ChangeFacts): Topology {
   const before = now.storeWanted ?? now.store ?? [];
   let goal = before;
   for (const node of now.nodes.filter(({ id, isDraining }) => isDraining === true && before.includes(id))) {
@@ -179,7 +179,7 @@ function goalWithout(
   now: Topology,
   log: LogPlan,
   leaving: readonly NodePlan[],
-  facts: WishFacts,
+  facts: ChangeFacts,
 ): readonly NodeId[] | string {
   const confirmed = confirmedOf(log);
   let goal = goalOf(log);
@@ -203,7 +203,7 @@ interface Vacancy {
   readonly node: NodePlan;
 }
 
-function noHeir(now: Topology, vacancy: Vacancy, facts: WishFacts): string {
+function noHeir(now: Topology, vacancy: Vacancy, facts: ChangeFacts): string {
   const { log, node } = vacancy;
   const [kind, { site }] = [nodeKindOf(log), node];
   const needs = `Nothing was changed, because ${log.name} needs ${node.name}: no free ${kind} node runs`;
@@ -221,7 +221,7 @@ function isOfSite(log: LogPlan): boolean {
 }
 
 /** Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs. */
-function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: WishFacts): NodePlan | undefined {
+function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: ChangeFacts): NodePlan | undefined {
   const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
   const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
   const isFree = (each: NodePlan): boolean =>
@@ -243,7 +243,7 @@ function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: WishFa
 }
 
 /** A drain must not leave a log with nodes of which most don't run. */
-function majorityFault(before: Topology, next: Topology, { running }: WishFacts): string | undefined {
+function majorityFault(before: Topology, next: Topology, { running }: ChangeFacts): string | undefined {
   const former = new Map(logsOf(before).map((log) => [log.number, goalOf(log).join()]));
   for (const log of logsOf(next).filter((each) => goalOf(each).join() !== former.get(each.number))) {
     const down = goalOf(log)

@@ -4,7 +4,7 @@
 import { validGeneration } from '../topology/revocations.ts';
 import { type Forgeable, renewedSalts } from '../topology/salts.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';
-import type { WishFacts } from './change-kind.ts';
+import type { ChangeFacts } from './change-kind.ts';
 
 const WARNINGS = {
   'service-keys':
@@ -14,7 +14,7 @@ const WARNINGS = {
 } as const;
 
 /** Marks a node that begins to drain. */
-export function withEndedKeys(node: NodePlan, { renewal }: WishFacts): NodePlan {
+export function withEndedKeys(node: NodePlan, { renewal }: ChangeFacts): NodePlan {
   if (renewal === undefined) return node;
   const ofGateway = renewal.isKeyShared ? 'service-keys' : 'tokens';
   return { ...node, endsKeys: node.isGateway !== true || node.isBesideData === true ? 'older-keys' : ofGateway };
@@ -32,7 +32,7 @@ export function afterRemoval(now: Topology, gone: readonly NodePlan[], salt: str
 }
 
 /** Renews the salts if `next` revokes a node that had left before. */
-export function afterLateRevocation(now: Topology, next: Topology, { renewal }: WishFacts): Topology {
+export function afterLateRevocation(now: Topology, next: Topology, { renewal }: ChangeFacts): Topology {
   const isNews = next.revoked?.some(({ name, below }) => below !== validGeneration(now, name)) === true;
   if (renewal === undefined || !isNews) return next;
   // The map has forgotten the node's role. Only in an older world can a data node have left without a revocation.

@@ -9,7 +9,7 @@ import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import type { Topology } from '../topology/topology.ts';
 import { COPIES_MAX, COPIES_MIN } from '../topology/topology-rules.ts';
 import { changeOf, confirmedOf, listed, type LogPlan, logsOf, namesOf, noSuchNode } from './unfinished-changes.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
 export interface SetMembers {
   readonly kind: 'set-members';
@@ -21,7 +21,7 @@ export interface SetMembers {
 export const plainName: Schema<string> = text(1, 32, /^[a-z0-9-]+$/, 'a-z, 0-9 and -');
 export const plainNames: Schema<readonly string[]> = distinct(list(plainName, NODES_MAX));
 
-export const setMembers: WishKind<SetMembers> = {
+export const setMembers: ChangeKind<SetMembers> = {
   schema: object({ kind: oneOf(['set-members']), log: plainName, nodes: nullable(plainNames) }),
   edit(now, { log: name, nodes }) {
     const log = logNamed(now, name, nodes?.[0]);

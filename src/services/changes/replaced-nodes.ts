@@ -5,7 +5,7 @@
 import { nodeId } from '../../base/id.ts';
 import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';
 import { replaceNode } from '../topology/replacement.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 import { withMovedRevoked } from '../topology/revocations.ts';
 
 export interface ReplaceNode {
@@ -15,7 +15,7 @@ export interface ReplaceNode {
   readonly host: string | null;
 }
 
-export const replaceInMap: WishKind<ReplaceNode> = {
+export const replaceInTopology: ChangeKind<ReplaceNode> = {
   schema: object({ kind: oneOf(['replace-node']), id: integer(1, 65_535), host: nullable(text(1, 255)) }),
   edit(now, { id, host }, { isRevised }) {
     const old = now.nodes.find((node) => node.id === id);

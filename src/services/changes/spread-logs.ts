@@ -7,13 +7,13 @@ import { isSpread, spreadNodes } from '../topology/spread-copies.ts';
 import type { Topology } from '../topology/topology.ts';
 import { goalOf, nodeKindOf, withMembers } from './log-members.ts';
 import { listed, type LogPlan, logsOf, memberChanges } from './unfinished-changes.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
 export interface SpreadLogs {
   readonly kind: 'spread-logs';
 }
 
-export const spreadLogs: WishKind<SpreadLogs> = {
+export const spreadLogs: ChangeKind<SpreadLogs> = {
   schema: object({ kind: oneOf(['spread-logs']) }),
   edit(now, _wish, { running }) {
     let next: Topology | string = now;

@@ -19,7 +19,7 @@ const PATIENCE_MS = 3_000;
 /** A node that reaches no relay tries this many other nodes in each round. */
 const TRIED_AT_ONCE = 6;
 
-export interface MapCopiesOptions {
+export interface TopologyCopiesOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly peers: Pick<Peers, 'connected' | 'linked'>;
@@ -28,8 +28,8 @@ export interface MapCopiesOptions {
   adopt(later: Topology): void;
 }
 
-export class MapCopies {
-  readonly #o: MapCopiesOptions;
+export class TopologyCopies {
+  readonly #o: TopologyCopiesOptions;
   readonly #timers: Timers;
   /** The node that has last named a later revision. */
   #ahead: NodeId | undefined;
@@ -37,7 +37,7 @@ export class MapCopies {
   #relays: readonly NodeId[] | undefined;
   #tried = 0;
 
-  constructor(options: MapCopiesOptions) {
+  constructor(options: TopologyCopiesOptions) {
     this.#o = options;
     this.#timers = new Timers(options.clock);
   }

@@ -13,18 +13,18 @@ import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import {
   AUTHOR_PART,
   firstPage,
-  MAP,
-  type MapPart,
-  mapSince,
-  type MapWrite,
-  writeMap,
+  TOPOLOGY_FEATURE,
+  type TopologyPart,
+  topologySince,
+  type TopologyWrite,
+  writeTopology,
 } from '../../wire/topology/topology-calls.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import { storeCopies } from '../topology/store-plan.ts';
-import { hasMap, highestOf, spreadPollMs } from '../topology/growth.ts';
-import { mapGroupOf, placementGroups } from '../topology/sites.ts';
+import { isInLog, highestOf, spreadPollMs } from '../topology/growth.ts';
+import { worldGroupOf, placementGroups } from '../topology/sites.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withOthersRemoved, withParts } from './topology-parts.ts';
 
@@ -34,29 +34,29 @@ const POLL_MS = 5_000;
 const ATTEMPTS_MAX = 8;
 const CHANGES_WAITING_MAX = 256;
 
-const WRITE = { name: `${MAP}.write`, shape: writeMap };
-const SINCE = { name: `${MAP}.since`, shape: mapSince };
+const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
+const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 const JOIN = { name: RULES_JOIN, shape: joinRules };
 
 /**
  * Returns the next topology, or a sentence that says why there is none. It may run several times, also after its own
  * change has been made. It must then return a topology without differences.
  */
-export type MapEdit = (now: Topology) => Topology | string;
+export type TopologyEdit = (now: Topology) => Topology | string;
 
 /** Names a change's author and kind for the audit log. A step that the nodes take by themselves has no author. */
-export interface MapAuthor {
+export interface ChangeAuthor {
   readonly by: string;
   readonly change: string;
 }
 
-export type MapResult =
+export type EditResult =
   | { readonly kind: 'done'; readonly topology: Topology; readonly isChanged: boolean }
   | { readonly kind: 'refused'; readonly sentence: string }
   /** The group `world` didn't answer, so the change may have been made or not. Asking again is safe. */
   | { readonly kind: 'unavailable' };
 
-export interface WorldMapOptions {
+export interface TopologyLogOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -71,8 +71,8 @@ export interface WorldMapOptions {
   awaited(): string;
 }
 
-export class WorldMap {
-  readonly #o: WorldMapOptions;
+export class TopologyLog {
+  readonly #o: TopologyLogOptions;
   readonly #watchers: (() => void)[] = [];
   #changes: Promise<unknown> = Promise.resolve();
   #changesWaiting = 0;
@@ -82,12 +82,12 @@ export class WorldMap {
   #cancelPoll: (() => void) | undefined;
   #isStopped = false;
 
-  constructor(options: WorldMapOptions) {
+  constructor(options: TopologyLogOptions) {
     this.#o = options;
   }
 
   start(): void {
-    if (hasMap(this.#o.topology())) this.#pollAt(this.#o.clock.monotonicMs());
+    if (isInLog(this.#o.topology())) this.#pollAt(this.#o.clock.monotonicMs());
   }
 
   stop(): void {
@@ -103,7 +103,7 @@ export class WorldMap {
   /** The node has a later topology now, from the log or from its supervisor. */
   adopted(): void {
     const topology = this.#o.topology();
-    if (hasMap(topology) && this.#cancelPoll === undefined) this.#pollLater(POLL_MS);
+    if (isInLog(topology) && this.#cancelPoll === undefined) this.#pollLater(POLL_MS);
     // Every node is linked to the members of its placement group, and those hear from the group `world`.
     if (placementGroups(topology).some(({ members }) => members.includes(this.#o.self))) this.#hintAll();
     for (const changed of this.#watchers) changed();
@@ -120,7 +120,7 @@ export class WorldMap {
   }
 
   /** Changes the map. The first change of a world creates its map. This node has the new topology when it resolves. */
-  change(edit: MapEdit, author?: MapAuthor): Promise<MapResult> {
+  change(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult> {
     if (this.#changesWaiting >= CHANGES_WAITING_MAX) return Promise.resolve({ kind: 'unavailable' });
     this.#changesWaiting += 1;
     const result = this.#changes.then(() => this.#change(edit, author)).finally(() => (this.#changesWaiting -= 1));
@@ -128,7 +128,7 @@ export class WorldMap {
     return result;
   }
 
-  async #change(edit: MapEdit, author: MapAuthor | undefined): Promise<MapResult> {
+  async #change(edit: TopologyEdit, author: ChangeAuthor | undefined): Promise<EditResult> {
     let hasWritten = false;
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const from = await this.#catchUp();
@@ -155,7 +155,7 @@ export class WorldMap {
     return { kind: 'unavailable' };
   }
 
-  #edited(now: Topology, edit: MapEdit): Topology | string {
+  #edited(now: Topology, edit: TopologyEdit): Topology | string {
     const next = edit(withFounding(now));
     if (typeof next === 'string') return next;
     try {
@@ -170,10 +170,10 @@ export class WorldMap {
     }
   }
 
-  #refusalOf(now: Topology, parts: readonly MapPart[]): string | undefined {
+  #refusalOf(now: Topology, parts: readonly TopologyPart[]): string | undefined {
     if (firstPage(parts).length < parts.length)
       return 'This change is too large for one step. Make it in smaller steps.';
-    const awaited = hasMap(now) ? '' : this.#o.awaited();
+    const awaited = isInLog(now) ? '' : this.#o.awaited();
     if (awaited === '') return undefined;
     return `A world's first change needs all nodes running this release, but it's waiting for ${awaited}. See \`bluemarble status\`.`;
   }
@@ -199,7 +199,7 @@ export class WorldMap {
   async #catchUp(): Promise<number | undefined> {
     const now = this.#o.topology();
     const revision = now.revision ?? 0;
-    let parts: readonly MapPart[] = [];
+    let parts: readonly TopologyPart[] = [];
     let latest: number | undefined;
     for (;;) {
       const outcome = await this.#ask('query', SINCE, { revision, after: parts.at(-1)?.key ?? '' });
@@ -220,7 +220,7 @@ export class WorldMap {
   }
 
   /** Returns whether the node has this revision or a later one afterwards. */
-  #adopt(base: Topology, parts: readonly MapPart[], revision: number): boolean {
+  #adopt(base: Topology, parts: readonly TopologyPart[], revision: number): boolean {
     if (this.#isStopped) return false;
     if ((this.#o.topology().revision ?? 0) >= revision) return true;
     try {
@@ -235,7 +235,7 @@ export class WorldMap {
 
   /** Creates the map, or writes it back after the log has lost revisions. */
   async #writeWhole(from: number, topology: Topology): Promise<void> {
-    if ((await this.#ask('command', JOIN, MAP)).kind !== 'done') return;
+    if ((await this.#ask('command', JOIN, TOPOLOGY_FEATURE)).kind !== 'done') return;
     // The map keeps its revision. Another node may have a later map, which must then still be the later one.
     const to = topology.revision ?? 1;
     let rest = changedParts(withFounding(topology));
@@ -249,18 +249,18 @@ export class WorldMap {
     this.#hintAll();
   }
 
-  #write(write: MapWrite): Promise<Outcome<null>> {
+  #write(write: TopologyWrite): Promise<Outcome<null>> {
     return this.#ask('command', WRITE, write);
   }
 
   #ask<Args, Value>(mode: 'command' | 'query', call: ServiceCall<Args, Value>, args: Args): Promise<Outcome<Value>> {
-    return this.#isStopped ? Promise.resolve({ kind: 'uncertain' }) : askMapGroup(this.#o, mode, call, args);
+    return this.#isStopped ? Promise.resolve({ kind: 'uncertain' }) : askWorldGroup(this.#o, mode, call, args);
   }
 
   #hintAll(): void {
     const { self, peers } = this.#o;
     const topology = this.#o.topology();
-    const isInWorld = mapGroupOf(topology)?.members.includes(self) === true;
+    const isInWorld = worldGroupOf(topology)?.members.includes(self) === true;
     const inSites = new Set(topology.groups.flatMap(({ site, members }) => (isInWorld && site ? members : [])));
     const others = topology.nodes.map(({ id }) => id);
     this.#hint(others.filter((id) => id !== self && (isLinked(peers, id) || inSites.has(id))));
@@ -288,13 +288,13 @@ export class WorldMap {
 }
 
 /** Makes a service's call in the log that keeps the map. */
-export function askMapGroup<Args, Value>(
-  way: Pick<WorldMapOptions, 'topology' | 'route'>,
+export function askWorldGroup<Args, Value>(
+  way: Pick<TopologyLogOptions, 'topology' | 'route'>,
   mode: 'command' | 'query',
   call: ServiceCall<Args, Value>,
   args: Args,
 ): Promise<Outcome<Value>> {
-  const group = mapGroupOf(way.topology())?.number;
+  const group = worldGroupOf(way.topology())?.number;
   if (group === undefined) return Promise.resolve({ kind: 'uncertain' });
   const body = serviceRequest(mode, call, args);
   return new Promise((resolve) => {
@@ -310,5 +310,5 @@ export function askMapGroup<Args, Value>(
 
 /** Adds what a world records when it gets its map. */
 function withFounding(topology: Topology): Topology {
-  return hasMap(topology) ? topology : { ...topology, highest: highestOf(topology), store: storeCopies(topology) };
+  return isInLog(topology) ? topology : { ...topology, highest: highestOf(topology), store: storeCopies(topology) };
 }

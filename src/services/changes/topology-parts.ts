@@ -3,7 +3,7 @@
 // `world-map.ts` calls it. The map leaves out what differs between machines or must change without a majority: engines,
 // lost members and rewinds. A log's features count only for a log that the reader doesn't know yet.
 import { tileName } from '../../base/zone-tiles.ts';
-import { type MapPart, SALTS_PART } from '../../wire/topology/topology-calls.ts';
+import { type TopologyPart, SALTS_PART } from '../../wire/topology/topology-calls.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -13,7 +13,7 @@ const LISTS = ['nodes', 'groups', 'regions', 'tiles', 'moves'] as const;
 type List = (typeof LISTS)[number] | 'revoked';
 
 /** Returns the parts in which `next` differs from `now`. Without `now`, it returns all parts. */
-export function changedParts(next: Topology, now?: Topology): readonly MapPart[] {
+export function changedParts(next: Topology, now?: Topology): readonly TopologyPart[] {
   const [after, before] = [partsOf(next), now === undefined ? new Map<string, Fields>() : partsOf(now)];
   const written = [...after].filter(([key, part]) => comparable(part) !== comparable(before.get(key)));
   const removed = [...before.keys()].filter((key) => !after.has(key));
@@ -24,13 +24,13 @@ export function changedParts(next: Topology, now?: Topology): readonly MapPart[]
 }
 
 /** Returns the parts of a whole map, and removes each part of `now` that it lacks. */
-export function withOthersRemoved(whole: readonly MapPart[], now: Topology): readonly MapPart[] {
+export function withOthersRemoved(whole: readonly TopologyPart[], now: Topology): readonly TopologyPart[] {
   const keys = new Set(whole.map(({ key }) => key));
   return [...whole, ...[...partsOf(now).keys()].filter((key) => !keys.has(key)).map((key) => ({ key, json: null }))];
 }
 
 /** Known nodes and logs keep their order, and new ones follow by number. Throws `InvalidInputError` or `SyntaxError`. */
-export function withParts(now: Topology, changed: readonly MapPart[], revision: number): Topology {
+export function withParts(now: Topology, changed: readonly TopologyPart[], revision: number): Topology {
   const parts = partsOf(now);
   // Keys of one list differ only in a number, so the shorter key has the lower one.
   const inOrder = changed.toSorted((a, b) => a.key.length - b.key.length || (a.key < b.key ? -1 : 1));

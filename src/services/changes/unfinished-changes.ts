@@ -3,7 +3,7 @@
 // `status` shows these clauses, and commands wait until theirs are gone.
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
-import { hasMap, holdersOf } from '../topology/growth.ts';
+import { isInLog, holdersOf } from '../topology/growth.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
@@ -80,7 +80,7 @@ export function isDrained(topology: Topology, { id, isDraining, handsOver }: Nod
 
 /** Whether no log of a world with a map counts on this node yet. */
 export function isSpare(topology: Topology, { id }: NodePlan): boolean {
-  return hasMap(topology) && logsOf(topology).every((log) => !confirmedOf(log).includes(id));
+  return isInLog(topology) && logsOf(topology).every((log) => !confirmedOf(log).includes(id));
 }
 
 export function logsOf({ groups, regions }: Topology): readonly LogPlan[] {

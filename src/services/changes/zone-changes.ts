@@ -5,12 +5,12 @@ import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 import { RETURN_MS_MAX } from '../zones/returning-players.ts';
-import { type SplitWish, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
+import { type ZoneSplit, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
 import { plainName } from './log-members.ts';
 import { tileClauses } from './unfinished-changes.ts';
-import type { WishKind } from './change-kind.ts';
+import type { ChangeKind } from './change-kind.ts';
 
-export interface SplitZone extends SplitWish {
+export interface SplitZone extends ZoneSplit {
   readonly kind: 'split-zone';
 }
 
@@ -19,7 +19,7 @@ export interface MergeZone {
   readonly zone: string;
 }
 
-export const splitZone: WishKind<SplitZone> = {
+export const splitZone: ChangeKind<SplitZone> = {
   schema: object({
     kind: oneOf(['split-zone']),
     from: plainName,
@@ -37,7 +37,7 @@ export const splitZone: WishKind<SplitZone> = {
   },
 };
 
-export const mergeZone: WishKind<MergeZone> = {
+export const mergeZone: ChangeKind<MergeZone> = {
   schema: object({ kind: oneOf(['merge-zone']), zone: plainName }),
   edit: (now, { zone }) => withZoneMerged(now, zone),
   awaited: (now, { zone }) =>
@@ -54,7 +54,7 @@ function staysSpare({ name }: RegionPlan): string {
   return `The empty zone ${name} stays as a spare, and a later split uses it again.`;
 }
 
-function noTiles({ from, around, map = null }: SplitWish): string {
+function noTiles({ from, around, map = null }: ZoneSplit): string {
   if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
   return around === null
     ? `No tile has moved, because ${from} found no players outside one smallest tile or map within ${RETURN_MS_MAX / 1_000} s. ` +

@@ -14,7 +14,7 @@ import { mapSplitFault } from '../zones/plot-choice.ts';
 
 const ZONE_COPIES = 3;
 
-export interface SplitWish {
+export interface ZoneSplit {
   /** The name of the region or zone that gives tiles away. */
   readonly from: string;
   /** The name of the node that runs the new zone, or `null` for any free one. */
@@ -35,7 +35,7 @@ export interface SplitFacts {
 }
 
 /** Returns the zone that this wish has made, or the one that runs on its node already. */
-export function zoneOfSplit(now: Topology, { from, on, nonce }: SplitWish): RegionPlan | undefined {
+export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): RegionPlan | undefined {
   const source = now.regions.find(({ name }) => name === from);
   const zones =
     source === undefined ? [] : zonesOf(now, source.zoneOf ?? source.number).filter((zone) => zone !== source);
@@ -45,7 +45,7 @@ export function zoneOfSplit(now: Topology, { from, on, nonce }: SplitWish): Regi
 }
 
 /** Returns the map with a zone that takes tiles, or a sentence that says why there can't be one. */
-export function withZoneSplit(now: Topology, wish: SplitWish, { code, running }: SplitFacts): Topology | string {
+export function withZoneSplit(now: Topology, wish: ZoneSplit, { code, running }: SplitFacts): Topology | string {
   if (zoneOfSplit(now, wish) !== undefined) return now;
   const source = now.regions.find(({ name, isSpare }) => name === wish.from && isSpare !== true);
   const region = source && regionOf(now, source);

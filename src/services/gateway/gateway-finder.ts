@@ -9,7 +9,7 @@ import type { Clock, Peers } from '../../runtime/ports.ts';
 import { type GatewayList, NAMED_GATEWAYS_MAX } from '../../wire/clients/gateway-list.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';
-import { hasMap } from '../topology/growth.ts';
+import { isInLog } from '../topology/growth.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';
 
 /** About one core's worth of players who walk. */
@@ -181,7 +181,7 @@ function candidatesIn(topology: Topology, self: NodeId): Candidates {
     own,
     near: others.filter(({ site }) => site === own?.site),
     far: others.filter(({ site }) => site !== own?.site),
-    mayAsk: hasMap(topology) || nodes.some(({ url, playersMax }) => (url ?? playersMax) !== undefined),
+    mayAsk: isInLog(topology) || nodes.some(({ url, playersMax }) => (url ?? playersMax) !== undefined),
   };
 }
 

@@ -14,7 +14,7 @@ import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
-import { hasMap } from '../topology/growth.ts';
+import { isInLog } from '../topology/growth.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
@@ -46,7 +46,7 @@ export class GroupChanges {
   /** The map has changed, or this node was elected. */
   look(): void {
     const { topology, doors } = this.#setting;
-    if (!hasMap(topology)) return;
+    if (!isInLog(topology)) return;
     for (const { number, name } of topology.groups) {
       const group = this.#groupLoop.get(number);
       if (group?.isLeader !== true || this.#driven.has(number)) continue;

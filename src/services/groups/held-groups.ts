@@ -13,7 +13,7 @@ import { MovingLogs } from '../moving-logs.ts';
 import type { GlobalProbe } from '../node-probe.ts';
 import type { NodeSetting, Storage } from '../node-role.ts';
 import { Timers } from '../timers.ts';
-import { hasMap, holdersOf } from '../topology/growth.ts';
+import { isInLog, holdersOf } from '../topology/growth.ts';
 import { isNewGroup } from '../topology/sites.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { GroupOpener } from './group-opener.ts';
@@ -108,7 +108,7 @@ export class HeldGroups {
 
   #mayOpen(plan: GroupPlan): boolean {
     const { topology, doors, node } = this.#setting;
-    if (!hasMap(topology) || plan.log === 'etcd') return true;
+    if (!isInLog(topology) || plan.log === 'etcd') return true;
     // Nobody is left to confirm the last member of a new group, and nobody else can lead it.
     const isLast = plan.members.every((member) => member === node || topology.lost?.includes(member) === true);
     if (isLast && isNewGroup(topology, plan)) return true;
@@ -128,7 +128,7 @@ export class HeldGroups {
   }
 
   get #hasLeftovers(): boolean {
-    return hasMap(this.#setting.topology) && (this.#mayHaveLeftovers || this.#left.length > 0);
+    return isInLog(this.#setting.topology) && (this.#mayHaveLeftovers || this.#left.length > 0);
   }
 
   async #sweep(): Promise<void> {

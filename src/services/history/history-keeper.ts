@@ -13,8 +13,8 @@ import type { NodeRequests } from '../links/node-requests.ts';
 import { confirmedOf, type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
-import { hasMap, holdersOf } from '../topology/growth.ts';
-import { mapGroupOf } from '../topology/sites.ts';
+import { isInLog, holdersOf } from '../topology/growth.ts';
+import { worldGroupOf } from '../topology/sites.ts';
 import { findNode, lostIn, type NodePlan, type Topology } from '../topology/topology.ts';
 import { HistoryExchange, type HistoryReport } from './history-exchange.ts';
 
@@ -107,8 +107,8 @@ export class HistoryKeeper {
   /** Like the other steps, it returns whether nothing is left to do. */
   async #recordLosses(): Promise<boolean> {
     const { topology, map } = this.#setting;
-    if (!hasMap(topology) || lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
-    const role = this.#roleInMapGroup();
+    if (!isInLog(topology) || lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
+    const role = this.#roleInWorldGroup();
     if (role !== 'leader') return role === undefined;
     return (await map?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';
   }
@@ -153,7 +153,7 @@ export class HistoryKeeper {
   /** The leader of the map's group acts for draining nodes that don't answer. */
   async #releaseSilent(problems: string[]): Promise<boolean> {
     const { topology } = this.#setting;
-    const role = this.#roleInMapGroup();
+    const role = this.#roleInWorldGroup();
     const leaving = topology.nodes.filter(
       ({ id, handsOver }) => handsOver !== undefined && this.#logsAt(id).length === 0,
     );
@@ -200,8 +200,8 @@ export class HistoryKeeper {
     this.#wake();
   }
 
-  #roleInMapGroup(): string | undefined {
-    return this.#role.groups().find(({ group }) => group === mapGroupOf(this.#setting.topology)?.name)?.role;
+  #roleInWorldGroup(): string | undefined {
+    return this.#role.groups().find(({ group }) => group === worldGroupOf(this.#setting.topology)?.name)?.role;
   }
 
   #logsAt(node: NodeId): readonly LogPlan[] {

@@ -5,7 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
-import { mapGroupOf } from '../topology/sites.ts';
+import { worldGroupOf } from '../topology/sites.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
 
 /** Beside its relays, a node compares its clock with this many of the nodes that share its logs. */
@@ -34,7 +34,7 @@ export interface Neighbours {
 
 export function neighboursIn(topology: Topology, self: NodeId): Neighbours {
   const { groups, nodes, regions, lost = [] } = topology;
-  const world = mapGroupOf(topology);
+  const world = worldGroupOf(topology);
   const bySite = new Map(groups.flatMap((group) => (group.site === undefined ? [] : [[group.site, group] as const])));
   const groupAt = (site: string | undefined): GroupPlan | undefined => bySite.get(site ?? '') ?? world;
   const relaysOf = (group: GroupPlan | undefined): readonly NodeId[] =>

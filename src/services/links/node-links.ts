@@ -8,7 +8,7 @@ import type { LinkNews, NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
-import { MapCopies } from '../changes/topology-copies.ts';
+import { TopologyCopies } from '../changes/topology-copies.ts';
 import { isSparse } from '../topology/growth.ts';
 import type { KnownTopology } from '../topology/lineage.ts';
 import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';
@@ -37,7 +37,7 @@ export class NodeLinks {
   readonly pushes: Pushes;
   readonly subscriptions: Subscriptions;
   readonly search: GatewaySearch;
-  readonly mapCopies: MapCopies;
+  readonly topologyCopies: TopologyCopies;
   readonly requests: NodeRequests;
   readonly #o: NodeLinksOptions;
   readonly #links: OnDemandLinks;
@@ -58,7 +58,11 @@ export class NodeLinks {
     this.pushes = new Pushes(shared);
     this.subscriptions = new Subscriptions({ ...shared, confirmed: () => this.search.askConfirmed() });
     this.search = new GatewaySearch({ ...shared, subscriptions: this.subscriptions });
-    this.mapCopies = new MapCopies({ ...shared, topology: () => known.now, adopt: (later) => options.adopt(later) });
+    this.topologyCopies = new TopologyCopies({
+      ...shared,
+      topology: () => known.now,
+      adopt: (later) => options.adopt(later),
+    });
     this.adopt();
   }
 
@@ -78,7 +82,7 @@ export class NodeLinks {
     const neighbours = neighboursIn(known.now, self);
     this.#neighbours = neighbours;
     this.#links.keep(neighbours.lasting);
-    for (const part of [this.#relay, this.pushes, this.search, this.mapCopies]) part.adopt(neighbours);
+    for (const part of [this.#relay, this.pushes, this.search, this.topologyCopies]) part.adopt(neighbours);
     if (nodePlan(known.now, self).kind === 'region') this.subscriptions.adopt(neighbours);
   }
 
@@ -109,8 +113,8 @@ export class NodeLinks {
     else if (news.kind === 'found') this.search.found(news);
     else if (news.kind === 'request') this.requests.asked(from, news);
     else if (news.kind === 'reply') this.requests.replied(from, news);
-    else if (news.kind === 'map-asked') this.mapCopies.asked(from);
-    else if (news.kind === 'map-piece') this.mapCopies.received(from, news);
+    else if (news.kind === 'map-asked') this.topologyCopies.asked(from);
+    else if (news.kind === 'map-piece') this.topologyCopies.received(from, news);
   }
 
   up(node: NodeId): void {
@@ -127,7 +131,7 @@ export class NodeLinks {
 
   stop(): void {
     this.requests.stop();
-    for (const part of [this.subscriptions, this.search, this.mapCopies]) part.stop();
+    for (const part of [this.subscriptions, this.search, this.topologyCopies]) part.stop();
   }
 
   /** A relay whose map lacks the group stays silent, and the question is repeated. */

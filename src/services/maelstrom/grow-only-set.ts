@@ -11,7 +11,7 @@ import { convergentFeature, type ConvergentFeature, update } from '../../world/c
 import { query } from '../../world/feature.ts';
 import { change, read, textOf } from './handles.ts';
 import { openSharedStore } from './shared-store.ts';
-import type { Handle, MaelstromDoors, Members, Workload } from './workload.ts';
+import type { Handle, MaelstromPorts, Members, Workload } from './workload.ts';
 
 const ELEMENT_LENGTH_MAX = 1_024;
 /** A node that holds so many takes no more. Others may have taken as many of their own meanwhile. */
@@ -46,12 +46,12 @@ const growOnlySet: ConvergentFeature<ORSet> = convergentFeature({
   queries: { read: query('player', readElements, (set: ORSet) => done(set.members().map(String))) },
 });
 
-export function openGSet(members: Members, doors: MaelstromDoors): Workload {
+export function openGSet(members: Members, doors: MaelstromPorts): Workload {
   return openSet({ members, doors }, { add: 'add', element: 'element', elements: 'value' });
 }
 
 /** Whom a node is told to speak to is no matter: each copy tells all others by itself. */
-export function openBroadcast(members: Members, doors: MaelstromDoors): Workload {
+export function openBroadcast(members: Members, doors: MaelstromPorts): Workload {
   const words = { add: 'broadcast', element: 'message', elements: 'messages' };
   const { requests, stop } = openSet({ members, doors }, words);
   const topology: Handle = (request, answer) => {
@@ -69,7 +69,7 @@ interface Words {
 }
 
 function openSet(
-  { members, doors }: { readonly members: Members; readonly doors: MaelstromDoors },
+  { members, doors }: { readonly members: Members; readonly doors: MaelstromPorts },
   words: Words,
 ): Workload {
   const store = openSharedStore(growOnlySet, members, doors);

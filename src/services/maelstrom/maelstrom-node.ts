@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { errorBody, fieldOf, type Fields, type MaelstromBody } from '../../wire/peers/maelstrom.ts';
 import { distinct, list, text } from '../../wire/schema.ts';
-import type { AnswerRequest, MaelstromDoors, Members, OpenWorkload, Workload } from './workload.ts';
+import type { AnswerRequest, MaelstromPorts, Members, OpenWorkload, Workload } from './workload.ts';
 
 const NODES_MAX = 64;
 /** A node's name is also the name of its folder. */
@@ -16,14 +16,14 @@ const nodeNames = distinct(list(nodeName, NODES_MAX));
 
 export class MaelstromNode {
   readonly #open: OpenWorkload;
-  readonly #doors: MaelstromDoors;
+  readonly #doors: MaelstromPorts;
   #workload: Workload | undefined;
   /** Requests that wait for their answer. */
   #waiting = 0;
   /** Set once it is to stop: called when all have been answered. */
   #answered: (() => void) | undefined;
 
-  constructor(open: OpenWorkload, doors: MaelstromDoors) {
+  constructor(open: OpenWorkload, doors: MaelstromPorts) {
     this.#open = open;
     this.#doors = doors;
   }

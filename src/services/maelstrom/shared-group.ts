@@ -15,14 +15,14 @@ import { BatchedSender } from '../calls/batched-sender.ts';
 import { Route } from '../calls/route.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { type Carrier, hearing, SharedState } from './shared-state.ts';
-import type { MaelstromDoors, Members } from './workload.ts';
+import type { MaelstromPorts, Members } from './workload.ts';
 
 const NUMBER = 1;
 /** Maelstrom's clients give up after a second or more: they are told before. */
 const DEADLINE_MS = 800;
 const SEED_BYTES = 16;
 
-export function openSharedGroup(feature: Feature, members: Members, doors: MaelstromDoors): SharedState {
+export function openSharedGroup(feature: Feature, members: Members, doors: MaelstromPorts): SharedState {
   const random = new Random(doors.entropy.bytes(SEED_BYTES).join('.'));
   return new SharedState(openGroup({ feature, members, doors, random }), members, doors, random);
 }
@@ -30,7 +30,7 @@ export function openSharedGroup(feature: Feature, members: Members, doors: Maels
 interface GroupSetting {
   readonly feature: Feature;
   readonly members: Members;
-  readonly doors: MaelstromDoors;
+  readonly doors: MaelstromPorts;
   readonly random: Random;
 }
 

@@ -15,7 +15,7 @@ import { decodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import { outcomeOf } from '../calls/group-calls.ts';
 import type { RouteAnswer } from '../calls/route.ts';
-import type { MaelstromDoors, Members } from './workload.ts';
+import type { MaelstromPorts, Members } from './workload.ts';
 
 /** Sessions of different nodes are never the same: the node's number is the remainder. */
 const SESSION_STEP = 1_024;
@@ -46,7 +46,7 @@ export class SharedState {
   readonly #open = new Set<number>();
   #nextNumber = 1;
 
-  constructor(carrier: Carrier, { self }: Members, { clock }: MaelstromDoors, random: Random) {
+  constructor(carrier: Carrier, { self }: Members, { clock }: MaelstromPorts, random: Random) {
     this.#carrier = carrier;
     this.#self = self;
     this.#session = random.split('session').uint32() * SESSION_STEP + self;

@@ -11,7 +11,7 @@ import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import type { ConvergentFeature } from '../../world/convergent/feature.ts';
 import { ConvergentStates } from '../../world/convergent/states.ts';
 import { type Carrier, hearing, SharedState } from './shared-state.ts';
-import type { MaelstromDoors, Members } from './workload.ts';
+import type { MaelstromPorts, Members } from './workload.ts';
 
 const NUMBER = 1;
 const SEED_BYTES = 16;
@@ -22,12 +22,12 @@ const OPENING_MS_MAX = 2_500;
 /** Asks that wait so; more are refused. */
 const WAITING_MAX = 1_000;
 
-export function openSharedStore(feature: ConvergentFeature, members: Members, doors: MaelstromDoors): SharedState {
+export function openSharedStore(feature: ConvergentFeature, members: Members, doors: MaelstromPorts): SharedState {
   const random = new Random(doors.entropy.bytes(SEED_BYTES).join('.'));
   return new SharedState(openStore(feature, members, doors), members, doors, random);
 }
 
-function openStore(feature: ConvergentFeature, members: Members, doors: MaelstromDoors): Carrier {
+function openStore(feature: ConvergentFeature, members: Members, doors: MaelstromPorts): Carrier {
   const peers = doors.openPeers(members);
   const storage = doors.openStorage(members);
   const copy = openCopy({ feature, members, doors }, peers, storage);
@@ -57,7 +57,7 @@ function openStore(feature: ConvergentFeature, members: Members, doors: Maelstro
 }
 
 function openCopy(
-  o: { readonly feature: ConvergentFeature; readonly members: Members; readonly doors: MaelstromDoors },
+  o: { readonly feature: ConvergentFeature; readonly members: Members; readonly doors: MaelstromPorts },
   peers: Peers,
   storage: CopyStorage,
 ): StoreCopy {

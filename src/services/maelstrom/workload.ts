@@ -12,7 +12,7 @@ export interface Members {
   readonly names: ReadonlyMap<NodeId, string>;
 }
 
-export interface MaelstromDoors {
+export interface MaelstromPorts {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly logger: Logger;
@@ -39,4 +39,4 @@ export interface Workload {
   stop(): Promise<void>;
 }
 
-export type OpenWorkload = (members: Members, doors: MaelstromDoors) => Workload;
+export type OpenWorkload = (members: Members, doors: MaelstromPorts) => Workload;

@@ -2,7 +2,7 @@
 import { fieldOf } from '../../wire/peers/maelstrom.ts';
 import { openGCounter, openPNCounter } from './counter.ts';
 import { openBroadcast, openGSet } from './grow-only-set.ts';
-import type { Handle, MaelstromDoors, Members, OpenWorkload, Workload } from './workload.ts';
+import type { Handle, MaelstromPorts, Members, OpenWorkload, Workload } from './workload.ts';
 import { change, read, textsOf } from './handles.ts';
 import { casKey, keyValue, readKey, writeKey } from './key-value.ts';
 import { openSharedGroup } from './shared-group.ts';
@@ -26,7 +26,7 @@ function openEcho(): Workload {
   });
 }
 
-function openUniqueIds({ self }: Members, { entropy }: MaelstromDoors): Workload {
+function openUniqueIds({ self }: Members, { entropy }: MaelstromPorts): Workload {
   const life = entropy.bytes(LIFE_BYTES).join('.');
   let count = 0;
   return alone('generate', (_request, answer) => {
@@ -42,7 +42,7 @@ function alone(type: string, handle: Handle): Workload {
 // The workload `lin-kv`: a linearizable key-value store, kept by one Raft group over all nodes. Keys and values may be
 // any JSON; they are equal when their texts are, and an object's text does not depend on the order of its fields.
 
-export function openLinKv(members: Members, doors: MaelstromDoors): Workload {
+export function openLinKv(members: Members, doors: MaelstromPorts): Workload {
   const group = openSharedGroup(keyValue, members, doors);
   return {
     requests: new Map([

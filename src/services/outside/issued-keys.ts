@@ -6,7 +6,7 @@ import { HAS_KEY, hasKey, ISSUED_KEYS, NOTE_KEY, noteKey } from '../../wire/staf
 import { ISSUED_KEYS_MAX } from '../../world/issued-keys-feature.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
-import { askMapGroup } from '../changes/topology-log.ts';
+import { askWorldGroup } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
 import { refused } from './refusals.ts';
@@ -32,8 +32,8 @@ export class IssuedKeys {
     if (!isWorldRevised(this.#setting)) return refused('not-allowed', "the upgrade to 0.3.0 isn't finished");
     try {
       const key = noteKey.args.parse(args, 'args');
-      const joined = await askMapGroup(this.#way, 'command', JOIN, ISSUED_KEYS);
-      return joined.kind === 'done' ? await askMapGroup(this.#way, 'command', NOTE, key) : joined;
+      const joined = await askWorldGroup(this.#way, 'command', JOIN, ISSUED_KEYS);
+      return joined.kind === 'done' ? await askWorldGroup(this.#way, 'command', NOTE, key) : joined;
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
       return refused('bad-arguments', cause.message);
@@ -45,7 +45,7 @@ export class IssuedKeys {
     const { secrets } = this.#setting.doors;
     const [claim, digest] = [claimOfKey(secrets, text), secrets.digest(text)];
     if (claim === undefined || this.#known.has(digest)) return done(claim);
-    const found = await askMapGroup(this.#way, 'query', HAS, digest);
+    const found = await askWorldGroup(this.#way, 'query', HAS, digest);
     // A log that the feature hasn't joined rejects the query.
     if (found.kind === 'rejected' || (found.kind === 'done' && !found.value)) return done(undefined);
     if (found.kind !== 'done') return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
@@ -54,7 +54,7 @@ export class IssuedKeys {
     return done(claim);
   }
 
-  get #way(): Parameters<typeof askMapGroup>[0] {
+  get #way(): Parameters<typeof askWorldGroup>[0] {
     return { topology: () => this.#setting.topology, route: () => this.#route };
   }
 }

@@ -14,7 +14,7 @@ import type { GroupCalls } from '../calls/group-calls.ts';
 import { StuckSteps } from '../changes/stuck-steps.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
-import { hasMap } from '../topology/growth.ts';
+import { isInLog } from '../topology/growth.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 
 const LOOK_MS = 250;
@@ -84,7 +84,7 @@ export class CopyChanges {
 
   /** Call this when the map has changed, or placement has described a region. No timer runs while nothing is to do. */
   look(): void {
-    if (this.#isDue || !hasMap(this.#setting.topology)) return;
+    if (this.#isDue || !isInLog(this.#setting.topology)) return;
     this.#isDue = true;
     this.#timers.atNextTick(LOOK_MS, () => {
       this.#isDue = false;

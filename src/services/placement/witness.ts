@@ -15,7 +15,13 @@ import {
 } from '../../protocols/liveness/detector.ts';
 import type { Clock, Logger } from '../../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
-import { type FollowedPage, followMap, type Foundation, foundRegions, observe } from '../../wire/topology/placement.ts';
+import {
+  type FollowedPage,
+  followTopology,
+  type Foundation,
+  foundRegions,
+  observe,
+} from '../../wire/topology/placement.ts';
 import { testify } from '../../wire/topology/placement-groups.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
@@ -144,7 +150,7 @@ export class Witness {
       };
       const page = pages?.[at];
       if (page === undefined) calls.serve('placement.found', foundRegions, foundation, answered);
-      else calls.serve('placement.follow', followMap, page, answered);
+      else calls.serve('placement.follow', followTopology, page, answered);
     };
     send(0);
   }

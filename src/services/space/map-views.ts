@@ -15,7 +15,7 @@ import {
   type MapList,
   type MapsQuestion,
   type MapViews,
-  type MapWish,
+  type SceneRequest,
   SCENE_DOORS_MAX,
   SCENE_PLAYERS_MAX,
   SCENE_THINGS_MAX,
@@ -90,7 +90,7 @@ function listOf(
   return { kind: 'maps', kinds, instancesMax: INSTANCES_MAX };
 }
 
-function sceneOf(map: OpenMap, players: readonly Standing[], wish: MapWish, watched: WatchedMaps): SceneMap {
+function sceneOf(map: OpenMap, players: readonly Standing[], wish: SceneRequest, watched: WatchedMaps): SceneMap {
   const { id, name, isInstance, hash, metresPerTile, tiles } = map;
   const { width, height } = tiles.grid;
   const middle = tiles.placeOf({ x: width / 2, y: height / 2 });

@@ -22,7 +22,7 @@ import { Opening } from '../opening.ts';
 import { openWhole } from '../region-copies.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
-import { hasMap, namedRegions } from '../topology/growth.ts';
+import { isInLog, namedRegions } from '../topology/growth.ts';
 import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreChanges } from './store-changes.ts';
@@ -107,7 +107,7 @@ export class Store {
     this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
     const { topology, node } = setting;
     // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
-    if (hasMap(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
+    if (isInLog(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
     this.#holdCopy();
   }
 
@@ -208,7 +208,7 @@ export class Store {
     });
     this.#dispatcher.add([this.#tasks]);
     if (this.#stage === 'started') copy.start();
-    if (hasMap(topology)) this.#adoptCopies();
+    if (isInLog(topology)) this.#adoptCopies();
     else this.#known = storeCopies(topology);
   }
 
@@ -220,7 +220,7 @@ export class Store {
     this.copy.adopt(copies, learners);
     // The link to a new copy may stand already, and then nobody reports it.
     const added =
-      this.#stage === 'started' && hasMap(topology) ? holders.filter((node) => !this.#known.includes(node)) : [];
+      this.#stage === 'started' && isInLog(topology) ? holders.filter((node) => !this.#known.includes(node)) : [];
     for (const node of added) if (doors.peers.connected(node)) this.copy.up(node);
     this.#known = holders;
   }

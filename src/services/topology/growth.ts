@@ -6,7 +6,7 @@ import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 const LOG_NAME_MAX = 32;
 
 /** Whether the world keeps its map in a log. All its nodes then run this release or a later one. */
-export function hasMap({ revision }: Pick<Topology, 'revision'>): boolean {
+export function isInLog({ revision }: Pick<Topology, 'revision'>): boolean {
   return revision !== undefined;
 }
 
@@ -15,7 +15,7 @@ const MESH_NODES_MAX = 64;
 
 /** Whether the world's nodes link on demand, and not each to all others. No node of 418a08b runs in such a world. */
 export function isSparse(topology: Pick<Topology, 'revision' | 'nodes'>): boolean {
-  return hasMap(topology) || topology.nodes.length > MESH_NODES_MAX;
+  return isInLog(topology) || topology.nodes.length > MESH_NODES_MAX;
 }
 
 /** Stretches the period of a poll that every node makes, so that its log gets no more of them than from 64 nodes. */

@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { FeatureVersions } from '../../world/feature-versions.ts';
-import { hasMap } from './growth.ts';
+import { isInLog } from './growth.ts';
 import { foundingsIn, type LiveCode, withFoundings } from './log-rules.ts';
 import { laterRewind } from './rewind.ts';
 import {
@@ -32,8 +32,8 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   const more = { retired: moreIn(one.retired, other.retired), lost: moreIn(one.lost, other.lost) };
   for (const at of ['retired', 'lost'] as const) if (more[at] === undefined) return { kind: 'other', at };
   const { retired = 0, lost = 0 } = more;
-  if (hasMap(one) || hasMap(other))
-    return mappedLineage((one.revision ?? 0) - (other.revision ?? 0), { retired, lost });
+  if (isInLog(one) || isInLog(other))
+    return loggedLineage((one.revision ?? 0) - (other.revision ?? 0), { retired, lost });
   if (retired * lost < 0) return { kind: 'other', at: 'lost' };
   if (retired !== 0 || lost !== 0) return { kind: retired + lost > 0 ? 'later' : 'earlier' };
   const [added, missing] = [addedTo(other, one), addedTo(one, other)];
@@ -45,7 +45,7 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
 }
 
 /** Members are given up without the map's log, so a topology may be ahead in one of the two and behind in the other. */
-function mappedLineage(revisions: number, more: { readonly retired: number; readonly lost: number }): Lineage {
+function loggedLineage(revisions: number, more: { readonly retired: number; readonly lost: number }): Lineage {
   if (revisions * more.retired < 0) return { kind: 'other', at: 'retired' };
   const ahead = more.lost || revisions || more.retired;
   if (ahead === 0) return { kind: 'same' };
@@ -57,9 +57,9 @@ function mappedLineage(revisions: number, more: { readonly retired: number; read
  * later map.
  */
 export function withHistory(given: Topology, before: Topology): Topology {
-  const isMapOlder = (given.revision ?? 0) < (before.revision ?? 0);
+  const isRevisionOlder = (given.revision ?? 0) < (before.revision ?? 0);
   const { lost, rewind: rewound } = given;
-  const topology = isMapOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
+  const topology = isRevisionOlder ? { ...before, ...(lost && { lost }), ...(rewound && { rewind: rewound }) } : given;
   const known = new Map([...before.groups, ...before.regions].map((plan) => [plan.number, plan]));
   const old = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
     const { began: _, ...rest } = plan;
@@ -84,7 +84,7 @@ export function withHistory(given: Topology, before: Topology): Topology {
 /** Whether `old` has a map from before the other world was restored from a backup. Their revisions don't compare then. */
 export function predatesRestore(old: Topology, restored: Topology): boolean {
   const { rewind } = restored;
-  return hasMap(old) && rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
+  return isInLog(old) && rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
 }
 
 /** Whether a restore lies between two running worlds. Neither may take the other's map, which describes other logs. */
@@ -94,7 +94,7 @@ export function isAcrossRestore(one: Topology, other: Topology): boolean {
 
 /** Gives a topology from another machine the engines of this one. The map doesn't hold them, so its revision says nothing. */
 export function withEnginesOf(mine: Topology, taken: Topology): Topology {
-  if (!hasMap(mine)) return taken;
+  if (!isInLog(mine)) return taken;
   const { engines: _, ...rest } = taken;
   return { ...rest, ...(mine.engines && { engines: mine.engines }) };
 }
@@ -102,7 +102,7 @@ export function withEnginesOf(mine: Topology, taken: Topology): Topology {
 /** The nodes of the earlier one that were replaced or drained in the later one. */
 export function goneSince(earlier: Topology, later: Topology): readonly Pick<NodePlan, 'id' | 'name'>[] {
   const kept = new Set(later.nodes.map(({ id }) => id));
-  const isGone = (id: NodeId): boolean => later.retired?.includes(id) === true || (hasMap(later) && !kept.has(id));
+  const isGone = (id: NodeId): boolean => later.retired?.includes(id) === true || (isInLog(later) && !kept.has(id));
   return earlier.nodes.filter(({ id }) => isGone(id)).map(({ id, name }) => ({ id, name }));
 }
 
@@ -201,7 +201,7 @@ export class KnownTopology {
   /** Only in a world with a map does a node open a log while it runs. It must replay that log from its first rules. */
   #completed(topology: Topology): Topology {
     if (this.#live === undefined) return topology;
-    const begun = hasMap(topology) ? withFoundings(topology, this.#foundings) : topology;
+    const begun = isInLog(topology) ? withFoundings(topology, this.#foundings) : topology;
     return withZoneFeatures(begun, this.#live.features);
   }
 }

@@ -19,7 +19,7 @@ export function groupOfSite(topology: Pick<Topology, 'groups'>, site: string | u
 }
 
 /** The map lives in the group that appoints the world's primaries. */
-export function mapGroupOf(topology: Pick<Topology, 'groups'>): GroupPlan | undefined {
+export function worldGroupOf(topology: Pick<Topology, 'groups'>): GroupPlan | undefined {
   return groupOfSite(topology, undefined);
 }
 

@@ -10,7 +10,7 @@ export interface TakenArea {
 }
 
 /** Names the log that got a tile of a region. */
-export interface MappedTile extends TileOwner {
+export interface PlannedTile extends TileOwner {
   readonly region: number;
 }
 

@@ -13,7 +13,7 @@ import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topolog
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
 import { type Engines, engines } from './engines.ts';
 import { withGrowthFields } from './growth-fields.ts';
-import type { MappedTile, TakenArea, WantedMove } from './tile-plans.ts';
+import type { PlannedTile, TakenArea, WantedMove } from './tile-plans.ts';
 import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
@@ -225,7 +225,7 @@ export interface Topology {
   /** The last node that joined or left `store`, and the copies that have yet to confirm that. Only nodes write it. */
   readonly storeChange?: { readonly node: NodeId; readonly awaited: readonly NodeId[] };
   /** The owners of tiles, as zones have published them. The logs themselves may know later ones. */
-  readonly tiles?: readonly MappedTile[];
+  readonly tiles?: readonly PlannedTile[];
   /** The moves of tiles that aren't finished. */
   readonly moves?: readonly WantedMove[];
 }

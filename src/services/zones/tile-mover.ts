@@ -26,7 +26,7 @@ import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
-import type { MapEdit } from '../changes/topology-log.ts';
+import type { TopologyEdit } from '../changes/topology-log.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Timers } from '../timers.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
@@ -275,7 +275,7 @@ export class TileMover {
     return atlasIn(featuresNow(this.#setting)) === undefined ? TILE_SHIFT_MIN : PLOT_SHIFT;
   }
 
-  async #change(edit: MapEdit): Promise<Waiting> {
+  async #change(edit: TopologyEdit): Promise<Waiting> {
     const result = await this.#setting.map?.change(edit);
     if (result?.kind === 'refused') return result.sentence;
     return result?.kind === 'done'

@@ -4,7 +4,7 @@
 import { InvariantError } from '../../base/errors.ts';
 import type { Entropy, Logger, Peers } from '../../runtime/ports.ts';
 import type { NodeProbe } from '../../services/node-probe.ts';
-import type { NodeDoors } from '../../services/node-role.ts';
+import type { NodePorts } from '../../services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../services/node.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -23,13 +23,13 @@ const PARCEL_DIGITS = 7;
 const BUGS: ReadonlySet<string> = new Set(['unreadable-peer-message', 'player-frame-broke']);
 
 /** The disks of a node. A node that opens one that isn't given has a bug. */
-export type DiskDoors = Partial<
-  Pick<NodeDoors, 'openStorage' | 'openCopy' | 'setCopyAside' | 'openStore' | 'setStoreAside'>
+export type DiskPorts = Partial<
+  Pick<NodePorts, 'openStorage' | 'openCopy' | 'setCopyAside' | 'openStore' | 'setStoreAside'>
 >;
 
 interface HostedParts {
   readonly peers: Peers;
-  readonly disks: DiskDoors;
+  readonly disks: DiskPorts;
   readonly probe: NodeProbe;
 }
 
@@ -49,7 +49,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { peers, di
   const { node, clock } = life;
   const entropy = entropyOf(world, life);
   const store = { found: () => settledFolders(world), keep() {} };
-  const doors: NodeDoors = {
+  const doors: NodePorts = {
     clock,
     entropy,
     logger,

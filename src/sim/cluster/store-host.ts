@@ -6,7 +6,7 @@ import { COPY_CHECKPOINTS_KEPT, type CopyStorage } from '../../runtime/copy-jour
 import { Journal } from '../../runtime/journal.ts';
 import { ASK_DEADLINE_MS, type Ask, type RouteAnswer } from '../../services/calls/route.ts';
 import { Arrival } from '../../services/gateway/arrival.ts';
-import type { NodeDoors } from '../../services/node-role.ts';
+import type { NodePorts } from '../../services/node-role.ts';
 import type { Store } from '../../services/store/store.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { ConvergentStates } from '../../world/convergent/states.ts';
@@ -37,7 +37,7 @@ export class StoreHost {
   }
 
   /** Call this when a process starts. */
-  doors(life: VirtualProcess): Required<Pick<NodeDoors, 'openStore' | 'setStoreAside'>> {
+  doors(life: VirtualProcess): Required<Pick<NodePorts, 'openStore' | 'setStoreAside'>> {
     const { machineDied, isDamaged, isOlder } = this.drive;
     this.#found = { machineDied, isDamaged: isDamaged || isOlder };
     return { openStore: () => this.#openStorage(life), setStoreAside: () => this.#setAside() };

@@ -14,7 +14,7 @@ export const SCENE_DOORS_MAX = 2_000;
 export const WISHES_MAX = 16;
 
 /** What one page looks at. */
-export interface MapWish {
+export interface SceneRequest {
   /** The ID of a map or an instance. `null` means the map of `player`, which is the start map for player 0. */
   readonly map: number | null;
   /** The selected player, or 0. */
@@ -27,7 +27,7 @@ export interface MapWish {
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
-export const mapWish: Schema<MapWish> = object({
+export const sceneRequest: Schema<SceneRequest> = object({
   map: nullable(count),
   player: count,
   thing: nullable(count),
@@ -92,14 +92,14 @@ export interface SceneMap {
 
 export interface MapScene {
   readonly kind: 'scene';
-  readonly wish: MapWish;
+  readonly wish: SceneRequest;
   /** It's `null` if the instance has closed, or a publish has removed the map. */
   readonly map: SceneMap | null;
 }
 
 export interface MapsQuestion {
   readonly wantsList: boolean;
-  readonly wishes: readonly MapWish[];
+  readonly wishes: readonly SceneRequest[];
 }
 
 export interface MapViews {
@@ -109,13 +109,13 @@ export interface MapViews {
 }
 
 /** Equal wishes get equal texts. */
-export function wishText({ map, player, thing, tilesFrom }: MapWish): string {
+export function sceneRequestText({ map, player, thing, tilesFrom }: SceneRequest): string {
   return [map, player, thing, tilesFrom].join('.');
 }
 
 /** Writes a question as the query of an address. */
 export function mapsQuery({ wantsList, wishes }: MapsQuestion): string {
-  return [...(wantsList ? ['list'] : []), ...wishes.map(wishText)].join('&');
+  return [...(wantsList ? ['list'] : []), ...wishes.map(sceneRequestText)].join('&');
 }
 
 /** Throws `InvalidInputError` for a query that `mapsQuery` wouldn't write. */
@@ -125,7 +125,7 @@ export function parseMapsQuery(query: string): MapsQuestion {
   if (texts.length > WISHES_MAX) throw new InvalidInputError(`ask for ${WISHES_MAX} scenes at most`);
   const wishes = texts.map((text) => {
     const [map, player, thing, tilesFrom] = text.split('.').map((part) => (part === '' ? null : Number(part)));
-    return mapWish.parse({ map, player, thing, tilesFrom }, 'wish');
+    return sceneRequest.parse({ map, player, thing, tilesFrom }, 'wish');
   });
   return { wantsList: words.includes('list'), wishes };
 }

@@ -10,7 +10,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { Place } from '../calls/calls.ts';
 import type { OwnCall, PromiseKind } from '../calls/feature-calls.ts';
-import { type MapList, type MapScene, type MapWish, mapWish } from './map-views.ts';
+import { type MapList, type MapScene, type SceneRequest, sceneRequest } from './map-views.ts';
 import { boolean, type Form, integer, list, nullable, object, type Schema, text } from '../schema.ts';
 import type { WorldView } from '../status/world-view.ts';
 
@@ -213,7 +213,7 @@ export interface FromPage {
   /** Who has this name. */
   readonly find: string | null;
   /** Which map it looks at from now on. */
-  readonly map: MapWish | null;
+  readonly map: SceneRequest | null;
   /** It's true once the page shows no map any more. */
   readonly hidesMap: boolean | null;
 }
@@ -226,7 +226,7 @@ export const fromPage: Schema<FromPage> = object({
   near: nullable(count),
   who: nullable(list(count, WHO_MAX)),
   find: nullable(text(1, 64)),
-  map: nullable(mapWish),
+  map: nullable(sceneRequest),
   hidesMap: nullable(boolean()),
 });
 

@@ -2,7 +2,7 @@
 //
 // `host/growth/change-desk.ts` gives it. Commands and the dashboard read it.
 
-export type WishAnswer =
+export type ChangeAnswer =
   /** The wish is durable in the map. `risks` names the machines that the world can't lose afterwards. */
   | {
       readonly kind: 'wished';

@@ -203,7 +203,7 @@ const stays = ['is-primary', 'has-failed', 'being-fenced'] as const;
 /** Makes regions known that are not yet, and exchanges replaced nodes; else it changes nothing. */
 export const foundRegions = shape(foundation, nothing, []);
 /** The same with a map or sites. It forgets closed zones, and changes known copies only for replaced nodes. */
-export const followMap = shape(followedPage, nothing, []);
+export const followTopology = shape(followedPage, nothing, []);
 /** The primary asks for its copies in another order, with one node more, or with one node fewer. */
 export const changeCopies = shape(object({ ...ofCopy, copies: nodes(COPIES_MAX) }), begunEpoch, [
   'no-such-region',

@@ -4,7 +4,7 @@
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, text } from '../schema.ts';
 
-export const MAP = '$map';
+export const TOPOLOGY_FEATURE = '$map';
 /** The audit log has a row of this table for each change of the topology. */
 export const TOPOLOGY_CHANGES = 'topology.changes';
 /** A write names its author in a part with this key. Readers of the map ignore that part. */
@@ -23,28 +23,28 @@ const revision = integer(0, Number.MAX_SAFE_INTEGER);
 const key = text(0, 64);
 
 /** `json` is `null` for a part that was removed. */
-export const mapPart = object({ key, json: nullable(text(0, PAGE_BYTES_MAX)) });
-export type MapPart = Infer<typeof mapPart>;
-const parts = list(mapPart, PARTS_PER_PAGE_MAX);
+export const topologyPart = object({ key, json: nullable(text(0, PAGE_BYTES_MAX)) });
+export type TopologyPart = Infer<typeof topologyPart>;
+const parts = list(topologyPart, PARTS_PER_PAGE_MAX);
 
 /**
  * Writes parts if the map is still at revision `from`, and brings it to `to` with the last page. Only a whole map may have
  * several pages. Its last page removes all other parts.
  */
 const write = object({ from: revision, to: revision, isWhole: boolean(), isLast: boolean(), parts });
-export type MapWrite = Infer<typeof write>;
-export const writeMap: Shape<MapWrite, null, 'outdated'> = shape(write, nothing, ['outdated']);
+export type TopologyWrite = Infer<typeof write>;
+export const writeTopology: Shape<TopologyWrite, null, 'outdated'> = shape(write, nothing, ['outdated']);
 
 /** Asks for the parts that changed after a revision, in the order of their keys, beginning behind `after`. */
 const since = object({ revision, after: key });
 /** With `isWhole`, the pages have all parts, and the reader drops its others. The log may never have known those. */
 const page = object({ latest: revision, parts, isWhole: boolean(), isLast: boolean() });
-export type MapPage = Infer<typeof page>;
-export const mapSince: Shape<Infer<typeof since>, MapPage, never> = shape(since, page, []);
+export type TopologyPage = Infer<typeof page>;
+export const topologySince: Shape<Infer<typeof since>, TopologyPage, never> = shape(since, page, []);
 
 /** Returns the first parts that fit one page. Keys and JSON are ASCII or nearly so, and a part always fits alone. */
-export function firstPage(all: Iterable<MapPart>): readonly MapPart[] {
-  const taken: MapPart[] = [];
+export function firstPage(all: Iterable<TopologyPart>): readonly TopologyPart[] {
+  const taken: TopologyPart[] = [];
   let bytes = 0;
   for (const part of all) {
     bytes += part.key.length + (part.json?.length ?? 0) + 8;

@@ -1,7 +1,7 @@
 // What a supervisor tells an operator about a split.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { answerWish, type WishedWorld } from '../../../src/host/growth/change-desk.ts';
+import { answerChange, type GrowingWorld } from '../../../src/host/growth/change-desk.ts';
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { viewOf } from '../../../src/host/status/view.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
@@ -11,7 +11,7 @@ import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 const wish = { kind: 'split-zone', from: 'eu', on: null, around: null, map: null, nonce: 7 } as const;
 
 /** No region has a player. With `zone`, the map has the zone of `wish`. */
-function emptyWorld(zone?: Partial<RegionPlan>): WishedWorld {
+function emptyWorld(zone?: Partial<RegionPlan>): GrowingWorld {
   const eu = topology.regions.find(({ name }) => name === 'eu') ?? assert.fail();
   const zones = zone === undefined ? [] : [{ ...eu, number: 105, name: 'eu-105', zoneOf: 103, nonce: 7, ...zone }];
   const around = { upMs: 0, nodes: factsOf(), leaderChanges: 0, linkFaults: [], crowd: undefined };
@@ -32,15 +32,15 @@ function emptyWorld(zone?: Partial<RegionPlan>): WishedWorld {
 }
 
 test('a split by players is refused in a region without any, unless it is a repeat', async () => {
-  const answer = await answerWish(emptyWorld(), { kind: 'wish', wish });
+  const answer = await answerChange(emptyWorld(), { kind: 'wish', wish });
   assert.match(answer.kind === 'refused' ? answer.sentence : '', /eu has no players to divide.*--at/);
-  assert.notEqual((await answerWish(emptyWorld({}), { kind: 'wish', wish })).kind, 'refused');
+  assert.notEqual((await answerChange(emptyWorld({}), { kind: 'wish', wish })).kind, 'refused');
 });
 
 test('a split names its zone, also if that stays as a spare', async () => {
   const question = { kind: 'wish-progress', wish, revision: 1 } as const;
-  const finished = await answerWish(emptyWorld({}), question);
+  const finished = await answerChange(emptyWorld({}), question);
   assert.deepEqual(finished.kind === 'wish-progress' && [finished.awaited, finished.zone], [[], 'eu-105']);
-  const empty = await answerWish(emptyWorld({ isSpare: true }), question);
+  const empty = await answerChange(emptyWorld({ isSpare: true }), question);
   assert.match(empty.kind === 'refused' ? empty.sentence : '', /No tile has moved.* eu-105 stays as a spare/);
 });

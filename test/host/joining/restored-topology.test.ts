@@ -8,7 +8,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { knownWorld } from '../../../src/host/joining/joining.ts';
-import { withKeptMap } from '../../../src/host/topology-file.ts';
+import { withKeptTopology } from '../../../src/host/topology-file.ts';
 import { KnownTopology } from '../../../src/services/topology/lineage.ts';
 import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -53,7 +53,7 @@ test("a node's folder from before a restore does not bring its map back", (t) =>
   const folder = mkdtempSync(join(tmpdir(), 'bm-restored-'));
   t.after(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'map.json'), JSON.stringify(OLD));
-  for (const restored of RESTORED) assert.equal(withKeptMap(restored, folder), restored);
+  for (const restored of RESTORED) assert.equal(withKeptTopology(restored, folder), restored);
 });
 
 test('a machine that restores late takes the map of the others, and keeps its own engines', async () => {

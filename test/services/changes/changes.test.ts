@@ -6,7 +6,7 @@ import { nodeId } from '../../../src/base/id.ts';
 import type { AddNodes } from '../../../src/services/changes/added-nodes.ts';
 import { goalOf } from '../../../src/services/changes/log-members.ts';
 import { logsOf, namesOf, unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
-import { awaitedBy, type MapWish, parseWish, withWish } from '../../../src/services/changes/changes.ts';
+import { awaitedBy, type TopologyChange, parseChange, withChange } from '../../../src/services/changes/changes.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { smallTopology } from '../../support/small-topology.ts';
@@ -24,18 +24,18 @@ function add(name: string, role: AddNodes['role'], more: Partial<AddNodes> = {})
   return { kind: 'add-nodes', nodes: [name], role, joins: [], ...unset, ...more };
 }
 
-const drain = (...nodes: string[]): MapWish => ({ kind: 'drain-nodes', nodes });
-const members = (log: string, nodes: string | null): MapWish => {
+const drain = (...nodes: string[]): TopologyChange => ({ kind: 'drain-nodes', nodes });
+const members = (log: string, nodes: string | null): TopologyChange => {
   return { kind: 'set-members', log, nodes: nodes?.split(',') ?? null };
 };
 
-function attempt(now: Topology, wish: MapWish, down: readonly string[] = []): Topology | string {
+function attempt(now: Topology, wish: TopologyChange, down: readonly string[] = []): Topology | string {
   const running = now.nodes.map(({ name }) => name).filter((name) => !down.includes(name));
-  return withWish(now, parseWish(wish), { running });
+  return withChange(now, parseChange(wish), { running });
 }
 
 /** Applies the wishes, and checks that each changes nothing when it comes twice. */
-function after(first: Topology, ...wishes: MapWish[]): Topology {
+function after(first: Topology, ...wishes: TopologyChange[]): Topology {
   return wishes.reduce((now, wish) => {
     const next = attempt(now, wish);
     if (typeof next === 'string') assert.fail(next);
@@ -95,7 +95,7 @@ test('the second of two conflicting changes is refused, and a node that never st
 });
 
 test('wishes that make no sense get a sentence', () => {
-  const cases: readonly (readonly [MapWish, RegExp])[] = [
+  const cases: readonly (readonly [TopologyChange, RegExp])[] = [
     [add('gate', 'gateway'), /Say with --host/],
     [add('gate', 'gateway', { host: '127.0.0.1' }), /can't reach 127/],
     [add('west', 'global', { host: '10.0.0.1' }), /already a region node west/],
@@ -107,7 +107,7 @@ test('wishes that make no sense get a sentence', () => {
     [drain('nobody'), /no node "nobody"/],
   ];
   for (const [wish, sentence] of cases) assert.match(String(attempt(SPREAD, wish)), sentence);
-  assert.throws(() => parseWish({ kind: 'toString' }), /doesn't know the change/);
+  assert.throws(() => parseChange({ kind: 'toString' }), /doesn't know the change/);
 });
 
 test('the nodes remove a drained node by themselves, although their leader stops', async () => {

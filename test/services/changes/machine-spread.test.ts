@@ -7,7 +7,7 @@ import { plannedRisks } from '../../../src/host/status/machine-risks.ts';
 import { printTopology } from '../../../src/host/topology-file.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { awaitedBy, type MapWish, withWish } from '../../../src/services/changes/changes.ts';
+import { awaitedBy, type TopologyChange, withChange } from '../../../src/services/changes/changes.ts';
 import { storeCopies } from '../../../src/services/topology/store-plan.ts';
 import { machineLosses } from '../../../src/services/topology/machine-losses.ts';
 import { foundedOn } from '../../../src/services/topology/spread-copies.ts';
@@ -20,7 +20,7 @@ import { untilNight } from '../../support/nightly.ts';
 
 const SEED = withAllFeatures(seedTopology({ world: 'seed' }), []);
 const THREE = parseTopology(JSON.parse(printTopology(foundedOn(SEED, ['a', 'b', 'c']))));
-const SPREAD: MapWish = { kind: 'spread-logs' };
+const SPREAD: TopologyChange = { kind: 'spread-logs' };
 
 /** The default world, with one letter for the host of each node. */
 function placedByHand(hosts: string): Topology {
@@ -35,9 +35,9 @@ function withNodes(now: Topology, kind: NodePlan['kind'], hosts: string): Topolo
   return { ...now, nodes: [...now.nodes, ...added] };
 }
 
-function wished(now: Topology, wish: MapWish, downHosts: string = ''): Topology {
+function wished(now: Topology, wish: TopologyChange, downHosts: string = ''): Topology {
   const running = now.nodes.filter(({ host }) => !downHosts.includes(host)).map(({ name }) => name);
-  const next = withWish({ ...now, store: storeCopies(now) }, wish, { running, code: { features: stockFeatures } });
+  const next = withChange({ ...now, store: storeCopies(now) }, wish, { running, code: { features: stockFeatures } });
   return typeof next === 'string' ? assert.fail(next) : next;
 }
 

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import type { MapEdit, MapResult } from '../../../src/services/changes/topology-log.ts';
+import type { TopologyEdit, EditResult } from '../../../src/services/changes/topology-log.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { REGION, SeedWorld } from '../../support/seed-world.ts';
 
-function addGateway(name: string): MapEdit {
+function addGateway(name: string): TopologyEdit {
   return (now: Topology) => {
     if (now.nodes.some((node) => node.name === name)) return now;
     const id = nextNodeId(now);
@@ -18,8 +18,8 @@ function addGateway(name: string): MapEdit {
   };
 }
 
-async function settled(world: SeedWorld, change: Promise<MapResult>): Promise<MapResult> {
-  let result: MapResult | undefined;
+async function settled(world: SeedWorld, change: Promise<EditResult>): Promise<EditResult> {
+  let result: EditResult | undefined;
   void change.then((found) => (result = found));
   for (;;) {
     await world.clock.live(100);
@@ -42,7 +42,7 @@ test('two changes at once both count, and a node that was away catches up by its
 
   const old = world.node(nodeId(2)).topology();
   await world.stop(nodeId(2));
-  const drain: MapEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id < 10) });
+  const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id < 10) });
   await settled(world, world.node(REGION).changeMap(drain));
   await settled(world, world.node(REGION).changeMap(addGateway('c')));
   world.start(nodeId(2), old);
@@ -55,7 +55,7 @@ test('two changes at once both count, and a node that was away catches up by its
 test('a change that breaks a promise is refused, and the world gets no map', async () => {
   const world = new SeedWorld();
   await world.ready();
-  const drain: MapEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== 1) });
+  const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== 1) });
   const result = await settled(world, world.node(REGION).changeMap(drain));
   assert.match(result.kind === 'refused' ? result.sentence : '', /Group auth names node 1/);
   assert.equal(world.node(REGION).status().revision, undefined);

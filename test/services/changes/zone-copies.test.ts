@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
-import type { MapEdit } from '../../../src/services/changes/topology-log.ts';
+import type { TopologyEdit } from '../../../src/services/changes/topology-log.ts';
 import { zoneName } from '../../../src/services/topology/growth.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 
-function addZone(number: number, name: string = zoneName('eu', number)): MapEdit {
+function addZone(number: number, name: string = zoneName('eu', number)): TopologyEdit {
   return (now) => {
     const eu = now.regions.find((plan) => plan.name === 'eu');
     if (eu === undefined || now.regions.some((plan) => plan.number === number)) return now;

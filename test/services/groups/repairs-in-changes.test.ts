@@ -8,7 +8,7 @@ import { groupsWithoutMajority, type Statuses, takeOversIn } from '../../../src/
 import { stockFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { addSite } from '../../../src/services/changes/added-site.ts';
-import { replaceInMap } from '../../../src/services/changes/replaced-nodes.ts';
+import { replaceInTopology } from '../../../src/services/changes/replaced-nodes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { withShardAdded } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
@@ -46,7 +46,7 @@ async function acceptLoss(world: TradingWorld, group: string, away: readonly num
 
 async function replace(world: TradingWorld, id: number): Promise<NodeId> {
   const successor = nextNodeId(world.map);
-  await world.change((now) => replaceInMap.edit(now, { kind: 'replace-node', id, host: null }, { running: [] }));
+  await world.change((now) => replaceInTopology.edit(now, { kind: 'replace-node', id, host: null }, { running: [] }));
   world.join(successor);
   return successor;
 }

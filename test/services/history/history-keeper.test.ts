@@ -11,7 +11,7 @@ import { readAuditLog } from '../../../src/adapters/node/audit/audit-log-file.ts
 import { nodeId } from '../../../src/base/id.ts';
 import { withLost } from '../../../src/host/repair/promoting.ts';
 import { unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
-import { type MapWish, withWish } from '../../../src/services/changes/changes.ts';
+import { type TopologyChange, withChange } from '../../../src/services/changes/changes.ts';
 import { type AuditLine, markOf, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { PATIENCE_MS } from '../../support/wait-until.ts';
@@ -37,7 +37,7 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
   return {
     world,
     disk,
-    wish: (wish: MapWish) => world.change((now) => withWish(now, wish, { running, isRevised: true })),
+    wish: (wish: TopologyChange) => world.change((now) => withChange(now, wish, { running, isRevised: true })),
     has: (id: number, text: string) => JSON.stringify([...readAuditLog(join(home, String(id)))]).includes(text),
     /** The files need real time, and the nodes need virtual time. */
     async until(isSo: () => boolean): Promise<void> {

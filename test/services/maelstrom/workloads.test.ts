@@ -3,7 +3,7 @@ import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
 import type { PeerListener } from '../../../src/runtime/ports.ts';
 import { openLinKv } from '../../../src/services/maelstrom/workloads.ts';
-import type { MaelstromDoors } from '../../../src/services/maelstrom/workload.ts';
+import type { MaelstromPorts } from '../../../src/services/maelstrom/workload.ts';
 import { VirtualDisk } from '../../../src/sim/machine/disk.ts';
 import type { Fields } from '../../../src/wire/peers/maelstrom.ts';
 import { openCopyStorage } from '../../support/copy-storage.ts';
@@ -25,7 +25,7 @@ class DeafNode {
   constructor(isLinked: boolean) {
     const clock = this.#clock;
     let listener: PeerListener | undefined;
-    const doors: MaelstromDoors = {
+    const doors: MaelstromPorts = {
       clock,
       entropy: { bytes: (count) => new Uint8Array(count).fill(7) },
       logger: { log: () => undefined },

@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { withWish } from '../../../src/services/changes/changes.ts';
+import { withChange } from '../../../src/services/changes/changes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { beforeSite, EU_COPIES, EU_NODES, EU_WITNESSES, PARIS, SiteWorld, withSite } from '../../support/site-world.ts';
@@ -22,7 +22,7 @@ async function started(topology: ReturnType<typeof withSite>): Promise<SiteWorld
 
 function addSite(world: SiteWorld): Promise<void> {
   const nodes = world.map.nodes.filter(({ id }) => EU_NODES.includes(id)).map(({ name }) => name);
-  return world.change((now) => withWish(now, { kind: 'add-site', name: 'europe', nodes }, { running: nodes }));
+  return world.change((now) => withChange(now, { kind: 'add-site', name: 'europe', nodes }, { running: nodes }));
 }
 
 test('a site replaces a silent primary within 1.5 s, also for a gateway elsewhere', async () => {
@@ -144,7 +144,7 @@ test('a new site takes its region after a founder that never came is replaced', 
   await world.kill(id);
   await addSite(world);
   const successor = nextNodeId(world.map);
-  await world.change((now) => withWish(now, { kind: 'replace-node', id, host: null }, { running: [] }));
+  await world.change((now) => withChange(now, { kind: 'replace-node', id, host: null }, { running: [] }));
   world.join(successor);
   await world.until('the site has eu', () => world.map.regions.some(({ site }) => site === 'europe'));
   await world.say(await world.player('far', FAR), 1);

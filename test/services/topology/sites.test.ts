@@ -4,11 +4,11 @@ import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
-import { withWish } from '../../../src/services/changes/changes.ts';
+import { withChange } from '../../../src/services/changes/changes.ts';
 import { followedPages } from '../../../src/services/placement/followed-pages.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../../src/services/topology/topology.ts';
 import { validateTopology } from '../../../src/services/topology/topology-rules.ts';
-import { followMap } from '../../../src/wire/topology/placement.ts';
+import { followTopology } from '../../../src/wire/topology/placement.ts';
 import { testify } from '../../../src/wire/topology/placement-groups.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
@@ -36,14 +36,14 @@ test('a site that could not run by itself is refused with what to change', () =>
 
 test('`site add` refuses too few witnesses, unknown nodes, and nodes of another site', () => {
   const refusal = (topology: Topology, nodes: readonly string[]): unknown =>
-    withWish(topology, { kind: 'add-site', name: 'west', nodes }, RUNNING);
+    withChange(topology, { kind: 'add-site', name: 'west', nodes }, RUNNING);
   assert.match(String(refusal(beforeSite(), ['eu-10', 'eu-11'])), /needs 3 running global nodes .* and has 2/);
   assert.match(String(refusal(beforeSite(), ['nobody'])), /There is no node "nobody"/);
   assert.match(String(refusal(withSite(), ['eu-10'])), /eu-10 is in site europe/);
 });
 
 test("a drain doesn't take a site's copy elsewhere", () => {
-  const result = withWish({ ...withSite(), revision: 1 }, { kind: 'drain-nodes', nodes: ['eu-13'] }, RUNNING);
+  const result = withChange({ ...withSite(), revision: 1 }, { kind: 'drain-nodes', nodes: ['eu-13'] }, RUNNING);
   assert.match(String(result), /Nothing was changed, because eu needs eu-13/);
   assert.match(String(result), /no free region node runs in site europe.*`bluemarble site add europe [a-z-]+`/);
 });
@@ -62,6 +62,6 @@ test('in the largest world, each command of a witness stays below 64 KiB', () =>
     return { node: nodeId(60_000 + at), incarnation: 2 ** 42, opinion: 'failed' } as const;
   });
   const statement = encodeWith(testify.args, { witness: nodeId(1), number: 2 ** 42, opinions });
-  for (const { length } of [statement, ...pages.map((page) => encodeWith(followMap.args, page))])
+  for (const { length } of [statement, ...pages.map((page) => encodeWith(followTopology.args, page))])
     assert.ok(length < 60_000);
 });

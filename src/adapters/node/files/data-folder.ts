@@ -17,7 +17,7 @@ import { formerIncarnations } from '../../../wire/peers/incarnation.ts';
 
 const FILE = 'incarnations.json';
 /** Of a world that began from a backup: the folders of the time before. */
-const MAP_FILE = 'map.json';
+const KEPT_TOPOLOGY_FILE = 'map.json';
 const FORMER_FILE = 'incarnations-before.json';
 const FORMAT = 1;
 const MARKER = 'node.json';
@@ -190,13 +190,13 @@ export function incarnationFile(folder: string): {
 }
 
 /** Returns the JSON of the last map that a node has kept, or `undefined` if it has none. */
-export function keptMapIn(folder: string): unknown {
-  return jsonIn(folder, MAP_FILE);
+export function keptTopologyIn(folder: string): unknown {
+  return jsonIn(folder, KEPT_TOPOLOGY_FILE);
 }
 
 /** The map is durable when this returns. */
-export function keepMap(folder: string, topology: object): void {
-  publishJson(folder, MAP_FILE, topology);
+export function keepTopology(folder: string, topology: object): void {
+  publishJson(folder, KEPT_TOPOLOGY_FILE, topology);
 }
 
 export function formerIn(folder: string): readonly string[] {
