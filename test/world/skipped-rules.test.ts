@@ -100,12 +100,17 @@ test("a skip in a convergent feature costs one player's calls, or one event", (c
 
 test('a skipped query is a faulty call for its player, and works for others', async (context) => {
   context.after(() => skipInReads(new Set()));
-  await simulate(world({ smith: smith.queries({ price: () => 3 }) }, { stock: [] }), {}, async (game) => {
-    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-    skipInReads(new Set([skipKey('smith.price', ann.id)]));
-    await assert.rejects(ann.smith.price().orThrow(), { reason: 'faulty-call' });
-    assert.equal(await bob.smith.price().orThrow(), 3);
-  });
+  await simulate(
+    world({ smith: smith.queries({ owner: ({ player }) => player }) }, { stock: [] }),
+    {},
+    async (game) => {
+      const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+      skipInReads(new Set([skipKey('smith.owner', await ann.smith.owner().orThrow())]));
+      // The simulator throws this for `faulty-call`, and not for `bad-arguments`.
+    await assert.rejects(ann.smith.owner().orThrow(), { name: 'RuleError' });
+      assert.equal((await bob.smith.owner()).kind, 'done');
+    },
+  );
 });
 
 test('a hand-written due has a name for the watchdog, and a budget that shrinks after overruns', () => {
