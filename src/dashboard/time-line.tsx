@@ -36,43 +36,9 @@ export function TimeLine(props: TimeProps): JSX.Element {
   const { happenings, fromMs, toMs, atMs, title } = props;
   const length = Math.max(1, toMs - fromMs);
   const shown = happenings.filter((each) => each.atMs >= fromMs && each.atMs <= toMs);
-  const latest = happenings.findLast((each) => each.atMs <= atMs);
-  const open = (event: TargetedEvent<HTMLInputElement>): void => {
-    const [file] = event.currentTarget.files ?? [];
-    if (file !== undefined) props.onOpen(file);
-    event.currentTarget.value = '';
-  };
   return (
     <section class="time" aria-label="What happened">
-      <details>
-        <summary>
-          {latest === undefined ? (
-            'Nothing has happened yet'
-          ) : (
-            <>
-              <time>{clock(latest.atMs)}</time> {textOf(latest)}
-            </>
-          )}
-        </summary>
-        <div class="all">
-          <ol>
-            {happenings.toReversed().map((each) => (
-              <li key={`${each.atMs} ${each.number}`}>
-                <time>{clock(each.atMs)}</time> {textOf(each)}
-              </li>
-            ))}
-          </ol>
-          <p>
-            <button type="button" onClick={props.onSave}>
-              Save these minutes
-            </button>{' '}
-            <label class="button">
-              Open a story
-              <input type="file" accept=".jsonl" class="hidden" onChange={open} />
-            </label>
-          </p>
-        </div>
-      </details>
+      <HappeningList {...props} />
       <div class="track">
         <ol class="marks" aria-hidden="true">
           {shown.map((each) => (
@@ -108,4 +74,45 @@ export function TimeLine(props: TimeProps): JSX.Element {
 
 function textOf({ text }: Happening): string {
   return faultOf(text) ?? text;
+}
+
+function HappeningList(props: TimeProps): JSX.Element {
+  const { happenings, atMs } = props;
+  const latest = happenings.findLast((each) => each.atMs <= atMs);
+  const open = (event: TargetedEvent<HTMLInputElement>): void => {
+    const [file] = event.currentTarget.files ?? [];
+    if (file !== undefined) props.onOpen(file);
+    event.currentTarget.value = '';
+  };
+  return (
+    <details>
+      <summary>
+        {latest === undefined ? (
+          'Nothing has happened yet'
+        ) : (
+          <>
+            <time>{clock(latest.atMs)}</time> {textOf(latest)}
+          </>
+        )}
+      </summary>
+      <div class="all">
+        <ol>
+          {happenings.toReversed().map((each) => (
+            <li key={`${each.atMs} ${each.number}`}>
+              <time>{clock(each.atMs)}</time> {textOf(each)}
+            </li>
+          ))}
+        </ol>
+        <p>
+          <button type="button" onClick={props.onSave}>
+            Save these minutes
+          </button>{' '}
+          <label class="button">
+            Open a story
+            <input type="file" accept=".jsonl" class="hidden" onChange={open} />
+          </label>
+        </p>
+      </div>
+    </details>
+  );
 }
