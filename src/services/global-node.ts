@@ -41,7 +41,7 @@ const NO_REGIONS = {
 export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
   const storage = setting.doors.openStorage();
   const parts = openParts(setting, storage, probe);
-  const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes } = parts;
+  const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness } = parts;
   const { groups } = held;
   const readiness = new Readiness();
   const statuses = (): GroupStatus[] => Array.from(groups, (entry) => statusOf(entry, setting, groupLoop));
@@ -68,7 +68,6 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
       route.adopt(routedLogs(setting.topology));
       held.adopt();
       for (const part of [clusterJoin, outboxes, witness]) part.adopt();
-      changes.look();
       requestServer.adopt(regionNodesOf(setting.topology));
     },
     refused: (node) => witness.gone(node),
@@ -82,7 +81,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     handOver: () => handOverGroups(groups, setting),
     worldEnds: () => witness.stop(),
     async stop() {
-      for (const part of [clusterJoin, held, changes, outboxes.dispatcher, witness, route]) part.stop();
+      for (const part of [clusterJoin, held, outboxes.dispatcher, witness, route]) part.stop();
       await Promise.all([groupLoop.leave(), logged.leave()]);
       storage.journal.close();
     },
@@ -99,7 +98,6 @@ interface GlobalParts {
   readonly auditor: Auditor;
   readonly held: HeldGroups;
   readonly outboxes: GroupOutboxes;
-  readonly changes: GroupChanges;
 }
 
 function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): GlobalParts {
@@ -107,7 +105,7 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
     turned: (): void => dispatcher.turned(),
-    elected: (): void => changes.look(),
+    elected: (): void => setting.reconciler?.wake(),
     tuning: probe.tuning,
   });
   const auditor = new Auditor(clock);
@@ -122,8 +120,8 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender, held);
   const witness = new Witnesses(setting, { groups, sender, route });
-  const changes = new GroupChanges(setting, groupLoop, route);
-  return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness, changes };
+  setting.reconciler?.add(new GroupChanges(setting, groupLoop, route));
+  return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness };
 }
 
 /** In the middle of a change, only the log knows who votes. `promote --accept-loss` needs that. */

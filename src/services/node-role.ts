@@ -46,6 +46,7 @@ import type {
 import type { Fault } from '../world/entry-work.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
 import type { NodeLinks } from './links/node-links.ts';
+import type { Reconciler } from './changes/reconciler.ts';
 import type { TopologyLog } from './changes/topology-log.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
@@ -182,6 +183,8 @@ export interface NodeSetting extends GivenSetting {
   readonly playerRoom?: PlayerRoom | undefined;
   /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
   readonly map?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
+  /** Finishes changes of the topology. It's absent only in tests of single parts. */
+  readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
   readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** See `NodeProbe.threw`. */

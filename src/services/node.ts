@@ -9,6 +9,7 @@ import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
+import { Reconciler } from './changes/reconciler.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
 import { type ChangeAuthor, type TopologyEdit, type EditResult, TopologyLog } from './changes/topology-log.ts';
 import { metricsText } from './metrics.ts';
@@ -27,7 +28,7 @@ import { NodeLinks } from './links/node-links.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
-import { holdersOf, isSparse } from './topology/growth.ts';
+import { holdersOf, isInLog, isSparse } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
@@ -121,7 +122,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     route: () => role.route,
     adopt: (later) => adopt(later),
   });
-  const { setting, known, common, preparations, outcomeChecks, playerRoom, map, links } = parts;
+  const { setting, known, common, preparations, outcomeChecks, playerRoom, map, links, reconciler } = parts;
   const { node, doors, troubles } = setting;
   const { clock } = doors;
   const { name, kind } = nodePlan(known.now, node);
@@ -139,7 +140,8 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   common.start();
   role.start();
   map.start();
-  const drains = finishDrains(setting, role, map);
+  reconciler.add(new DrainFinisher(setting, role));
+  reconciler.wake();
   const history = doors.history && new HistoryKeeper(setting, role, doors.history, links.requests);
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
@@ -163,26 +165,13 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     changeMap: (edit, author) => map.change(edit, author),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
-      for (const part of [drains, history, map, lateness, archive, audit, playerRoom, preparations, common])
+      for (const part of [reconciler, history, map, lateness, archive, audit, playerRoom, preparations, common])
         part?.stop();
       await role.stop();
       for (const part of [outcomeChecks, limits, links, setting.releases]) part?.stop();
       await doors.peers.close();
     },
   };
-}
-
-function finishDrains(setting: NodeSetting, role: NodeRole, map: TopologyLog): DrainFinisher {
-  const drains = new DrainFinisher({
-    self: setting.node,
-    entropy: setting.doors.entropy,
-    clock: setting.doors.clock,
-    map,
-    topology: () => setting.topology,
-    leads: (name) => role.groups().some((status) => status.group === name && status.role === 'leader'),
-  });
-  drains.start();
-  return drains;
 }
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
@@ -215,6 +204,7 @@ interface LaterParts {
 
 interface SharedParts {
   readonly map: TopologyLog;
+  readonly reconciler: Reconciler;
   readonly links: NodeLinks;
   readonly setting: NodeSetting;
   readonly known: KnownTopology;
@@ -261,9 +251,11 @@ function sharedParts(
     faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
     awaited: () => (isSparse(known.now) ? '' : (releases?.awaited ?? '')),
   });
-  const parts = { map, links, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
+  const reconciler = new Reconciler({ ...doors, troubles, isActive: () => isInLog(known.now) });
+  map.watch(() => reconciler.wake());
+  const parts = { map, reconciler, links, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
   const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, preparations, outcomeChecks, playerRoom, map, links };
+  return { setting, known, common, preparations, outcomeChecks, playerRoom, map, reconciler, links };
 }
 
 /** What players call now, and what is known of its code. */

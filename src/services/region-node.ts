@@ -60,8 +60,8 @@ type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
 export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): NodeRole {
   const { clock } = setting.doors;
   const parts = openParts(setting, probe);
-  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes } = parts;
-  const mover = openTileMover(setting, spaces, { route, sets: copies.sets });
+  const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
+  setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }));
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
@@ -71,7 +71,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     ...playedAt(setting, gateway, spaces),
     route,
     start() {
-      for (const part of [copies, events, store, spaces, gateway, appointments, reach, mover, ...watches]) part.start();
+      for (const part of [copies, events, store, spaces, gateway, appointments, reach, ...watches]) part.start();
     },
     received(from, message) {
       // Copies here hand asks on, and get their answers.
@@ -92,7 +92,6 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
       for (const part of [copies, events, store, spaces, appointments, gateway]) part.adopt(setting.topology);
       appointments.keepOnly(setting.topology.regions);
       appointments.copiesChanged();
-      for (const part of [changes, mover]) part.look();
     },
     operated: (message) => copies.operated(message),
     isReady: () => reach.isDone && copies.areRestored,
@@ -111,15 +110,13 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     worldEnds: () => appointments.worldEnds(),
     async stop() {
       await appointments.leave();
-      for (const part of [mover, changes, appointments, gateway, spaces, events, copies, store, ...watches, route])
-        part.stop();
+      for (const part of [appointments, gateway, spaces, events, copies, store, ...watches, route]) part.stop();
     },
   };
 }
 
 interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts {
   readonly events: ReturnType<typeof openEvents>;
-  readonly changes: CopyChanges;
 }
 
 function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
@@ -146,7 +143,7 @@ function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
     placed: placedFor(setting, { route, spaces, gateway }),
     described(region) {
       copies.described(region);
-      changes.look();
+      setting.reconciler?.wake();
     },
   });
   const changes = new CopyChanges(setting, {
@@ -154,8 +151,9 @@ function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
     sets: copies.sets,
     placed: (region) => appointments.region(region),
   });
+  setting.reconciler?.add(changes);
   copies.onChanged = () => appointments.copiesChanged();
-  return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments, changes };
+  return { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments };
 }
 
 function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {

@@ -1,7 +1,7 @@
-// Finishes what the map wants of the groups that this node leads: other members, and the opening of a new shard.
+// Finishes what the topology wants of the groups that this node leads: other members, and the opening of a new shard.
 //
-// `global-node.ts` has one. It does nothing in a world without a map, and has no timer while nothing is unfinished.
-// 1. A leader reads the latest map before each step, so an outdated map never changes a group.
+// The reconciler runs it.
+// 1. A leader reads the latest topology before each step, so an outdated topology never changes a group.
 // 2. A leader proves that it still leads before it records anything, and records it only if the group's plan is unchanged.
 // 3. Each step is safe to do twice, so the next leader goes on from wherever the last one stopped.
 import type { NodeId } from '../../base/id.ts';
@@ -12,66 +12,42 @@ import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
-import { Timers } from '../timers.ts';
-import { isInLog } from '../topology/growth.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
 
-const LOOK_MS = 100;
-/** Elections and the first entries of a small group take less. */
-const STUCK_MS = 10_000;
 /** No feature has this query. Only a leader that a majority still follows refuses it. */
 const PROOF = encodeQuery({ player: 0, call: 'leads', args: new Uint8Array(0) });
 
 /** The hub's leader awaits a new shard only to report it, because a shard that doesn't run has no leader to do so. */
 type Step = MemberStep | { readonly kind: 'open-shard' } | { readonly kind: 'await-shard'; readonly shard: GroupPlan };
 
-export class GroupChanges {
+export class GroupChanges implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #groupLoop: GroupLoop;
   readonly #route: AskingRoute;
-  readonly #timers: Timers;
-  /** The groups that are being driven, by number. */
-  readonly #driven = new Set<number>();
 
   constructor(setting: NodeSetting, groupLoop: GroupLoop, route: AskingRoute) {
     this.#setting = setting;
     this.#groupLoop = groupLoop;
     this.#route = route;
-    this.#timers = new Timers(setting.doors.clock);
   }
 
-  /** The map has changed, or this node was elected. */
-  look(): void {
-    const { topology, doors } = this.#setting;
-    if (!isInLog(topology)) return;
-    for (const { number, name } of topology.groups) {
+  tasks(): readonly Task[] {
+    return this.#setting.topology.groups.flatMap(({ number, name }) => {
       const group = this.#groupLoop.get(number);
-      if (group?.isLeader !== true || this.#driven.has(number)) continue;
-      this.#driven.add(number);
-      this.#drive(group, name).catch((cause: unknown) => doors.fail(cause));
-    }
-  }
-
-  stop(): void {
-    this.#timers.stop();
-  }
-
-  async #drive(group: RaftGroup, name: string): Promise<void> {
-    const { doors, troubles } = this.#setting;
-    const about = `change of ${name}`;
-    let [{ membership }, sinceMs] = [group.node, doors.clock.monotonicMs()];
-    for (let step = this.#stepOf(group); step.kind !== 'none'; step = this.#stepOf(group)) {
-      await new Promise<void>((resolve) => this.#timers.after(LOOK_MS, resolve));
-      if (membership !== group.node.membership) [{ membership }, sinceMs] = [group.node, doors.clock.monotonicMs()];
-      if (doors.clock.monotonicMs() - sinceMs < STUCK_MS) troubles.end(about);
-      else troubles.report(about, this.#stuckSentence(name, step));
-      if (step.kind !== 'wait' && step.kind !== 'await-shard') await this.#takeStep(group);
-    }
-    troubles.end(about);
-    this.#driven.delete(group.number);
+      if (group === undefined) return [];
+      const step = this.#stepOf(group);
+      if (step.kind === 'none') return [];
+      return {
+        about: `change of ${name}`,
+        step: step.kind === 'wait' || step.kind === 'await-shard' ? undefined : () => this.#takeStep(group),
+        waiting: this.#stuckSentence(name, step),
+        progress: group.node.membership,
+      };
+    });
   }
 
   #planOf({ number }: RaftGroup): GroupPlan | undefined {
@@ -107,7 +83,7 @@ export class GroupChanges {
     const latest = await this.#setting.map?.change((now) => now);
     const plan = this.#planOf(group);
     if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.node.term !== term) return;
-    if (!isSamePlan(plan, this.#planOf(group)) || this.#timers.isStopped) return;
+    if (!isSamePlan(plan, this.#planOf(group)) || this.#setting.reconciler?.isStopped === true) return;
     const step = this.#stepOf(group);
     if (step.kind === 'reconfigure') group.reconfigure(step.voters);
     else if (step.kind === 'confirm') await this.#record(plan, arrived);

@@ -1,23 +1,20 @@
-// Brings the copies of each region that this node leads to the nodes that the map wants, one node at a time.
+// Brings the copies of each region that this node leads to the nodes that the topology wants, one node at a time.
 //
-// `region-node.ts` has one. Every step follows from the map and from placement, so a new primary goes on by itself.
-// 1. A new copy is a learner until it's healthy. The primary then notes it in the map as `admitted`.
+// The reconciler runs it. Every step follows from the topology and from placement, so a new primary goes on by itself.
+// 1. A new copy is a learner until it's healthy. The primary then notes it in the topology as `admitted`.
 // 2. Placement adds or removes one copy under a new epoch. A leaving primary hands its region over first.
-// 3. Once placement has the wanted copies, the primary confirms them in the map. The other holders then close theirs.
-// Invariant: the map lists every copy that placement counts, even if the goal is withdrawn.
+// 3. Once placement has the wanted copies, the primary confirms them in the topology. The other holders then close theirs.
+// Invariant: the topology lists every copy that placement counts, even if the goal is withdrawn.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { changeCopies, leaveRegion, type PlacedRegion } from '../../wire/topology/placement.ts';
 import { isCopyStep } from '../../world/placement/copy-steps.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
-import { StuckSteps } from '../changes/stuck-steps.ts';
+import { copiesTask } from '../changes/awaited-copies.ts';
+import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
-import { Timers } from '../timers.ts';
-import { isInLog } from '../topology/growth.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
-
-const LOOK_MS = 250;
 
 export type CopyStep =
   | { readonly kind: 'wait'; readonly nodes: readonly NodeId[] }
@@ -27,7 +24,7 @@ export type CopyStep =
 
 type CopyGoal = Pick<RegionPlan, 'copies' | 'wanted' | 'admitted'>;
 
-/** Returns what a region's primary does next, or `undefined` if the region is where the map wants it. */
+/** Returns what a region's primary does next, or `undefined` if the region is where the topology wants it. */
 export function nextCopyStep(
   plan: CopyGoal,
   { copies, primary }: Pick<PlacedRegion, 'copies' | 'primary'>,
@@ -66,64 +63,46 @@ export interface CopyChangesOptions {
   placed(region: number): PlacedRegion | undefined;
 }
 
-export class CopyChanges {
+export class CopyChanges implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #o: CopyChangesOptions;
-  readonly #timers: Timers;
-  readonly #stuck: StuckSteps;
-  /** The regions with a step that has no answer yet. */
-  readonly #busy = new Set<number>();
-  #isDue = false;
 
   constructor(setting: NodeSetting, options: CopyChangesOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#timers = new Timers(setting.doors.clock);
-    this.#stuck = new StuckSteps(setting, (region) => `members ${region} --cancel`);
   }
 
-  /** Call this when the map has changed, or placement has described a region. No timer runs while nothing is to do. */
-  look(): void {
-    if (this.#isDue || !isInLog(this.#setting.topology)) return;
-    this.#isDue = true;
-    this.#timers.atNextTick(LOOK_MS, () => {
-      this.#isDue = false;
-      const changing = this.#setting.topology.regions.filter((plan) => this.#isChanging(plan));
-      this.#stuck.report(changing.flatMap((plan) => this.#advance(plan) ?? []));
-      if (changing.length > 0) this.look();
+  tasks(): readonly Task[] {
+    return this.#setting.topology.regions.flatMap((plan) => {
+      const placed = this.#o.sets.has(plan.number) ? this.#o.placed(plan.number) : undefined;
+      return placed !== undefined && this.#isChanging(plan, placed) ? this.#taskOf(plan, placed) : [];
     });
   }
 
-  stop(): void {
-    this.#timers.stop();
-  }
-
-  #isChanging(plan: RegionPlan): boolean {
-    const placed = this.#o.sets.has(plan.number) ? this.#o.placed(plan.number) : undefined;
-    if (placed === undefined) return false;
+  #isChanging(plan: RegionPlan, placed: PlacedRegion): boolean {
     if (placed.fence !== null) return isCopyStep(placed.fence);
     return placed.primary === this.#setting.node && nextCopyStep(plan, placed, () => true) !== undefined;
   }
 
-  /** Takes the next step, or returns the nodes that it waits for. */
-  #advance(plan: RegionPlan): { readonly name: string; readonly awaited: readonly NodeId[] } | undefined {
-    const { number: region, name } = plan;
-    const placed = this.#o.placed(region);
-    if (placed === undefined) return undefined;
-    const report = { region, epoch: placed.epoch, node: this.#setting.node };
+  #taskOf(plan: RegionPlan, placed: PlacedRegion): Task {
     // Placement has no timer, so only a command ends its wait for a promise that never comes.
     const step = placed.fence === null ? this.#stepOf(plan) : ({ kind: 'change', copies: placed.copies } as const);
-    if (step?.kind === 'wait') return { name, awaited: step.nodes };
-    if (step === undefined || this.#busy.has(region)) return undefined;
-    this.#busy.add(region);
-    const answered = (): void => void this.#busy.delete(region);
+    const awaited = step?.kind === 'wait' ? step.nodes : [];
+    const task = copiesTask(this.#setting.topology, plan.name, awaited, () => `members ${plan.name} --cancel`);
+    if (step === undefined || step.kind === 'wait') return task;
+    return { ...task, step: () => this.#take(step, plan.number, placed.epoch) };
+  }
+
+  #take(step: CopyStep, region: number, epoch: number): Promise<unknown> {
     const { calls } = this.#o;
-    if (step.kind === 'change')
-      calls.serve('placement.changeCopies', changeCopies, { ...report, copies: step.copies }, answered);
-    else if (step.kind === 'hand-over')
-      calls.serve('placement.leave', leaveRegion, { ...report, to: step.node }, answered);
-    else void this.#setting.map?.change((now) => this.#recorded(now, region)).finally(answered);
-    return undefined;
+    const report = { region, epoch, node: this.#setting.node };
+    return new Promise((resolve) => {
+      if (step.kind === 'change')
+        calls.serve('placement.changeCopies', changeCopies, { ...report, copies: step.copies }, resolve);
+      else if (step.kind === 'hand-over')
+        calls.serve('placement.leave', leaveRegion, { ...report, to: step.node }, resolve);
+      else resolve(this.#setting.map?.change((now) => this.#recorded(now, region)));
+    });
   }
 
   /** Only a primary that serves, and has committed an entry of its epoch, takes a step. */
@@ -138,7 +117,7 @@ export class CopyChanges {
     return { kind: 'wait', nodes: placed.copies.filter((node) => !isHealthy(node)) };
   }
 
-  /** Decides again from the latest map, because the goal may have changed. */
+  /** Decides again from the latest topology, because the goal may have changed. */
   #recorded(now: Topology, region: number): Topology {
     const record = (plan: RegionPlan): RegionPlan => {
       const step = this.#stepOf(plan);

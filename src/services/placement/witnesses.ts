@@ -40,7 +40,6 @@ export class Witnesses {
   readonly #groups: WitnessParts['groups'];
   readonly #sender: BatchedSender;
   readonly #calls: GroupCalls;
-  readonly #moves: SiteMoves;
   /** The number of the group `world`. */
   readonly #world: number | undefined;
   /** Both are by group. */
@@ -54,7 +53,7 @@ export class Witnesses {
     this.#groups = groups;
     this.#sender = sender;
     this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: doors.logger, topology, features });
-    this.#moves = new SiteMoves(setting, { groups, calls: this.#calls });
+    setting.reconciler?.add(new SiteMoves(setting, { groups, calls: this.#calls }));
     const world = groupOfSite(topology, undefined);
     this.#world = world?.number;
     if (world !== undefined && !hasPanels(topology)) this.#witnesses.set(world.number, this.#open(world));
@@ -63,13 +62,12 @@ export class Witnesses {
   start(): void {
     for (const witness of this.#witnesses.values()) witness.start();
     this.#openMandates();
-    this.#moves.adopt();
   }
 
   /** States nothing from now on. Heartbeats are still acknowledged. */
   stop(): void {
     this.#isStopped = true;
-    for (const part of [...this.#witnesses.values(), ...this.#mandates.values(), this.#moves]) part.stop();
+    for (const part of [...this.#witnesses.values(), ...this.#mandates.values()]) part.stop();
   }
 
   adopt(): void {
@@ -77,7 +75,6 @@ export class Witnesses {
     for (const mandate of this.#mandates.values()) mandate.adopt();
     this.#openMandates();
     for (const witness of this.#witnesses.values()) witness.adopt();
-    this.#moves.adopt();
   }
 
   heard(from: NodeId, beat: Extract<PeerMessage, { kind: 'beat' }>): void {

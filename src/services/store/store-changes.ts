@@ -1,18 +1,16 @@
-// Brings the CRDT store to the nodes that the map wants, one node at a time.
+// Brings the CRDT store to the nodes that the topology wants, one node at a time.
 //
-// `store.ts` has one. The store has no leader, so each copy takes its own steps and records them in the map.
+// The reconciler runs it. The store has no leader, so each copy takes its own steps and records them in the topology.
 // 1. A new copy is a learner until it has exchanged its state with all copies. Then it adds itself to `store`.
 // 2. A leaving copy takes no more calls, exchanges its state with all copies, and then removes itself.
 // 3. After either step, every copy exchanges its state with all again, and confirms that. Only then comes the next step.
 // Invariant: two copies never count by lists that differ in more than one node, so their majorities overlap.
 import type { NodeId } from '../../base/id.ts';
-import { StuckSteps } from '../changes/stuck-steps.ts';
+import { copiesTask } from '../changes/awaited-copies.ts';
+import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
-import { Timers } from '../timers.ts';
 import type { Topology } from '../topology/topology.ts';
 import { leavingCopy, STORE_NAME } from '../topology/store-plan.ts';
-
-const LOOK_MS = 250;
 
 /** `undo` takes back a new copy that isn't wanted any more. It has taken no call yet, so it may be dead. */
 type StoreStep = 'join' | 'leave' | 'confirm' | 'undo' | 'finish';
@@ -22,54 +20,40 @@ export interface StoreChangesOptions {
   exchange(done: (isExchanged: boolean) => void): void;
 }
 
-export class StoreChanges {
+export class StoreChanges implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #o: StoreChangesOptions;
-  readonly #timers: Timers;
-  readonly #stuck: StuckSteps;
   /** Describes the step that is due. An exchange counts only while this object is the same. */
   #due = { text: '' };
-  #isLooking = false;
-  #isBusy = false;
 
   constructor(setting: NodeSetting, options: StoreChangesOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#timers = new Timers(setting.doors.clock);
-    this.#stuck = new StuckSteps(setting, (_store, node) => `replace ${node}`);
   }
 
-  /** Call this with each later topology. No timer runs while the store is where the map wants it. */
-  look(): void {
+  /** Call this with each later topology, because it may end the step that is under way. */
+  adopt(): void {
+    const { topology, node: self } = this.#setting;
+    const text = `${stepOf(topology, self)} ${topology.store?.join()}`;
+    if (text !== this.#due.text) this.#due = { text };
+  }
+
+  tasks(): readonly Task[] {
     const { topology, node: self } = this.#setting;
     const { store = [], storeWanted, storeChange } = topology;
-    const text = `${stepOf(topology, self)} ${store.join()}`;
-    if (text !== this.#due.text) this.#due = { text };
-    const isChanging = (storeWanted ?? storeChange) !== undefined;
-    this.#stuck.report(isChanging && store.includes(self) ? [{ name: STORE_NAME, awaited: this.#awaited() }] : []);
-    if (!isChanging || this.#isLooking) return;
-    this.#isLooking = true;
-    this.#timers.atNextTick(LOOK_MS, () => {
-      this.#isLooking = false;
-      this.#advance();
-      this.look();
-    });
+    if ((storeWanted ?? storeChange) === undefined) return [];
+    const awaited = store.includes(self) ? this.#awaited() : [];
+    const task = copiesTask(topology, STORE_NAME, awaited, (node) => `replace ${node}`);
+    const step = stepOf(topology, self);
+    return [{ ...task, progress: store.join(), step: step && (() => this.#take(step)) }];
   }
 
-  stop(): void {
-    this.#timers.stop();
-  }
-
-  #advance(): void {
-    const { map, node: self, topology } = this.#setting;
-    const [step, due] = [stepOf(topology, self), this.#due];
-    if (step === undefined || this.#isBusy || map === undefined) return;
-    this.#isBusy = true;
-    const ended = (): void => void (this.#isBusy = false);
-    const record = (): void =>
-      void map.change((now) => (this.#due === due ? after(step, now, self) : now)).finally(ended);
-    if (step === 'undo' || step === 'finish') record();
-    else this.#o.exchange((isExchanged) => (isExchanged ? record() : ended()));
+  async #take(step: StoreStep): Promise<void> {
+    const { map, node: self } = this.#setting;
+    const due = this.#due;
+    const needsExchange = step !== 'undo' && step !== 'finish';
+    if (needsExchange && !(await new Promise<boolean>((resolve) => this.#o.exchange(resolve)))) return;
+    await map?.change((now) => (this.#due === due ? after(step, now, self) : now));
   }
 
   /** Every step needs all copies, so one that is unreachable comes first. */
@@ -98,7 +82,7 @@ function stepOf(topology: Topology, self: NodeId): StoreStep | undefined {
   return hasArrived ? 'finish' : undefined;
 }
 
-/** Returns the map with the step recorded. */
+/** Returns the topology with the step recorded. */
 function after(step: StoreStep, now: Topology, self: NodeId): Topology {
   const { storeChange, ...settled } = now;
   const { storeWanted: _, ...arrived } = settled;

@@ -105,6 +105,7 @@ export class Store {
     this.#options = { sender, tuning, sanctions, targets, onChanged };
     this.#dispatcher = new Dispatcher(doors.clock, []);
     this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
+    setting.reconciler?.add(this.#changes);
     const { topology, node } = setting;
     // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
     if (isInLog(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
@@ -115,7 +116,7 @@ export class Store {
     this.#stage = 'started';
     this.copy?.start();
     this.#dispatcher.start();
-    this.#changes.look();
+    this.#changes.adopt();
   }
 
   /** Opens or closes this node's copy for a later topology, and tells it who the other copies are. */
@@ -123,7 +124,7 @@ export class Store {
     this.#serving = servingCopies(topology);
     this.#holdCopy();
     this.#adoptCopies();
-    this.#changes.look();
+    this.#changes.adopt();
   }
 
   /** As a route does, for what is asked of `STORE`. */
@@ -169,7 +170,6 @@ export class Store {
 
   stop(): void {
     this.#stage = 'stopped';
-    this.#changes.stop();
     this.#dispatcher.stop();
     this.copy?.stop();
   }

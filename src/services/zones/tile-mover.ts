@@ -1,9 +1,9 @@
-// Moves tiles between the logs of a region until they are where the map wants them.
+// Moves tiles between the logs of a region until they are where the topology wants them.
 //
-// `region-node.ts` has one. Only a primary acts, and it keeps nothing: a new primary reads its log and the map, and goes on.
-// 1. A log seals a tile only after the map has published its previous move. So one tile pauses at a time.
+// The reconciler runs it. Only a primary acts, and it keeps nothing: a new primary reads its log and the topology, and goes on.
+// 1. A log seals a tile only after the topology has published its previous move. So one tile pauses at a time.
 // 2. A log seals only for a target that has just committed an entry, because a move never turns back.
-// 3. The map hears of a tile only after a majority of the target's copies has opened it.
+// 3. The topology hears of a tile only after a majority of the target's copies has opened it.
 import type { LatLon } from '../../base/earth.ts';
 import type { Outcome } from '../../base/errors.ts';
 import {
@@ -27,8 +27,8 @@ import { traitsOf } from '../../world/stock-mark.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { TopologyEdit } from '../changes/topology-log.ts';
+import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
-import { Timers } from '../timers.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -37,10 +37,6 @@ import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
 import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from '../changes/zone-edits.ts';
 
-const BUSY_LOOK_MS = 100;
-const IDLE_LOOK_MS = 2_000;
-/** A failover takes less, so a step that waits longer needs an operator. */
-const STUCK_AFTER_MS = 15_000;
 /** A refused seal has read all rows of its tile on every copy, so the log rests before it tries again. */
 const REFUSED_REST_MS = 5_000;
 const OWNERS_PER_COMMAND = 256;
@@ -72,55 +68,37 @@ interface Turn {
   readonly isEmpty: boolean;
 }
 
-/** A step returns a sentence if it waits for something that an operator may have to mend. */
+/** A step returns a sentence if it waits for something that an operator may have to fix. */
 type Waiting = string | undefined;
 
-export class TileMover {
+export class TileMover implements TaskSource {
   readonly #setting: NodeSetting;
   readonly #o: TileMoverOptions;
-  readonly #timers: Timers;
-  readonly #busy = new Set<number>();
-  readonly #waitingSinceMs = new Map<number, number>();
+  /** The result of each log's latest step. */
+  readonly #waiting = new Map<number, Waiting>();
   readonly #restsUntilMs = new Map<number, number>();
   readonly #returning = new ReturningPlayers();
-  #nextLookMs = Infinity;
 
   constructor(setting: NodeSetting, options: TileMoverOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#timers = new Timers(setting.doors.clock);
   }
 
-  start(): void {
-    this.look();
-  }
-
-  stop(): void {
-    this.#timers.stop();
-  }
-
-  /** Takes the steps that are due. A node without a zoned log sets no timer. */
-  look(): void {
+  /** Each log of a region with zones has a task, because only the log knows whether tiles have arrived. */
+  tasks(): readonly Task[] {
     const { topology } = this.#setting;
-    const zoned = topology.regions.filter(
-      ({ number, zoneOf }) => this.#o.sets.has(number) && zonesOf(topology, zoneOf ?? number).length > 0,
-    );
-    for (const number of this.#waitingSinceMs.keys()) if (!this.#leads(number)) this.#report(number, undefined);
-    for (const plan of zoned) if (!this.#leads(plan.number)) this.#reportKept(plan, undefined);
-    if (zoned.length === 0 || this.#timers.isStopped) return;
-    for (const plan of zoned) if (this.#leads(plan.number) && !this.#busy.has(plan.number)) void this.#run(plan);
-    const isBusy = zoned.some(({ number, zoneOf }) => movingZones(topology, zoneOf ?? number).length > 0);
-    this.#lookIn(isBusy ? BUSY_LOOK_MS : IDLE_LOOK_MS);
-  }
-
-  #lookIn(ms: number): void {
-    const atMs = this.#setting.doors.clock.monotonicMs() + ms;
-    if (this.#nextLookMs <= atMs) return;
-    this.#nextLookMs = atMs;
-    this.#timers.after(ms, () => {
-      if (this.#nextLookMs !== atMs) return;
-      this.#nextLookMs = Infinity;
-      this.look();
+    for (const log of this.#waiting.keys()) if (!this.#leads(log)) this.#waiting.delete(log);
+    return topology.regions.flatMap((plan) => {
+      const { number, name, zoneOf: region = number } = plan;
+      if (!this.#o.sets.has(number) || zonesOf(topology, region).length === 0) return [];
+      const [isPrimary, waiting] = [this.#leads(number), this.#waiting.get(number)];
+      if (!isPrimary) this.#reportKept(plan, undefined);
+      return {
+        about: `tiles of log ${number}`,
+        step: isPrimary ? () => this.#run(plan) : undefined,
+        waiting: waiting && `${name}: ${waiting}`,
+        isIdle: movingZones(topology, region).length === 0,
+      };
     });
   }
 
@@ -131,12 +109,7 @@ export class TileMover {
 
   async #run(plan: RegionPlan): Promise<void> {
     if (this.#setting.doors.clock.monotonicMs() < (this.#restsUntilMs.get(plan.number) ?? 0)) return;
-    this.#busy.add(plan.number);
-    try {
-      this.#report(plan.number, await this.#step(plan));
-    } finally {
-      this.#busy.delete(plan.number);
-    }
+    this.#waiting.set(plan.number, await this.#step(plan));
   }
 
   async #step(plan: RegionPlan): Promise<Waiting> {
@@ -292,19 +265,6 @@ export class TileMover {
     const about = `rows of log ${number}`;
     if (why === undefined) return this.#setting.troubles.end(about);
     this.#setting.troubles.report(about, `${name} keeps rows from another log aside, and tries them again: ${why}`);
-  }
-
-  #report(log: number, waiting: Waiting): void {
-    const { troubles, topology, doors } = this.#setting;
-    const about = `tiles of log ${log}`;
-    if (waiting === undefined) {
-      if (this.#waitingSinceMs.delete(log)) troubles.end(about);
-      return;
-    }
-    const sinceMs = this.#waitingSinceMs.get(log) ?? doors.clock.monotonicMs();
-    this.#waitingSinceMs.set(log, sinceMs);
-    const name = topology.regions.find(({ number }) => number === log)?.name;
-    if (doors.clock.monotonicMs() - sinceMs >= STUCK_AFTER_MS) troubles.report(about, `${name}: ${waiting}`);
   }
 }
 
