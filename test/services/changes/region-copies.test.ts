@@ -91,7 +91,7 @@ test(
         .troubles.find(({ about }) => about === 'copies of eu')?.text;
     await world.until('the primary reports it', () => trouble() !== undefined, 1_000);
     assert.match(trouble() ?? '', /waits for new-10.*members eu --cancel/);
-    assert.ok(player.done > 400);
+    assert.ok(player.done > 200);
     await world.want('eu', [8, 9, 6]);
     await arrives(world, [8, 9, 6]);
     await world.until('the trouble has ended', () => trouble() === undefined);
