@@ -17,6 +17,7 @@ export const logIns = {
 };
 export const rejects = () => void Promise.reject('rule');
 export const waits = () => void setTimeout(() => JSON.parse('{'));
+export const throwsText = () => void setTimeout(() => { throw 'text'; });
 export const throws = () => JSON.parse('{');`;
 
 const source = (path: string): string => JSON.stringify(new URL(`../../src/${path}.ts`, import.meta.url));
@@ -35,6 +36,7 @@ for (const [name, run] of Object.entries({
   top: studio.go.resolve, fetches, timer, late,
   rule: () => withinBudget('rule', studio.rejects),
   schema: studio.waits,
+  schemaText: () => withinBudget('a schema', studio.throwsText),
   interrupted: () => setTimeout(() => studio.throws()),
   afterLogIn: async () => { await fine(); throw new Error(); },
   ownTimer: () => setTimeout(() => { throw new Error(); }),
@@ -47,7 +49,7 @@ test("work that a studio's code left running is the studio's fault, and all else
   writeFileSync(join(folder, 'studio.ts'), STUDIO);
   writeFileSync(join(folder, 'engine.mjs'), ENGINE);
   assert.deepEqual(JSON.parse(execFileSync(process.execPath, [join(folder, 'engine.mjs')], { encoding: 'utf8' })), {
-    studio: ['top', 'fetches', 'timer', 'late', 'rule', 'schema'],
+    studio: ['top', 'fetches', 'timer', 'late', 'rule', 'schema', 'schemaText'],
     engine: ['interrupted', 'afterLogIn', 'ownTimer'],
   });
 });

@@ -40,6 +40,7 @@ export function catchStrayFaults({ ofStudio, ofEngine }: FaultHandlers): void {
   promiseHooks.onInit((promise) => {
     if (isWithinBudget() || ruleUnderWay() !== '') ofRules.add(promise);
   });
+  catchInTimers(ofStudio);
   const pass = (cause: unknown, isOfRule: boolean): void => {
     const isOfStudio = isOfRule || studioWork.getStore() === true || isFromCallback(cause);
     // Node.js leaves a callback's context in place if it throws. BlueMarble's next work must not inherit it.
@@ -48,4 +49,25 @@ export function catchStrayFaults({ ofStudio, ofEngine }: FaultHandlers): void {
   };
   process.on('uncaughtException', (cause) => pass(cause, false));
   process.on('unhandledRejection', (cause, promise) => pass(cause, ofRules.has(promise) || isFromAsyncCode(cause)));
+}
+
+/** Schemas and hand-written rules may set timers. Whatever such a callback throws goes to `caught`. */
+function catchInTimers(caught: FaultHandlers['ofStudio']): void {
+  const guarded = (callback: (...words: unknown[]) => unknown) =>
+    function (this: unknown, ...words: unknown[]): void {
+      try {
+        asStudioWork(() => callback.apply(this, words));
+      } catch (cause) {
+        caught(cause);
+      }
+    };
+  for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'] as const) {
+    const timer = new Proxy(globalThis[name], {
+      apply(original, self, words): unknown {
+        const isOfStudio = isWithinBudget() && typeof words[0] === 'function';
+        return Reflect.apply(original, self, isOfStudio ? words.with(0, guarded(words[0])) : words);
+      },
+    });
+    Reflect.set(globalThis, name, timer);
+  }
 }
