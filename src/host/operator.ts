@@ -350,11 +350,16 @@ async function replace(world: ChangeableWorld, { node, host, by }: Asked): Promi
   if (host !== undefined && !isHost(host)) return misused(`A node can't have the host ${JSON.stringify(host)}.`);
   const misnamed = misnamedIn(world, { node });
   if (misnamed !== undefined) return misnamed;
+  const from = world.topology().nodes.find(({ name }) => name === node)?.host;
+  const keys =
+    from === host
+      ? ''
+      : `. The world.key on ${from} can still make tokens and keys. If others may get it, run \`bluemarble replace-key --certs keys\``;
   const sentence = await beginReplacement(world, node, host, typeof by === 'string' ? by : undefined);
   const next =
     host === undefined
       ? '. `bluemarble status` shows when it has its data'
-      : `. Start it on ${host} with \`bluemarble up --only ${node}\``;
+      : `. Start it on ${host} with \`bluemarble up --only ${node}\`${keys}`;
   return acted(node, {
     done: sentence === undefined,
     text: sentence ?? `${node} gets a new identity, and no other node restarts${next}`,

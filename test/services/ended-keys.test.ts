@@ -8,6 +8,7 @@ import { nodeId } from '../../src/base/id.ts';
 import { seal } from '../../src/services/gateway/token.ts';
 import { withoutDrained } from '../../src/services/changes/drained-nodes.ts';
 import type { ChangeFacts } from '../../src/services/changes/change-kind.ts';
+import { changedParts, withParts } from '../../src/services/changes/topology-parts.ts';
 import { withChange } from '../../src/services/changes/changes.ts';
 import { makeCallerKey, ProvenKeys, readCallerKey } from '../../src/services/outside/caller-key.ts';
 import { claimOfKey, issueKey, readKey } from '../../src/services/outside/service-key.ts';
@@ -67,6 +68,25 @@ test('keys end when the last node leaves a machine that stored data', () => {
   const half = drained(world, 'data');
   assert.equal(half.salts, undefined);
   assert.deepEqual(drained(half, 'beside').salts, { tokens: 'beside', staff: 'beside', areNumbersKnown: true });
+});
+
+test('keys also end if the last gateway of that machine had stopped by itself', () => {
+  const stopped = drained(drained(world, 'data'), 'beside', { mayReturn: true });
+  const { salts, besideData } = drained(withParts(world, changedParts(stopped, world), 2), 'beside');
+  assert.deepEqual([salts, besideData], [{ tokens: 'late', staff: 'late', areNumbersKnown: true }, []]);
+});
+
+test('a repeat with `--keep-keys` saves the keys while the drain runs', () => {
+  const facts = { running: [], isRevised: true, renewal: { salt: 'late', isKeyShared: true } };
+  const begun = withChange(world, { kind: 'drain-nodes', nodes: ['alone'] }, facts);
+  assert.ok(typeof begun !== 'string');
+  assert.equal(drained(begun, 'alone', { renewal: undefined }).salts, undefined);
+});
+
+test("repeating a gateway's drain after the world has grown ends no person's key", () => {
+  const facts = { renewal: { salt: 'late', isKeyShared: true } };
+  const grown = { ...drained(world, 'alone', facts), highest: { node: 13, log: 104 } };
+  assert.equal(drained(grown, 'alone', facts).salts?.areNumbersKnown, false);
 });
 
 test('nothing ends during an upgrade or when a gateway stops, until an operator drains it again', () => {

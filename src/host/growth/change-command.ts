@@ -53,7 +53,7 @@ export async function runChange(wish: TopologyChange, options: ChangeOptions, po
   const end = (report: ChangeReport, code: number): number => {
     if (isJson || code === 0) printResult(ports.terminal, isJson, report, [report.text]);
     if (code !== 0) ports.terminal.note(`${report.text}\n`);
-    for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
+    for (const note of report.risks ?? []) ports.terminal.note(`${note}\n`);
     return code;
   };
   const answer = await sendChange(wish, options, ports);
@@ -69,6 +69,8 @@ export async function runChange(wish: TopologyChange, options: ChangeOptions, po
     return end({ state: 'unknown', ...unchanged, text }, EXIT_NOT_DONE);
   }
   const { isChanged, revision, risks, warnings } = answer;
+  // The operator can still act on these while the drain runs.
+  for (const warning of warnings ?? []) ports.terminal.note(`${warning}\n`);
   const { state, ...rest } = await follow({ kind: 'wish-progress', wish, revision }, { ...options, isChanged }, ports);
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
   return end(

@@ -94,7 +94,8 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   const risks = plannedRisks(topology);
   const drained = wish.kind === 'drain-nodes' && question.mayReturn !== true ? wish.nodes : [];
   // Keys end at once if the node had left before.
-  const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings(['older-keys']) : [];
+  const widest = topology.salts?.areNumbersKnown === true ? 'older-keys' : 'service-keys';
+  const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings([widest]) : [];
   const warnings = [...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended])];
   const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };

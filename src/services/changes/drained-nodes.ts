@@ -48,7 +48,7 @@ export const drainNodes: ChangeKind<DrainNodes> = {
     const marks = { isDraining: true, ...(revokes && { losesCertificate: true }) };
     const marked = now.nodes.map((node) =>
       nodes.includes(node.name)
-        ? { ...withHandOver(now, revokes ? withEndedKeys(node, facts) : node, facts), ...marks }
+        ? { ...withHandOver(now, revokes ? withEndedKeys(now, node, facts) : node, facts), ...marks }
         : node,
     );
     // A gateway that has drained itself still has its certificate.
@@ -109,6 +109,7 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
   const staying = now.nodes.filter(({ isDraining }) => isDraining !== true);
   const hosts = new Set(staying.map(({ host }) => host));
   const keyed = isApart ? leaving.filter(({ host, endsKeys }) => endsKeys === undefined && !hosts.has(host)) : [];
+  const ending = keyWarnings(endedBy(leaving, staying));
   const storing = early.filter(({ isGateway }) => isGateway !== true);
   const named = (nodes: readonly NodePlan[], between = ', '): string => nodes.map(({ name }) => name).join(between);
   return [
@@ -118,7 +119,9 @@ export function drainWarnings(now: Topology, names: readonly string[], isApart: 
       `The audit history of ${named(storing)} isn't handed over. Keep that data until \`bluemarble audit player 1\` reports no gap.`,
     keyed.length > 0 &&
       `This drain ends no tokens or keys. The world.key of ${named(keyed)} can still make players' tokens, and staff keys unless it's a gateway's half. Delete it there after the drain. If somebody may have a copy, run \`bluemarble replace-key --certs keys\`.`,
-    ...keyWarnings(endedBy(leaving, staying)),
+    ...ending,
+    ending.length > 0 &&
+      `To keep those keys, run \`bluemarble node drain ${named(leaving, ' ')} --keep-keys\` before this drain finishes.`,
   ].filter((warning) => warning !== false);
 }
 

@@ -13,30 +13,47 @@ const WARNINGS = {
     'Keys of people and programs from before 0.3.0 end too. Make new ones with `bluemarble keys renew NAME`. Newer keys keep working.',
 } as const;
 
-/** Marks a node that begins to drain. */
-export function withEndedKeys(node: NodePlan, { renewal }: ChangeFacts): NodePlan {
+/** Marks a node that begins to drain. The latest command counts, so a repeat with `--keep-keys` removes the mark. */
+export function withEndedKeys(now: Topology, { endsKeys: _, ...node }: NodePlan, { renewal }: ChangeFacts): NodePlan {
   if (renewal === undefined) return node;
-  const ofGateway = renewal.isKeyShared ? 'service-keys' : 'tokens';
-  return { ...node, endsKeys: node.isGateway !== true || node.isBesideData === true ? 'older-keys' : ofGateway };
+  return { ...node, endsKeys: node.isGateway === true ? ofGateway(now, node.name, renewal.isKeyShared) : 'older-keys' };
 }
 
 /** Renews the salts if a machine has lost its last node. `now` already lacks the nodes that are `gone`. */
 export function afterRemoval(now: Topology, gone: readonly NodePlan[], salt: string): Topology {
   const storing = gone.filter((node) => node.endsKeys === 'older-keys').map(({ host }) => host);
-  const nodes = now.nodes.map((node): NodePlan => {
-    if (node.isGateway !== true || !storing.includes(node.host)) return node;
-    return { ...node, isBesideData: true, ...(node.endsKeys && { endsKeys: 'older-keys' }) };
-  });
-  const ended = endedBy(gone, nodes);
-  return { ...now, nodes, ...(ended.length > 0 && { salts: renewedSalts(now.salts, ended, salt) }) };
+  const beside = now.nodes.filter(({ isGateway, host }) => isGateway === true && storing.includes(host));
+  const nodes = now.nodes.map((node): NodePlan =>
+    node.endsKeys && beside.includes(node) ? { ...node, endsKeys: 'older-keys' } : node,
+  );
+  const besideData = [...new Set([...(now.besideData ?? []), ...beside.map(({ name }) => name)])];
+  const revoked = gone.filter((node) => node.losesCertificate === true).map(({ name }) => name);
+  return renewed({ ...now, nodes, ...(beside.length > 0 && { besideData }) }, revoked, endedBy(gone, nodes), salt);
 }
 
 /** Renews the salts if `next` revokes a node that had left before. */
 export function afterLateRevocation(now: Topology, next: Topology, { renewal }: ChangeFacts): Topology {
-  const isNews = next.revoked?.some(({ name, below }) => below !== validGeneration(now, name)) === true;
-  if (renewal === undefined || !isNews) return next;
+  if (renewal === undefined) return next;
+  const { isKeyShared, salt } = renewal;
+  const names = (next.revoked ?? []).flatMap(({ name, below }) => (below === validGeneration(now, name) ? [] : [name]));
   // The map has forgotten the node's role. Only in an older world can a data node have left without a revocation.
-  return { ...next, salts: renewedSalts(now.salts, [renewal.isKeyShared ? 'older-keys' : 'tokens'], renewal.salt) };
+  const ended = names.map((name) =>
+    isKeyShared && validGeneration(now, name) === 0 ? 'older-keys' : ofGateway(now, name, isKeyShared),
+  );
+  return renewed(next, names, ended, salt);
+}
+
+function ofGateway({ besideData = [] }: Topology, name: string, isKeyShared: boolean): Forgeable {
+  if (besideData.includes(name)) return 'older-keys';
+  return isKeyShared ? 'service-keys' : 'tokens';
+}
+
+function renewed(now: Topology, revoked: readonly string[], ended: readonly Forgeable[], salt: string): Topology {
+  return {
+    ...now,
+    ...(now.besideData && { besideData: now.besideData.filter((name) => !revoked.includes(name)) }),
+    ...(ended.length > 0 && { salts: renewedSalts(now.salts, ended, salt) }),
+  };
 }
 
 /** Returns what ends when these nodes leave. */

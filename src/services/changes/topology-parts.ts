@@ -57,9 +57,9 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange, revoked = [], salts } = topology;
+  const { store, storeWanted, storeChange, revoked = [], salts, besideData } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, drained, store, storeWanted, storeChange }],
+    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData }],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),

@@ -44,6 +44,7 @@ const OF_WORLD: Schemas = {
   drained: list(text(1, 32), DRAINED_MAX),
   // Each name has had a node ID of its own.
   revoked: list(object({ name: text(1, 32), below: count }), 65_535),
+  besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   store: nodes,
   storeWanted: nodes,
@@ -61,7 +62,6 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     isGivenUp: boolean(),
     losesCertificate: boolean(),
     endsKeys: oneOf(FORGEABLE),
-    isBesideData: boolean(),
     handsOver: list(log, LOG_NUMBER_MAX),
     replaces: list(node, REPLACED_IDS_MAX),
   },

@@ -79,8 +79,6 @@ export interface NodePlan {
   readonly losesCertificate?: boolean;
   /** What ends if this draining node is the last to leave its machine. */
   readonly endsKeys?: Forgeable;
-  /** Whether this gateway's folder also has the data and the key of a drained node. */
-  readonly isBesideData?: boolean;
   /** The logs whose audit history this draining node has yet to hand over. */
   readonly handsOver?: readonly number[];
   /** The last IDs that this node had before `replace`, once the world has a map. */
@@ -218,6 +216,8 @@ export interface Topology {
   readonly revoked?: readonly { readonly name: string; readonly below: number }[];
   /** Part of every signature, once a drain has removed a machine. */
   readonly salts?: Salts;
+  /** The gateways whose machine has the data and the key of a drained node. A name stays while its gateway is stopped. */
+  readonly besideData?: readonly string[];
   /** The nodes with a copy of the CRDT store. The default is all nodes with a copy of a region. */
   readonly store?: readonly NodeId[];
   /** The nodes that the CRDT store is changing to. Only commands write it. */
