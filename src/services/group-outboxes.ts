@@ -122,7 +122,6 @@ export class GroupOutboxes {
         return to().regions;
       },
       features: () => featuresNow(setting),
-      areNodesAlike: () => setting.releases?.areRecent !== false,
     });
   }
 }

@@ -1,18 +1,16 @@
-// By which rules each node of the world can decide: no log changes its rules before every node knows the new ones.
+// Tracks the rules that each node can decide by. No log changes its rules before every node knows the new ones.
 //
-// `node.ts` has one where machines are upgraded one after the other; nodes that one supervisor starts together need none. Over
-// each new link a node says what every log is to have here. One of an earlier release says nothing, and drops what it does
-// not know. Until the last node is linked and says the same, whoever leads a log leaves its rules as they are, and every copy
-// decides by them. Nothing that was said over a link before counts: a node may come back as an older one. Where code is published,
-// each node says so as soon as it has taken it. In a sparse world, `release-survey.ts` speaks for the unlinked nodes.
+// `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together need none.
+// A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
+// rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.2.0.
+// Where links open on demand, `release-survey.ts` asks the unlinked nodes.
 import type { NodeId } from '../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';
 import { decodeCommand, decodeQuery } from '../wire/calls/command.ts';
 import type { LinkNews } from '../wire/peers/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import { STORE } from '../wire/calls/levels.ts';
-import { sameCallsAs } from '../system/released-features.ts';
-import { type FeatureRegistry, type FeatureVersions, isAskedAlike } from '../world/feature-versions.ts';
+import { isAskedAlike } from '../world/feature-versions.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
 import { isSparse } from './topology/growth.ts';
@@ -89,11 +87,6 @@ export class Releases {
     return this.#others.every((node) => this.#difference(node) === undefined);
   }
 
-  /** Whether no node can be of release 418a08b or an earlier one. */
-  get areRecent(): boolean {
-    return this.#isSparse || this.areAlike;
-  }
-
   /** The clause that says who is waited for, and why; empty where nobody is. It starts a survey like `areAlike`. */
   get awaited(): string {
     return this.#isSparse ? this.#survey.awaited : this.#differences.join(', ');
@@ -154,10 +147,7 @@ export class Releases {
     this.upgrade.stop();
   }
 
-  /**
-   * Whether a linked node would read the call as another one, or has no such call yet. Who says nothing has the calls of
-   * the stock features, which never change under one name.
-   */
+  /** Whether a linked node would read the call as another one, or has no such call yet. */
   isMisread(call: string, log: number): boolean {
     const known = this.#misread.get(call);
     if (known !== undefined) return known;
@@ -170,10 +160,11 @@ export class Releases {
     const plan = rules.isLike(this.#rules) ? undefined : listedLogFor(log, this.#o);
     if (plan === undefined) return false;
     const theirs = rules.versionsOf(plan.number);
-    // Former releases say nothing of the store, and a node with an older map says nothing of a new log.
+    // A node without a studio's convergent features says nothing of the store.
+    // A node with an older topology says nothing of a new log.
     if (theirs === undefined && (log === STORE || rules.isShortened)) return false;
     const { find, wanted = [] } = logRules(plan, this.#o);
-    return !isKeptCall(call, theirs ?? [], { find }) && !isAskedAlike(call, [wanted, theirs ?? []], { find });
+    return !isAskedAlike(call, [wanted, theirs ?? []], { find });
   }
 
   /** The logs are to have other rules from now on. */
@@ -231,17 +222,4 @@ export class Releases {
 /** Whether every node of the world knows the newest revision. Nodes that one supervisor starts together always do. */
 export function isWorldRevised({ releases }: { readonly releases?: Pick<Releases, 'upgrade'> | undefined }): boolean {
   return releases?.upgrade.isFinished ?? true;
-}
-
-/**
- * Whether the other node has this call in a version that `sameCallsAs` lists. Comparing descriptions isn't enough: they
- * can't show that two fields of raw bytes are alike, and `staff.record` returns one.
- */
-function isKeptCall(call: string, theirs: FeatureVersions, { find }: Pick<FeatureRegistry, 'find'>): boolean {
-  const [feature = '', name = ''] = call.split('.');
-  const rule = theirs.find(
-    (each) => each.name === feature && each.code === '' && each.version === sameCallsAs[feature],
-  );
-  const former = rule && find(rule);
-  return former !== undefined && (Object.hasOwn(former.commands, name) || Object.hasOwn(former.queries, name));
 }

@@ -68,7 +68,7 @@ interface Told {
   /** Of those that do not answer; else `away`. */
   readonly conditions?: Readonly<Record<string, NodeCondition>>;
   readonly before?: Topology;
-  /** Runs an earlier release. */
+  /** Runs a release before 0.2.0. */
   readonly older?: string;
   /** What another machine has in hand, as a look tells. */
   readonly elsewhere?: string;
@@ -189,9 +189,9 @@ test('a group that lost a second member before the first one had a successor goe
   assert.deepEqual([topology.lost, topology.nodes.some((node) => node.id === id)], [[2], true]);
 });
 
-test('nothing is given up while a node runs an earlier release, which would let the lost ones in', async () => {
+test('nothing is given up while a node runs a release before 0.2.0', async () => {
   const { text, topology } = await rescue({ acceptLoss: true }, { ...TWO_LEFT, older: 'global-5' });
-  assert.match(text, /^global-5 runs an earlier release.*upgrade the machine first\.$/);
+  assert.match(text, /^global-5 runs a release before 0\.2\.0.*upgrade each to 0\.2\.0 first\.$/);
   assert.equal(topology, founded);
   const statuses = statusesOf({ ...founded, lost: [1, 2, 3].map(nodeId) }, TWO_LEFT.logs);
   const older = new Map([...statuses].map(([name, status]) => [name, { ...status, replaced: undefined }]));

@@ -79,30 +79,15 @@ test('a stock feature leaves all shards once no shard has its goods', { skip: un
   assert.equal(await end(world, 'SIGINT'), 0);
 });
 
-test('a stock feature leaves three machines, but only after all are upgraded from 418a08b', { skip }, async (t) => {
+test('a stock feature leaves three machines that were upgraded together from 418a08b', { skip }, async (t) => {
   const { machines, player: register, start } = await loopbackWorld(t, TIPS_WORLD, packageOf('418a08b'));
   const [first, second, third] = machines;
   for (const world of machines.map(start)) await until(world, isWell);
   const ann = await register('ann', TIPS_CALLS);
   const lot = await openLot(ann);
-  const upgrade = async (machine: Computer): Promise<void> => {
-    await machine.stop();
-    machine.install(TODAY);
-    await until(start(machine), isWhole);
-  };
-
-  await upgrade(first);
-  await upgrade(second);
-  const early = await publish(first, RETIRING);
-  assert.equal(early.code, 2, early.said);
-  assert.match(early.said, /machines of earlier releases can't do/);
-  await first.stop();
-  assert.match(await start(first).err, /machines of earlier releases can't do/);
-  writeFileSync(join(first.project, 'world.ts'), TIPS_WORLD);
-  await until(start(first), isWhole);
-
-  await upgrade(third);
-  for (const { world } of machines) await until(world, isWell);
+  await Promise.all(machines.map((machine) => machine.stop()));
+  for (const machine of machines) machine.install(TODAY);
+  for (const world of machines.map(start)) await until(world, isWell);
   assert.match((await publish(second, RETIRING)).said, HOLDS_A_LOT);
   valueOf(await ann.ask('auctions.cancel', lot));
   const removed = await publish(second, RETIRING);

@@ -1,7 +1,9 @@
-// A studio's world on three machines is upgraded from 418a08b as the manual says, and its machines go back.
+// A studio's world on three machines is upgraded as the manual says: from 0.2.0 one by one, from 418a08b together.
 //
-// The former release is real, with its own `up`: `test/released/nodes/` has its sources.
+// Both releases are real, with their own `up`: `test/released/nodes/` has their sources.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
@@ -39,8 +41,8 @@ async function tip(ann: Client, bob: Client, tipping: Tipping): Promise<void> {
   }
 }
 
-test('machines go back to 418a08b under play until the last one is upgraded', { skip }, async (t) => {
-  const former = packageOf('418a08b');
+test('machines go back to 0.2.0 under play until the last one is upgraded', { skip }, async (t) => {
+  const former = packageOf('a7ee562');
   const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
   const [first, second, third] = machines;
   for (const world of machines.map(start)) await until(world, isWell);
@@ -84,3 +86,45 @@ test('machines go back to 418a08b under play until the last one is upgraded', { 
     assert.equal(valueOf(await each.call('holdings.mine', null)).gold, GOLD);
   }
 });
+
+test(
+  'a machine of 418a08b is refused, and its world is upgraded all at once',
+  { skip: whyNoLoopbackMachines },
+  async (t) => {
+    const advice = /runs a release before 0\.2\.0.* upgrade them together, or upgrade each to 0\.2\.0 first/;
+    const former = packageOf('418a08b');
+    const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
+    const [first, second, third] = machines;
+    for (const world of machines.map(start)) await until(world, isWell);
+    const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
+    for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
+    const give = async (): Promise<unknown> => valueOf(await ann.ask('tips.give', { to: bob.player }));
+
+    await first.stop();
+    first.install(TODAY);
+    const stored = (): string => readFileSync(join(first.data, 'world.json'), 'utf8');
+    const before = stored();
+    assert.match(await start(first).err, advice);
+    assert.equal(stored(), before);
+    assert.equal(await give(), 1);
+
+    // The operator forgets the third machine, and starts it last.
+    await Promise.all(machines.map((machine) => machine.stop()));
+    second.install(TODAY);
+    for (const world of [first, second].map(start))
+      await until(world, ({ groups }) => groups.every(({ leader }) => leader !== undefined));
+    start(third);
+    await until(first.world, ({ troubles }) =>
+      troubles.some(({ text }) => text.includes('global-3') && advice.test(text)),
+    );
+    const { out } = await first.run('status');
+    assert.match(out.replaceAll(/\s+/g, ' '), advice);
+    assert.equal(await give(), 2);
+
+    await third.stop();
+    third.install(TODAY);
+    await until(start(third), isWell);
+    assert.equal(await give(), 3);
+    await Promise.all(machines.map((machine) => machine.stop()));
+  },
+);

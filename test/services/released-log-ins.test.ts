@@ -1,4 +1,4 @@
-// Gateways of 418a08b and of today hear each other's rules, as in the middle of an upgrade.
+// Gateways of 0.2.0 and of today hear each other's rules, as in the middle of an upgrade.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -20,8 +20,8 @@ async function gateway(root: string, self: number, lists: readonly string[]) {
   return { releases, auth, said: decodePeerMessage(sent[0] ?? assert.fail()) };
 }
 
-test('gateways of both releases go on logging players in, and only the new call waits', async () => {
-  const former = await gateway(sourcesOf('418a08b'), 6, ['world/catalogue']);
+test('gateways of both releases announce the same rules, so no log-in waits', async () => {
+  const former = await gateway(sourcesOf('a7ee562'), 6, ['presets/catalogue', 'presets/world-topology']);
   const today = await gateway(join(import.meta.dirname, '../..'), 7, ['presets/registry', 'presets/world-topology']);
   former.releases.received(nodeId(7), today.said);
   today.releases.received(nodeId(6), former.said);
@@ -33,6 +33,6 @@ test('gateways of both releases go on logging players in, and only the new call 
       [],
     );
   }
-  assert.equal(today.releases.isMisread('accounts.jumpNumbers', today.auth), true);
-  assert.equal(former.releases.isLike(nodeId(7)), false);
+  assert.equal(today.releases.isMisread('accounts.jumpNumbers', today.auth), false);
+  assert.equal(former.releases.isLike(nodeId(7)), true);
 });

@@ -7,16 +7,12 @@ import { Releases } from '../../src/services/releases.ts';
 import { LiveFeatures } from '../../src/services/topology/live-features.ts';
 import { featureVersionsOf } from '../../src/services/topology/log-rules.ts';
 import { featuresNamed } from '../../src/services/topology/surroundings.ts';
-import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { encodeQuery } from '../../src/wire/calls/command.ts';
 import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
-import { formOf } from '../../src/wire/schema.ts';
-import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { asOwn } from '../../src/world/stock-mark.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
-import { namedCalls } from '../../src/world/named-calls.ts';
 
 test('a node with the same features that does not know how a log gets room for more sessions is of another release', () => {
   const topology = seedTopology({ world: 'mine' });
@@ -101,32 +97,6 @@ test('nodes say anew what their logs are to have when code is published, and no 
   assert.match(releases.awaited, /\(other features\)/);
   hear();
   assert.equal(releases.areAlike, true);
-});
-
-test('during an upgrade, a new gateway makes each stock call that the earlier release has, and no newer one', () => {
-  const topology = withAllFeatures(seedTopology({ world: 'mine' }), []);
-  const [self = assert.fail(), old = assert.fail()] = topology.nodes.map(({ id }) => id);
-  const peers = { connected: () => true, flush() {}, send: () => true };
-  const releases = new Releases({
-    clock: new VirtualClock(),
-    topology,
-    self,
-    features: stockFeatures,
-    release: '0.2.0',
-    peers,
-  });
-  const earlier = formerFeatures.filter(({ name, version }) => sameCallsAs[name] === version);
-  const auth = topology.groups.find(({ features }) => features.includes('staff')) ?? assert.fail();
-  const rules = JSON.stringify([[auth.number, featureVersionsOf(earlier)]]);
-  releases.received(old, { kind: 'release', release: '0.1.0', rules });
-  const released = new Map(namedCalls(earlier).map((call) => [call.name, call]));
-  assert.ok(released.has('staff.record'));
-  for (const { name, args, value } of namedCalls(stockFeatures.filter(({ name }) => name in sameCallsAs))) {
-    const former = released.get(name);
-    assert.equal(releases.isMisread(name, auth.number), former === undefined, name);
-    if (former !== undefined)
-      assert.deepEqual([former.args, former.value].map(formOf), [args, value].map(formOf), name);
-  }
 });
 
 test('nodes that know different logs of a growing world are alike, unless a log that both know has other rules', () => {

@@ -10,6 +10,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { AddNodes } from '../../services/changes/added-nodes.ts';
 import { isDrained, listed } from '../../services/changes/unfinished-changes.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
+import { isReportTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import type { CommandPorts } from '../ask.ts';
 import { refuseAcrossRestore } from '../joining/joining.ts';
 import type { MachineReport } from '../machines/machine-questions.ts';
@@ -81,6 +82,7 @@ async function askAs(
       const machine = { ...addressOf(address), world, names: [name], mayHaveOthers: true };
       const reply = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
       const report = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : null;
+      if (isReportTooOld(report)) throw new StartError(`${machine.host} ${TOO_OLD}. Nothing was changed.`);
       if (report?.kind === 'machine') {
         const found = findWorld(folder);
         if (found !== undefined) refuseAcrossRestore(found, report.topology, machine.host);

@@ -180,6 +180,7 @@ export function askOthers(folder: string): AskOthers {
     try {
       const { keyMark, machines } = apart;
       await machines.look(JOIN_MS_MAX);
+      machines.refuseTooOld();
       const heard = trustedReports(topology, machines.reports);
       const known = knownWorld({ folder, here, found, given, keyMark, heard });
       await completeWorldKey(folder, machines, heard);

@@ -134,9 +134,7 @@ export interface MachineReport extends SharedWorld {
   readonly nodes: readonly NodeFacts[];
   /** The operation, such as a membership change, that is in progress on that machine. */
   readonly inHand?: string | undefined;
-  /** Whether the machine finishes replacements by itself. Earlier releases don't send it. */
-  readonly finishes?: boolean | undefined;
-  /** Whether the machine answers the requests in `relayed-questions.ts`. Earlier releases don't send it. */
+  /** The commands of 0.2.0 send the requests in `relayed-questions.ts` only to a machine that says this. */
   readonly relays?: boolean | undefined;
   /** The hanging rules that operators have skipped. Earlier releases don't send it. */
   readonly skips?: readonly Skip[] | undefined;

@@ -12,10 +12,12 @@ import {
   openMachineServer,
 } from '../../adapters/node/http/machine-server.ts';
 import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
 import { atHost } from '../../base/host.ts';
 import { isInLog } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
+import { isReportTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { commonLevel } from '../code/code-levels.ts';
 import { isLater, type PublishedCode } from '../code/kept-code.ts';
 import { MachineCertificate } from './machine-certificate.ts';
@@ -23,7 +25,7 @@ import type { MachineAck, MachineQuestion, MachineReport } from './machine-quest
 import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
 import { KEY_FILE } from '../world-folder.ts';
-import { speakerOf } from './certificate-rights.ts';
+import { speakerOf, storingHosts } from './certificate-rights.ts';
 import { areWithheld } from '../../services/topology/salts.ts';
 
 /** A status poll waits just as long for a node. */
@@ -55,6 +57,8 @@ export class Machines {
   #reports: ReadonlyMap<string, MachineReport> = new Map();
   #silences: ReadonlyMap<string, Silence> = new Map();
   readonly #misses = new Map<string, number>();
+  /** The hosts whose latest answer came from a release before 0.2.0. They have no report. */
+  readonly #tooOld = new Set<string>();
 
   constructor(options: MachinesOptions) {
     this.#options = options;
@@ -67,7 +71,7 @@ export class Machines {
 
   /** Returns why a machine didn't answer. */
   whySilent(host: string): string | undefined {
-    return this.#silences.get(host)?.why;
+    return this.#tooOld.has(host) ? `it ${TOO_OLD}` : this.#silences.get(host)?.why;
   }
 
   /** The facts about all nodes on other machines. */
@@ -109,14 +113,18 @@ export class Machines {
     return commonLevel(this.#others().map(({ host }) => this.#reports.get(host)));
   }
 
-  /** Whether this is the first machine, in topology order, that can finish replacements. */
-  get isFirst(): boolean {
-    const { topology, here } = this.#options;
-    const isHere = (names: readonly string[]): boolean => names.some((name) => here().includes(name));
-    const finishes = addressesOf(topology()).find(({ host, names }) => {
-      return isHere(names) || this.#reports.get(host)?.finishes === true;
-    });
-    return finishes !== undefined && isHere(finishes.names);
+  /** Throws `StartError` if the latest poll found a machine that can't run beside this release. */
+  refuseTooOld(): void {
+    // A machine with only gateways must not keep others from starting.
+    const [host] = this.#tooOld.intersection(storingHosts(this.#options.topology()));
+    if (host !== undefined) throw new StartError(`${host} ${TOO_OLD}. Nothing was changed.`);
+  }
+
+  /** Returns the refusal for a request from this node's machine, if that machine is too old. */
+  refusalFor(node: string, question: unknown): object | undefined {
+    const host = this.#options.topology().nodes.find(({ name }) => name === node)?.host ?? '';
+    if (!this.#isBarred(host, question)) return undefined;
+    return { kind: 'refused', sentence: `${host} ${TOO_OLD}.`, isUsage: true };
   }
 
   /** Polls every other machine for what runs there. By default it takes less than half a second. A longer poll keeps no old report. */
@@ -128,6 +136,7 @@ export class Machines {
         const reply = await this.#options.caller.ask(machine, { kind: 'machine' }, answerMs);
         const { host } = machine;
         const answer = reply.kind === 'answered' ? (reply.answer as MachineReport | null) : undefined;
+        if (this.#noteRelease(host, reply)) return;
         const last = (): MachineReport | undefined => (answerMs > LOOK_MS_MAX ? undefined : this.#lastOf(host, reply));
         const report = answer?.kind === 'machine' ? this.#completed(this.#usable(answer)) : last();
         if (report !== undefined) reports.set(host, report);
@@ -237,14 +246,33 @@ export class Machines {
   }
 
   async #ask(machine: MachineAddress, question: object, answerMs: number): Promise<unknown> {
+    if (this.#isBarred(machine.host, question)) return undefined;
     const reply = await this.#options.caller.ask(machine, question, answerMs);
+    if (kindOf(question) === 'machine' && this.#noteRelease(machine.host, reply)) return undefined;
     return reply.kind === 'answered' ? (reply.answer ?? undefined) : undefined;
+  }
+
+  /** Takes the reply to a poll, and returns whether the machine is too old. A late reply changes nothing. */
+  #noteRelease(host: string, reply: ControlAnswer): boolean {
+    if (reply.kind === 'answered' && isReportTooOld(reply.answer)) this.#tooOld.add(host);
+    else if (reply.kind !== 'silent') this.#tooOld.delete(host);
+    return this.#tooOld.has(host);
+  }
+
+  /** Polls and `down --all` still pass between this machine and one that is too old. */
+  #isBarred(host: string, question: unknown): boolean {
+    const kind = kindOf(question);
+    return this.#tooOld.has(host) && kind !== 'machine' && kind !== 'world-ends';
   }
 }
 
 function silenceOf(reply: Awaited<ReturnType<MachineCaller['ask']>>): Silence {
   const why = reply.kind === 'answered' ? 'it speaks otherwise' : (reply.why ?? 'no answer');
   return { why, isSlow: reply.kind === 'silent' };
+}
+
+function kindOf(question: unknown): string | undefined {
+  return (question as MachineQuestion | null | undefined)?.kind;
 }
 
 function isDone(answer: unknown): boolean {
@@ -289,7 +317,10 @@ export class MultiMachineSupervisor {
     const [first] = own;
     if (first === undefined) return;
     const plan = { hosts: own.map(({ host }) => host), port: first.port, certificates: this.#certificates };
-    this.#server = await openMachineServer(plan, answer);
+    this.#server = await openMachineServer(
+      plan,
+      async (question, holder) => this.machines.refusalFor(holder.name, question) ?? answer(question, holder),
+    );
   }
 
   async close(): Promise<void> {

@@ -36,20 +36,18 @@ export type Relayed =
   /** A supervisor may have got the question, and its answer is lost. */
   | { readonly kind: 'lost' };
 
-/** Asks one supervisor. Throws `StartError` if it refuses, or if all that answer run an earlier release. */
+/** Asks one supervisor. Throws `StartError` if it refuses, or if all that answer are too old. */
 export async function relay(folder: string, question: RelayedQuestion, answerMs: number): Promise<Relayed> {
   const others = await openOthers(folder, []);
   if (others === undefined) return { kind: 'nobody' };
   const { caller, machines, topology } = others;
   try {
     const reports = trustedReports(topology, machines.reports);
-    if (reports.size === 0) return { kind: 'nobody' };
     // Pick the first machine in topology order, like `askFar`.
-    const host = addressesOf(topology).find((each) => reports.get(each.host)?.relays === true)?.host;
+    const host = addressesOf(topology).find((each) => reports.has(each.host))?.host;
     if (host === undefined) {
-      throw new StartError(
-        `The world runs an earlier release, which doesn't take this command from ${folder}. Run it on a machine of the world.`,
-      );
+      machines.refuseTooOld();
+      return { kind: 'nobody' };
     }
     const answer = (await machines.askOne(host, question, answerMs + TRAVEL_MS)) as RelayedAnswer | undefined;
     if (answer?.kind === 'refused') throw new StartError(answer.sentence);

@@ -8,12 +8,8 @@ import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
-import {
-  type StrandedGroup,
-  keepingSessionsIn,
-  groupsWithoutMajority,
-  withoutLostIn,
-} from '../status/awaited-members.ts';
+import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
+import { type StrandedGroup, groupsWithoutMajority, withoutLostIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
 import { forgottenMoves } from './forgotten-moves.ts';
 import {
@@ -242,7 +238,10 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
     );
   if (wanted === undefined)
     return refused(`A majority of ${group} answers: it elects a leader in a moment, and nothing needs to be lost.`);
-  const hindrance = olderHindrance(keepingSessionsIn(statuses)) ?? rescueHindrance(wanted, nodes, node);
+  // Such a node answers, but has no links. It must not count as a survivor.
+  const [tooOld] = [...statuses].find(([, status]) => isStatusTooOld(status)) ?? [];
+  if (tooOld !== undefined) return refused(`${tooOld} ${TOO_OLD}.`);
+  const hindrance = rescueHindrance(wanted, nodes, node);
   if (hindrance !== undefined) return refused(hindrance);
   // A lost node is lost to all its groups.
   const lost = wanted.silent;
@@ -343,12 +342,6 @@ function rescueHindrance(
   if (chosen === undefined) return `${named} does not answer: ${best.node} has most of ${group}, so name that node.`;
   const isLevel = chosen.status.lastTerm === best.status.lastTerm && chosen.status.last === best.status.last;
   return isLevel ? undefined : `${best.node} has more of ${group} than ${named}: name ${best.node}, and less is lost.`;
-}
-
-function olderHindrance(older: readonly string[]): string | undefined {
-  if (older.length === 0) return undefined;
-  const [names, run] = [older.join(', '), older.length === 1 ? 'runs' : 'run'];
-  return `${names} ${run} an earlier release, which would let lost nodes or old sessions in again: upgrade the machine first.`;
 }
 
 /** Returns advice for a node that can still come back, or `undefined`. */

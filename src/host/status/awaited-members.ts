@@ -8,6 +8,7 @@ import { hasQuorum, majority } from '../../base/quorum.ts';
 import { isInLog, holdersOf } from '../../services/topology/growth.ts';
 import { isNewGroup } from '../../services/topology/sites.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
+import { isStatusTooOld } from '../../wire/peers/oldest-release.ts';
 import type { GroupStatus, NodeStatus } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import type { NodeFacts } from './view.ts';
@@ -68,19 +69,6 @@ export function nodesWithOldTopology(topology: Topology, statuses: Statuses): re
   });
 }
 
-/**
- * Returns the nodes of an earlier release that lack a link to a running node. Only a restart updates their topology.
- */
-export function nodesNeedingRestart(topology: Topology, statuses: Statuses): readonly string[] {
-  if (ageOf(topology) === 0) return [];
-  // A retired node may still run on a machine that was cut off.
-  const running = topology.nodes.flatMap(({ id, name }) => (statuses.get(name)?.node === id ? [id] : []));
-  return [...statuses].flatMap(([name, { node, peersConnected, replaced }]) => {
-    const isLinked = running.every((other) => other === node || peersConnected.includes(other));
-    return replaced === undefined && !isLinked ? [name] : [];
-  });
-}
-
 /** Reports each new node that groups wait for, and how to fix it. */
 export function awaitedTroubles(
   topology: Topology,
@@ -89,20 +77,14 @@ export function awaitedTroubles(
 ): readonly TroubleView[] {
   const exchanges = exchangesIn(topology, known);
   if (exchanges.length === 0) return [];
-  const unaware = nodesNeedingRestart(topology, known.statuses).map((node) => troubleOf(node, UNAWARE));
-  const awaited = topology.nodes.flatMap((plan): readonly TroubleView[] => {
+  return topology.nodes.flatMap((plan): readonly TroubleView[] => {
     const groups = exchanges.filter(({ come }) => come.includes(plan)).map(({ group }) => group);
     if (groups.length === 0) return [];
     const condition = facts.find(({ name }) => name === plan.name)?.condition;
     const text = `${groups.join(', ')} still ${groups.length === 1 ? 'counts' : 'count'} on the node that it replaces${cureOf(plan, condition)}`;
     return [troubleOf(plan.name, text)];
   });
-  return [...awaited, ...unaware];
 }
-
-const UNAWARE =
-  'it runs an earlier release, and learns of the new node only by a restart. It restarts as soon as its groups can spare it. ' +
-  'Otherwise upgrade its machine or restart it yourself. Players then wait for some seconds';
 
 function troubleOf(node: string, text: string): TroubleView {
   return { node, about: 'replacement', text, times: 1, lastsMs: 0 };
@@ -180,7 +162,7 @@ export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOve
   if (
     lost.length === 0 ||
     nodesWithOldTopology(topology, statuses).length > 0 ||
-    nodesOfEarlierRelease(statuses).length > 0
+    statuses.values().some(isStatusTooOld)
   )
     return [];
   // A stale login would get the number of a lost player.
@@ -194,16 +176,6 @@ export function takeOversIn(topology: Topology, all: Statuses): readonly TakeOve
 /** Drops the statuses of lost and replaced nodes. Such a node may still run where nobody can stop it. */
 export function withoutLostIn({ lost = [], retired = [] }: Topology, statuses: Statuses): Statuses {
   return new Map([...statuses].filter(([, { node }]) => !lost.includes(node) && !retired.includes(node)));
-}
-
-/** Returns the nodes of an earlier release. They would still accept lost nodes, and don't report how much they have. */
-export function nodesOfEarlierRelease(statuses: Statuses): readonly string[] {
-  return [...statuses].flatMap(([name, { replaced }]) => (replaced === undefined ? [name] : []));
-}
-
-/** Returns the nodes of an earlier release that can't learn that a loss ends all sessions. */
-export function keepingSessionsIn(statuses: Statuses): readonly string[] {
-  return [...statuses].flatMap(([name, { staleLogIns }]) => (staleLogIns === undefined ? [name] : []));
 }
 
 interface Answering extends Survivor {

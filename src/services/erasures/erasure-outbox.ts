@@ -47,8 +47,6 @@ export interface ErasureOutboxOptions {
   readonly regions: readonly number[];
   /** Returns the world's current features. */
   readonly features: () => readonly Feature[];
-  /** Whether all nodes know how to erase. */
-  readonly areNodesAlike: () => boolean;
 }
 
 interface Erasing extends Task {
@@ -88,10 +86,10 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
   }
 
   next(): readonly Erasing[] {
-    const { clock, groups, regions, areNodesAlike } = this.#o;
+    const { clock, groups, regions } = this.#o;
     // A world whose nodes are still being upgraded has no such feature.
     const standing = serviceValue(STANDING, this.log.read(serviceQuery(STANDING, {})));
-    if (standing === undefined || standing.last === 0 || !areNodesAlike()) return [];
+    if (standing === undefined || standing.last === 0) return [];
     const nowMs = clock.monotonicMs();
     // The player is signed out here. Only then do others begin.
     const { upTo: signedOut = 0 } = standing.logs.find(({ log }) => log === this.log.number) ?? {};

@@ -289,14 +289,12 @@ function openFolder(
     otherRegions: namedRegions(topology).map(({ number }) => number),
     homeOf: (feature: string) => homeIn(setting.topology, feature),
   };
-  const areNodesAlike = (): boolean => setting.releases?.areRecent !== false;
   const secret = (): Uint8Array => entropy.bytes(KEY_BYTES);
   const states = new ConvergentStates({
     features: storeFeatures(featuresNow(setting)),
     here,
     failed: failedFeatures(setting),
     formerCode: (name) => Iterator.from(studio?.named?.(name) ?? []).filter(isConvergent),
-    areNodesAlike,
     secret,
     sanctions,
     unlisted: (call) => targets.unlisted(call),

@@ -13,7 +13,7 @@ import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
 import type { State } from '../../protocols/crdt/state.ts';
-import { exactlyOnce, FIRST_LIMITS, type SessionMachine, WIDE_LIMITS } from '../../protocols/sessions.ts';
+import { exactlyOnce, type SessionMachine, WIDE_LIMITS } from '../../protocols/sessions.ts';
 import {
   type Applied,
   type AppliedEntry,
@@ -66,8 +66,6 @@ export interface ConvergentStatesOptions {
   readonly formerCode?: (name: string) => Iterable<ConvergentFeature>;
   /** Out of which commands draw chance. Each copy has its own: only one decides a command, and tells the others what changed. */
   readonly secret?: () => Uint8Array;
-  /** Whether all nodes have this release; always when not said. */
-  readonly areNodesAlike?: () => boolean;
   /** The sanctions that this node knows; `undefined` while there are none. */
   readonly sanctions?: (() => SanctionList | undefined) | undefined;
 }
@@ -80,8 +78,6 @@ export class ConvergentStates implements StateMachine {
   readonly #taskOutbox: TaskOutbox;
   #replica = 0;
   #isLevel = false;
-  /** They were, since this process began. */
-  #areNodesAlike = false;
   /** Once a feature has drawn. */
   #secret: Uint8Array | undefined;
   /** Of the command that is being decided. */
@@ -104,7 +100,7 @@ export class ConvergentStates implements StateMachine {
       {
         head: (command) => readable(command, decodeCommandHead),
         refuse: (reason, { index }) => refusal(reason, index),
-        limits: (sessions) => (this.#hasRoom(sessions) ? WIDE_LIMITS : FIRST_LIMITS),
+        limits: () => WIDE_LIMITS,
       },
     );
   }
@@ -280,12 +276,6 @@ export class ConvergentStates implements StateMachine {
 
   get #formerCode(): (name: string) => Iterable<ConvergentFeature> {
     return this.#o.formerCode ?? (() => []);
-  }
-
-  /** A former release could not read back more than it would have taken in. */
-  #hasRoom(sessions: number): boolean {
-    this.#areNodesAlike ||= this.#o.areNodesAlike?.() ?? true;
-    return this.#areNodesAlike || this.#replayed !== undefined || sessions > FIRST_LIMITS.sessionsMax;
   }
 
   #decide({ index, timeMs, command: bytes }: AppliedEntry): Applied {

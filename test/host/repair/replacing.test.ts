@@ -65,10 +65,6 @@ class World implements FinishableWorld {
     return { view: {} as WorldView, statuses: new Map(statuses) as never };
   }
 
-  isFirst(): boolean {
-    return true;
-  }
-
   membersOf(group: string): readonly NodeId[] | undefined {
     if (group === 'economy') return this.members.map(nodeId);
     return this.#topology.groups.find(({ name }) => name === group)?.members;

@@ -45,14 +45,12 @@ class ErasingWorld {
       wakeAt: () => () => {},
       defer: (run: () => void) => run(),
     };
-    const areNodesAlike = (): boolean => true;
     return new ErasureOutbox(log, {
       clock,
       route: { ask: (ask) => this.#ask(ask) },
       groups: [AUTH, GUILD],
       regions: [EU],
       features: () => stockFeatures,
-      areNodesAlike,
     });
   }
 

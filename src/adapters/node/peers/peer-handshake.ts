@@ -8,19 +8,21 @@
 // machines therefore belong on a network that strangers can't write to.
 // Layout: hello = "BMPL", u16 version, u32 from, u32 to, 32 bytes SHA-256 of the world's name, 16 bytes
 // incarnation of the sender's data folder, u8 whether it is settled, 32 bytes nonce; proof = 32 bytes.
-// Little-endian.
+// Little-endian. Since 0.3.0, a nonce begins with `RELEASE_MARK`.
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
 import { ByteReader, ByteWriter } from '../../../base/bytes.ts';
 import { invariant } from '../../../base/errors.ts';
 import { type NodeId, nodeId } from '../../../base/id.ts';
 import { type Claim, INCARNATION_BYTES } from '../../../wire/peers/incarnation.ts';
+import { TOO_OLD } from '../../../wire/peers/oldest-release.ts';
 import { isIP } from 'node:net';
 import { atHost, isLoopback } from '../../../base/host.ts';
 
 const REFUSALS: Readonly<Record<HandshakeRefusal, string>> = {
   garbage: 'is no node of BlueMarble',
   'other-version': 'runs a version of BlueMarble that speaks otherwise',
+  'too-old': TOO_OLD,
   'other-world': 'belongs to another world',
   'wrong-node': 'is another node: the topology here is not the one there, or the address leads elsewhere',
   'wrong-key': 'skips other entries since a `bluemarble skip`, or has another world.key',
@@ -42,6 +44,8 @@ const UNPROVED: Readonly<Record<string, string>> = {
 };
 const MAGIC: Uint8Array = new TextEncoder().encode('BMPL');
 const VERSION = 3;
+/** It's part of the nonce, because 0.2.0 refuses any other `VERSION`. */
+const RELEASE_MARK: Uint8Array = new TextEncoder().encode('BM-0.3.0');
 const DIGEST_BYTES = 32;
 const CLAIM_AT: number = 4 + 2 + 4 + 4 + DIGEST_BYTES;
 const HELLO_BYTES: number = CLAIM_AT + INCARNATION_BYTES + 1 + DIGEST_BYTES;
@@ -51,10 +55,11 @@ const PROOF_DOMAIN = 'bluemarble peer 1\0';
 /**
  * - `garbage`: not this protocol.
  * - `other-version`, `other-world`: one of us, yet not one we can speak with.
+ * - `too-old`: a release before 0.2.0.
  * - `wrong-node`: an id the topology does not hold, our own, or not the one that was called.
  * - `wrong-key`: the proof does not fit the world's key.
  */
-export type HandshakeRefusal = 'garbage' | 'other-version' | 'other-world' | 'wrong-node' | 'wrong-key';
+export type HandshakeRefusal = 'garbage' | 'other-version' | 'too-old' | 'other-world' | 'wrong-node' | 'wrong-key';
 
 /**
  * What to do after a chunk: send `reply` if there is one; `rest` are bytes after the handshake. To whoever is
@@ -95,6 +100,11 @@ export class Handshake {
   constructor(options: HandshakeOptions) {
     this.#options = options;
     this.#world = new Uint8Array(createHash('sha256').update(options.world).digest());
+  }
+
+  /** Whether the other node runs 0.3.0 or later. Any other must pass a `ReleaseCheck`. */
+  get hasReleaseMark(): boolean {
+    return RELEASE_MARK.every((byte, at) => this.#otherHello?.[HELLO_BYTES - DIGEST_BYTES + at] === byte);
   }
 
   /** The dialler's first words. */
@@ -156,7 +166,8 @@ export class Handshake {
       .raw(this.#world)
       .raw(Buffer.from(incarnation, 'hex'))
       .u8(isSettled ? 1 : 0)
-      .raw(randomBytes(DIGEST_BYTES))
+      .raw(RELEASE_MARK)
+      .raw(randomBytes(DIGEST_BYTES - RELEASE_MARK.length))
       .finish();
   }
 

@@ -4,6 +4,7 @@
 import type { Socket } from 'node:net';
 
 import type { Handshake, HandshakeRefusal, HandshakeStep } from './peer-handshake.ts';
+import { ReleaseCheck } from './release-check.ts';
 
 /** From connecting to proved: a stranger that says nothing is not kept longer. */
 const HANDSHAKE_MS_MAX = 2_000;
@@ -36,26 +37,38 @@ export function codesOf(cause: Error): readonly string[] {
 
 /** Runs a handshake to its end on a fresh connection; a connection that fails it is ended. */
 export function introduce(socket: Socket, handshake: Handshake, ended: (introduction: Introduction) => void): void {
+  let check: ReleaseCheck | undefined;
   const end = (introduction: Introduction): void => {
     clearTimeout(deadline);
     socket.off('data', read);
+    socket.off('end', hungUp);
     socket.off('close', closed);
     if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
     ended(introduction);
   };
   const read = (chunk: Uint8Array): void => {
-    const step = handshake.receive(chunk);
+    const step = (check ?? handshake).receive(chunk);
     if (step.kind === 'refused') {
       end(step);
       return;
     }
     if (step.reply !== undefined) socket.write(step.reply);
-    if (step.kind === 'proved') end(step);
+    if (step.kind === 'pending') return;
+    if (check !== undefined || handshake.hasReleaseMark) return end(step);
+    check = new ReleaseCheck(step);
+    deadline.refresh();
+    read(step.rest);
   };
-  const closed = (): void => end({ kind: 'refused', cause: 'closed', reply: undefined });
-  const tooSlow = (): void => end({ kind: 'refused', cause: 'too-slow', reply: undefined });
-  const deadline = setTimeout(tooSlow, HANDSHAKE_MS_MAX);
+  const hungUp = (): void => {
+    const lastWords = check?.lastWords();
+    if (lastWords !== undefined) end(lastWords);
+  };
+  const giveUp = (cause: 'closed' | 'too-slow'): void =>
+    end({ kind: 'refused', cause: check?.isUnanswered === true ? 'too-old' : cause, reply: undefined });
+  const closed = (): void => giveUp('closed');
+  const deadline = setTimeout(() => giveUp('too-slow'), HANDSHAKE_MS_MAX);
   socket.on('data', read);
+  socket.on('end', hungUp);
   socket.on('close', closed);
   // The close that follows says it all.
   socket.on('error', () => undefined);
