@@ -1,8 +1,8 @@
 // A world of real processes that a drill can break: started in a folder, broken at will, healed, ended.
 //
 // `run.ts` owns one. It drives the host's own supervisor, network and eyes, so that what is broken is what
-// operators run. `bluemarble status` and the commands that act on nodes and links work on it meanwhile; who
-// is a member is the nemesis's business alone.
+// operators run. `bluemarble status` and the commands that act on nodes and links work on it meanwhile. It
+// follows changes of the topology as `host/run.ts` does.
 // Invariant: after `stop` no process of it is left.
 import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { copyFolder, removeFolder } from '../adapters/node/files/drill-files.ts';
@@ -11,9 +11,11 @@ import { StartError } from '../adapters/node/start-error.ts';
 import type { NodeId } from '../base/id.ts';
 import { type Claim, claimWorld } from '../host/claim.ts';
 import { Network } from '../host/faults/network.ts';
+import { answerChange, askOwnNode, type GrowingWorld, isChangeQuestion } from '../host/growth/change-desk.ts';
+import { LocalWorld } from '../host/growth/local-world.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
-import { type Answer, answerOperator } from '../host/operator.ts';
-import { type ChangeableWorld, OperationLock } from '../host/repair/changeable-world.ts';
+import { answerOperator } from '../host/operator.ts';
+import { OperationLock } from '../host/repair/changeable-world.ts';
 import { type FinishableWorld, ReplacementDriver } from '../host/repair/finishing.ts';
 import { beginReplacement } from '../host/repair/replacing.ts';
 import type { RunPorts } from '../host/run.ts';
@@ -24,10 +26,11 @@ import { wanDelays } from '../host/faults/wan.ts';
 import { pauseUntil } from '../host/waits.ts';
 import { Watch } from '../host/status/watch.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
-import { nodeCommand, openWorld, publishWorld, retiredFolder, setNodeAside, type World } from '../host/world-folder.ts';
+import { nodeCommand, openWorld, retiredFolder, type World } from '../host/world-folder.ts';
 import type { Operation } from '../services/calls/operation.ts';
-import { nodeName, seedTopology, type Topology } from '../services/topology/topology.ts';
-import { apart, buildShims, KernelNetwork, type Shims } from './native-faults.ts';
+import { nextNodeId } from '../services/topology/growth.ts';
+import { nodeName, type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
+import { apart, buildShims, KernelNetwork, ownHost, type Shims } from './native-faults.ts';
 import type { DrilledGroup, DrilledRegion } from './schedule.ts';
 
 const PORT_LOWEST = 20_000;
@@ -65,9 +68,8 @@ export class Cluster {
   readonly #narrowed = new Set<string>();
   readonly #inHand = new OperationLock();
   readonly #finishing: ReplacementDriver;
-  /** The names of nodes that were replaced, by the ids that are never used again. */
-  readonly #retired = new Map<NodeId, string>();
-  #world: World;
+  readonly #allNodes = new Map<NodeId, NodePlan>();
+  readonly #local: LocalWorld;
   #isEnding = false;
   #claim: Claim | undefined;
   #nextPublish = Promise.withResolvers<void>();
@@ -84,11 +86,20 @@ export class Cluster {
   private constructor(world: World, options: ClusterOptions) {
     const { clock } = options.doors;
     const { topology } = world;
-    const now = (): Topology => this.#world.topology;
-    this.#world = world;
+    const now = (): Topology => this.world.topology;
+    this.#local = new LocalWorld(world, {
+      supervisor: () => this.supervisor,
+      event: (text) => options.happened(text),
+      changed: () => {
+        this.#noteNodes();
+        this.network.retell();
+      },
+      emptied: () => {},
+    });
+    this.#noteNodes();
     this.#options = options;
     this.shims = buildShims(options.shimsFolder);
-    this.kernel = options.isKernel ? new KernelNetwork(topology, options.shimsFolder) : undefined;
+    this.kernel = options.isKernel ? new KernelNetwork(now, options.shimsFolder) : undefined;
     if (options.isWan && this.kernel?.delayAbsent !== undefined) {
       throw new StartError(`--wan with --kernel can't hold packets back (${this.kernel.delayAbsent}).`);
     }
@@ -105,7 +116,7 @@ export class Cluster {
     this.supervisor = new Supervisor({
       topology,
       clock,
-      start: ({ name }, listener) => this.#startNode(name, listener),
+      start: ({ name }, listener) => this.#startProcess(name, listener),
       notify: (event) => {
         options.notify(event);
       },
@@ -125,17 +136,23 @@ export class Cluster {
 
   /** As it is now: a replaced node has another id. */
   get world(): World {
-    return this.#world;
+    return this.#local.now;
   }
 
   /** Of a node, also of one that was replaced: its successor bears the same. */
   nameOf(node: NodeId): string {
-    return this.#retired.get(node) ?? nodeName(this.world.topology, node);
+    return this.#allNodes.get(node)?.name ?? nodeName(this.world.topology, node);
   }
 
-  /** The data of nodes that were replaced: nobody in the world comes back to it. */
+  /** Every node that the world had during the drill. */
+  get allNodes(): readonly NodePlan[] {
+    return [...this.#allNodes.values()];
+  }
+
+  /** The data of nodes that were replaced or drained: nobody in the world comes back to it. */
   get goneFolders(): readonly string[] {
-    return [...this.#retired].map(([id, name]) => retiredFolder(this.#world, { id, name }));
+    const gone = this.allNodes.filter(({ id }) => this.world.topology.nodes.every((node) => node.id !== id));
+    return gone.map((node) => retiredFolder(this.world, node));
   }
 
   /** The nodes that hold groups. */
@@ -171,9 +188,22 @@ export class Cluster {
     await this.supervisor.start();
   }
 
+  /** Starts a node that is down, unless it has left the world. */
+  startNode(name: string): void {
+    this.supervisor.nodeControl(name)?.start();
+  }
+
+  /** The kernel tells nodes apart by their hosts, so a new node needs its own there. */
+  addressFor(name: string): { readonly host: string | null } {
+    const { topology } = this.world;
+    const known = topology.nodes.find((node) => node.name === name);
+    return { host: this.kernel === undefined ? null : (known?.host ?? ownHost(nextNodeId(topology))) };
+  }
+
   /** The world as it is now. */
   async look(recount: boolean = false): Promise<WorldView> {
     await this.watch.look(recount);
+    await this.#local.learnFromNodes(this.watch.statuses);
     return this.watch.view;
   }
 
@@ -195,8 +225,13 @@ export class Cluster {
     const isSo = operation !== 'reconfigure' && nodes.some((node) => node === leader || node === primary);
     const reported = this.supervisor.nodeControl((operation === 'promote' ? witness : leader) ?? '');
     if (reported === undefined || isSo) return false;
-    if (operation === 'reconfigure') this.#narrowed.add(of);
     const ids = this.world.topology.nodes.filter(({ name }) => nodes.includes(name)).map(({ id }) => id);
+    if (operation === 'reconfigure') {
+      // The schedule names the first members. Only the topology may bring in others.
+      const { members = [], wanted } = this.world.topology.groups.find(({ name }) => name === of) ?? {};
+      if (wanted !== undefined || ids.filter((id) => members.includes(id)).length < nodes.length) return false;
+      this.#narrowed.add(of);
+    }
     const message: Operation = { kind: operation, group: of, nodes: ids };
     reported.notify(message);
     return true;
@@ -214,6 +249,8 @@ export class Cluster {
   /** Kills a node and starts it again, with a copy of its folder kept; false when other work is in hand. */
   async keepFolder(name: string): Promise<boolean> {
     const nodeControl = this.supervisor.nodeControl(name);
+    // The folder of a draining node may be renamed at any moment.
+    if (this.world.topology.nodes.some((node) => node.name === name && node.isDraining === true)) return false;
     if (nodeControl === undefined || !this.#inHand.take(`${name} goes back in time`)) return false;
     await nodeControl.kill();
     copyFolder(this.#folderOf(name), this.#olderFolderOf(name));
@@ -223,11 +260,10 @@ export class Cluster {
 
   /** Kills the node and starts it in the folder that was kept. */
   async putBack(name: string): Promise<void> {
-    const nodeControl = this.supervisor.nodeControl(name);
-    await nodeControl?.kill();
-    copyFolder(this.#olderFolderOf(name), this.#folderOf(name));
+    await this.supervisor.nodeControl(name)?.kill();
+    if (this.supervisor.nodeControl(name) !== undefined) copyFolder(this.#olderFolderOf(name), this.#folderOf(name));
     removeFolder(this.#olderFolderOf(name));
-    nodeControl?.start();
+    this.startNode(name);
     this.#inHand.release();
   }
 
@@ -296,7 +332,12 @@ export class Cluster {
     return `${this.#folderOf(name)}.older`;
   }
 
-  #answer(question: unknown): Promise<Answer> {
+  #noteNodes(): void {
+    for (const node of this.world.topology.nodes) this.#allNodes.set(node.id, node);
+  }
+
+  #answer(question: unknown): Promise<unknown> {
+    if (isChangeQuestion(question)) return answerChange(this.#changeable(), question);
     const nodeControl = (name: string): ReturnType<Supervisor['nodeControl']> => this.supervisor.nodeControl(name);
     const { clock } = this.#options.doors;
     const counted = (): ReturnType<Watch['count']> => this.watch.count();
@@ -306,27 +347,13 @@ export class Cluster {
     }
     this.#nextPublish.resolve();
     this.#nextPublish = Promise.withResolvers<void>();
-    return answerOperator({ ...operated, changeable: this.#publishable() }, question);
+    return answerOperator({ ...operated, changeable: this.#changeable() }, question);
   }
 
-  #publishable(): ChangeableWorld {
-    const home = {
-      folder: this.#world.folder,
-      nodeControl: (name: string) => this.supervisor.nodeControl(name),
-      world: () => this.#world,
-      publish: (topology: Topology, code?: Pick<World, 'own' | 'stock'>) => {
-        const world = { ...this.#world, ...code, topology };
-        publishWorld(world);
-        this.#world = world;
-      },
-    };
-    return { ...this.#changeable(), home };
-  }
-
-  #changeable(): FinishableWorld {
+  #changeable(): FinishableWorld & GrowingWorld {
     return {
       clock: this.#options.doors.clock,
-      topology: () => this.#world.topology,
+      topology: () => this.world.topology,
       view: async () => {
         const view = await this.look();
         this.#finishing.goOn();
@@ -336,19 +363,17 @@ export class Cluster {
       isFirst: () => true,
       membersOf: (group) => this.watch.membersOf(group),
       nodeControl: (name) => this.supervisor.nodeControl(name),
-      adopt: (topology, retired) => {
-        setNodeAside(this.#world, retired);
-        this.#retired.set(retired.id, retired.name);
-        this.#world = { ...this.#world, topology };
-        publishWorld(this.#world);
-      },
+      adopt: (topology, retired) => this.#local.adoptReplaced(topology, [retired]),
+      learn: (topology) => this.#local.learner.learn(topology),
+      wish: (change, by) => askOwnNode(this.#changeable(), change, this.watch.view, { by }),
+      home: this.#local.home,
       event: (text) => this.#options.happened(text),
       inHand: this.#inHand,
       isEnding: () => this.#isEnding,
     };
   }
 
-  #startNode(name: string, listener: ChildListener): Child {
+  #startProcess(name: string, listener: ChildListener): Child {
     const { doors, tapFolder } = this.#options;
     const tap = tapFolder === undefined ? [] : ['--tap', tapFolder];
     const child = startChild(

@@ -4,6 +4,7 @@
 import { type DrawnWorldFile, readHoldings } from '../host/code/world-file.ts';
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { namedRegions } from '../services/topology/growth.ts';
 import { hasMaps } from '../world/maps/plots.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
 import { catalogueOf } from '../world/world-setup.ts';
@@ -12,6 +13,7 @@ import { ChatHistory } from './chat-history.ts';
 import { giveGoods, missingGoods } from './drill-goods.ts';
 import { lastingStock, uncheckedIn } from './drilled-world.ts';
 import { Fighters } from './fighters.ts';
+import { type GrowthPlan, withPlannedShard } from './growth-plan.ts';
 import { MARKETS, MERCHANTS, Merchants } from './merchants.ts';
 import { OwnDrill } from './own-drill.ts';
 import { ownCalls } from './own-player.ts';
@@ -35,6 +37,7 @@ export interface DrillPlayersOptions extends Pick<World, 'folder' | 'topology'> 
   readonly world: DrawnWorldFile | undefined;
   /** These files replace `world` during the drill. */
   readonly later: readonly DrawnWorldFile[];
+  readonly growth?: GrowthPlan | undefined;
   readonly isFight: boolean;
   readonly recorder: Recorder;
   readonly timeline: Timeline;
@@ -66,17 +69,19 @@ export class DrillPlayers {
   readonly #dealers: readonly PlayerKind[];
 
   constructor(options: DrillPlayersOptions) {
-    const { topology, seed, world, later, recorder, timeline } = options;
-    const regions = topology.regions.map(({ name }) => name);
+    const { topology, seed, world, later, growth, recorder, timeline } = options;
+    // The histories of a world that gets a shard are those of a sharded world from the start.
+    const sharded = withPlannedShard(topology, growth);
+    const regions = namedRegions(topology).map(({ name }) => name);
     const files = world === undefined ? [] : [world, ...later];
     const hasStock = lastingStock(files);
     const [hasChat, hasCrafting] = [hasStock('chat'), hasStock('crafting')];
     this.#options = options;
     const isCarrying = files.some(({ features }) =>
-      [...ownCalls(topology, features).values()].some((call) => call.isCarried),
+      [...ownCalls(sharded, features).values()].some((call) => call.isCarried),
     );
-    this.unchecked = [...uncheckedIn(files), ...(isCarrying ? [CARRIED_ANSWERS] : [])];
-    this.traders = new Traders(options);
+    this.unchecked = [...uncheckedIn(files), ...(isCarrying ? [CARRIED_ANSWERS] : []), ...(growth?.leftOut ?? [])];
+    this.traders = new Traders({ ...options, topology: sharded });
     this.book = new RegionBook(recorder, regions, { hasChat, hasCrafting });
     if (hasChat) {
       this.chat = new ChatHistory();

@@ -53,9 +53,9 @@ export async function runEach(options: ChaosOptions, doors: RunPorts): Promise<n
   return code;
 }
 
-/** A studio's features have a new world each time: their logs must be known from the first entry on. */
-function folderOf({ folder, world }: ChaosOptions, name: string): string | undefined {
-  return folder === undefined || world === undefined ? folder : `${folder}/${name}`;
+/** A studio's features have a new world each time: their logs must be known from the first entry on. So has growth. */
+function folderOf({ folder, world, isGrowing }: ChaosOptions, name: string): string | undefined {
+  return folder === undefined || (world === undefined && isGrowing !== true) ? folder : `${folder}/${name}`;
 }
 
 /** The table of all drills. */

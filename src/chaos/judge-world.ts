@@ -21,8 +21,8 @@ const LAST_ASKS_MS = 3_500;
 
 export interface Played {
   readonly players: DrillPlayers;
-  /** What became of changed files. */
-  readonly published: readonly Check[] | undefined;
+  /** What became of published files, and of changes of the topology. */
+  readonly changed: readonly Check[];
   readonly promotions: Promotions;
   readonly recorder: Recorder;
   /** Of the groups, as they were seen. */
@@ -63,7 +63,7 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
   if (chat !== undefined) recorder.add(CHAT_BOOK, chat.lines(recorder.beganMs));
   recorder.observe('world', 'primary', appointed([...leaders, ...promotions.appointments]));
   recorder.observe('world', 'digest', digests(cluster));
-  const own = o.players.own?.judge(promotions, o.losses);
+  const own = o.players.own?.judge(promotions, o.losses, cluster.world.topology);
   o.note(`checking ${recorder.operations} operations`);
   return judge({
     players: traders.party.players.length,
@@ -80,7 +80,7 @@ export async function judgeWorld(cluster: Cluster, o: Played): Promise<Verdict> 
     unchecked: o.players.unchecked,
     markets: [...markets, ...(fight ?? [])],
     own,
-    published: o.published ?? [],
+    changed: o.changed,
     nodes: cluster.supervisor.facts,
     settledMs: o.settledMs,
   });

@@ -3,6 +3,7 @@
 // `run.ts` calls it last. A guarantee that was seen broken counts for more than that the operator ended the drill.
 import { openLines, writeText } from '../adapters/node/files/drill-files.ts';
 import { shellWord } from '../base/shell-word.ts';
+import type { MadeChange } from './growth.ts';
 import type { Struck } from './nemesis.ts';
 import { drawPicture } from './picture.ts';
 import type { Publish } from './publishes.ts';
@@ -23,6 +24,8 @@ export interface Traces {
   readonly schedule: readonly Strike[];
   readonly struck: readonly Struck[];
   readonly publishes: readonly Publish[];
+  /** The changes of `--grow`. */
+  readonly changes: readonly MadeChange[];
   /** What `status` said was wrong meanwhile. */
   readonly troubles: readonly ReportedTrouble[];
   /** Paths. */
@@ -62,7 +65,7 @@ export function leaveTraces(o: Ended, how: Repeatable): Traces {
   for (const path of files) o.note(`history: ${path}`);
   o.note(`picture: ${picture}`);
   o.note(`see it again: npx bluemarble replay ${shellWord(o.tale)}`);
-  return { schedule, struck, publishes, troubles, files, picture, story: o.tale };
+  return { schedule, struck, publishes, changes: o.changes, troubles, files, picture, story: o.tale };
 }
 
 // The story of a drill: what somebody would have seen of it in the page, to be gone through afterwards.
@@ -117,6 +120,8 @@ export interface Repeatable {
   readonly clients: number;
   /** Ten more players fight bears, in a region whose primary is killed again and again. */
   readonly isFight: boolean;
+  /** The operator changes the topology meanwhile. */
+  readonly isGrowing?: boolean;
   /** Of a studio's features; `undefined`: a few. */
   readonly players?: number | undefined;
   /** A studio's features. */
@@ -137,6 +142,7 @@ export function againLine(o: Repeatable): string {
   const words = [o.command, '--for', spanOf(o.forMs), '--seed', o.seed];
   if (o.isFight) words.push('--fight');
   if (o.nemeses.length > 0 && o.nemeses.length < NEMESES.length) words.push('--nemesis', o.nemeses.join(','));
+  if (o.isGrowing === true) words.push('--grow');
   if (o.isWan) words.push('--wan');
   if (o.isKernel) words.push('--kernel');
   if (o.shards !== undefined) words.push('--shards', o.shards);

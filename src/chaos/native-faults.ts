@@ -16,12 +16,16 @@ const DELAY_BITS = 16;
 
 /** Every node with an address of its own, on this machine's loopback. */
 export function apart(topology: Topology): Topology {
-  const nodes = topology.nodes.map((node) => ({ ...node, host: `127.0.1.${node.id}` }));
+  const nodes = topology.nodes.map((node) => ({ ...node, host: ownHost(node.id) }));
   return { ...topology, nodes };
 }
 
+export function ownHost(node: number): string {
+  return `127.0.1.${node}`;
+}
+
 export class KernelNetwork {
-  readonly #topology: Topology;
+  readonly #topology: () => Topology;
   readonly #faults = new Map<string, readonly FaultyLink[]>();
   readonly #delayer: Delayer;
   #isStale = false;
@@ -30,7 +34,7 @@ export class KernelNetwork {
    * For a process that is in a network of its own; the topology must be `apart`. `folder` takes the compiled
    * delayer. Throws `StartError` when the kernel does not take rules.
    */
-  constructor(topology: Topology, folder: string) {
+  constructor(topology: () => Topology, folder: string) {
     this.#topology = topology;
     this.#load();
     this.#delayer = startCompiled(folder);
@@ -61,7 +65,7 @@ export class KernelNetwork {
 
   #load(): void {
     this.#isStale = false;
-    loadRules(kernelRules(this.#topology, this.#faults));
+    loadRules(kernelRules(this.#topology(), this.#faults));
   }
 }
 

@@ -170,7 +170,7 @@ async function beginProcess(
 ): Promise<Begun> {
   const nodes = await o.cluster.select(selectors);
   const nodeControls = nodes.flatMap((node) => o.cluster.supervisor.nodeControl(node) ?? []);
-  const startAll = (): void => nodeControls.forEach((nodeControl) => nodeControl.start());
+  const startAll = (): void => nodes.forEach((node) => o.cluster.startNode(node));
   switch (action) {
     case 'kill':
       await Promise.all(nodeControls.map((nodeControl) => nodeControl.kill()));
@@ -282,5 +282,5 @@ async function beginReplacement(
   } while (o.sinceBeginMs() < untilMs && !o.ending.aborted);
   if (hindrance === undefined) return { nodes: [node], end: () => cluster.endReplacement() };
   o.notify(`${node} is not replaced: ${hindrance}`);
-  return { nodes: [node], end: () => cluster.supervisor.nodeControl(node)?.start() };
+  return { nodes: [node], end: () => cluster.startNode(node) };
 }

@@ -10,6 +10,8 @@ export interface OwnFindings {
   readonly truth: OwnTruth;
   /** Covers the convergent and tunable features. It's `undefined` if there are none. */
   readonly store: Pick<StoreReplay, 'wrong' | 'differing'> | undefined;
+  /** Covers the calls in a region that was split. */
+  readonly zones?: Check | undefined;
   /** How many calls of each feature were decided. */
   readonly decided: ReadonlyMap<string, number>;
   /** Counts the decided calls that `nextAction` drew, including those of stock features. */
@@ -18,7 +20,7 @@ export interface OwnFindings {
   readonly fault: string | undefined;
 }
 
-export function ownChecks({ truth, store, decided, actions, fault }: OwnFindings): readonly Check[] {
+export function ownChecks({ truth, store, zones, decided, actions, fault }: OwnFindings): readonly Check[] {
   const { unknown, differing, wrong, forgotten } = truth;
   // What is not known of a log may be broken, for all that one can tell.
   const known = (name: string, broken: readonly string[]): Check => {
@@ -30,6 +32,7 @@ export function ownChecks({ truth, store, decided, actions, fault }: OwnFindings
     check('all nodes make the same of what your features are asked', differing),
     known('your features answer the same when their logs are replayed', wrong),
     known('your features forget nothing when they are saved and loaded', forgotten),
+    ...(zones === undefined ? [] : [zones]),
     ...economyChecks(truth),
     ...(store === undefined
       ? []

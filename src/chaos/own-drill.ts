@@ -26,15 +26,17 @@ import type { Feature } from '../world/feature.ts';
 import { hasMaps } from '../world/maps/plots.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
+import { type GrowthPlan, withPlannedShard } from './growth-plan.ts';
 import type { OwnFindings } from './own-checks.ts';
 import { ownBooks, type Played, playedBy, playOwn, tryDeeds } from './own-player.ts';
-import { ownTruth, type OwnTruth } from './own-truth.ts';
+import { type LoggedAnswer, ownTruth, type OwnTruth } from './own-truth.ts';
 import { Party } from './party.ts';
 import type { LostPlaces, Promotions } from './promotions.ts';
 import { OWN_BOOK, type Recorder, STORE_BOOK } from './recorder.ts';
 import { type Loss, StoreBook } from './store-book.ts';
 import { storeTruth } from './store-truth.ts';
 import type { Timeline } from './timeline.ts';
+import { ZoneBook } from './zone-book.ts';
 
 /** Unless their number is said. */
 const PLAYERS = 6;
@@ -49,6 +51,7 @@ interface OwnDrillOptions {
   readonly world: DrawnWorldFile;
   /** What the world may have instead of `world` while they play. */
   readonly later: readonly DrawnWorldFile[];
+  readonly growth?: GrowthPlan | undefined;
   readonly players?: number | undefined;
   readonly seed: number;
   readonly recorder: Recorder;
@@ -63,6 +66,9 @@ export class OwnDrill {
   readonly party: Party;
   readonly #o: OwnDrillOptions;
   readonly #store = new StoreBook();
+  readonly #zones: ZoneBook | undefined;
+  /** The calls that travel between shards once the world has got a second one. No history has them. */
+  readonly #carried = new Set<string>();
   /** How many calls of each feature were decided. */
   readonly #decided: Map<string, number>;
   /** Has the features of all files. If several files have a name, the first one's feature stands for it. */
@@ -95,11 +101,13 @@ export class OwnDrill {
     this.#hasOwnBook = [world, ...later].some(hasLoggedFeature);
     if (this.#hasOwnBook) openOwnBook(recorder, topology);
     this.#unlike = takenOtherwise([world, ...later]);
-    this.#played = playedBy(topology, world);
+    this.#played = this.#playedIn(topology, world);
+    this.#zones = options.growth?.split && new ZoneBook(options.growth.split);
     const books = ownBooks({
       played: () => this.#played,
       recorder,
       store: this.#store,
+      zones: this.#zones,
       decided: (call) => {
         const feature = call.slice(0, call.indexOf('.'));
         this.#decided.set(feature, (this.#decided.get(feature) ?? 0) + 1);
@@ -126,7 +134,7 @@ export class OwnDrill {
 
   /** The world has this file now, and its players know it. */
   become(world: DrawnWorldFile): void {
-    this.#played = playedBy(withOwnFeatures(this.#o.topology, world.features), world);
+    this.#played = this.#playedIn(withOwnFeatures(this.#o.topology, world.features), world);
     for (const name of calledFeatures(world)) this.#decided.set(name, this.#decided.get(name) ?? 0);
   }
 
@@ -153,14 +161,14 @@ export class OwnDrill {
 
   /**
    * When all is quiet: what the logs say, and into the history what they say of each answer. `losses`: when nodes
-   * with copies of regions lost their disks, or got older ones.
+   * with copies of regions lost their disks, or got older ones. `last` is the topology at the end.
    */
-  judge(promotions: Promotions, losses: readonly Loss[]): OwnFindings {
+  judge(promotions: Promotions, losses: readonly Loss[], last: Topology): OwnFindings {
     const { world, later, topology, folder, tapFolder, recorder } = this.#o;
-    const played = { decided: this.#decided, actions: this.#actions, fault: this.#fault };
     const own = this.#features;
     const truth = ownTruth({
       topology,
+      last,
       features: worldFeatures(world.features),
       own,
       later: later.map(({ features }) => withOwnFeatures(topology, features)),
@@ -169,16 +177,28 @@ export class OwnDrill {
       taken: readTaps(tapFolder),
       startOf: (region, epoch) => promotions.startOf(region, epoch),
     });
-    if (this.#hasOwnBook) writeTruth(recorder, truth, promotions.lostPlaces);
+    const isInHistory = ({ log, value: { f } }: LoggedAnswer): boolean =>
+      !this.#carried.has(f) && this.#zones?.covers(log, f) !== true;
+    const recorded = { ...truth, applied: truth.applied.filter(isInHistory), shown: truth.shown.filter(isInHistory) };
+    if (this.#hasOwnBook) writeTruth(recorder, recorded, promotions.lostPlaces);
+    const zones = this.#zones?.judge(truth, promotions.lostPlaces);
+    const played = { decided: this.#decided, actions: this.#actions, fault: this.#fault, zones };
     if (!own.some(isConvergent)) return { truth, store: undefined, ...played };
     const all = [world, ...later].flatMap((file) => worldFeatures(file.features));
     // A studio's feature comes first, because it may have replaced a stock feature of its name.
     const features = firstOfEachName([...studioFeatures(all), ...all]);
-    const store = storeTruth({ topology, features, own, taken: readTaps(tapFolder) });
+    const store = storeTruth({ topology: last, features, own, taken: readTaps(tapFolder) });
     recorder.open(STORE_BOOK);
     recorder.begin(STORE_BOOK, { copies: store.copies });
     recorder.add(STORE_BOOK, this.#store.lines(store, { losses, beganMs: recorder.beganMs }));
     return { truth, store, ...played };
+  }
+
+  #playedIn(topology: Topology, world: DrawnWorldFile): Played {
+    const played = playedBy(withPlannedShard(topology, this.#o.growth), world);
+    if (this.#o.growth?.addsShard === true)
+      for (const [name, { isCarried }] of played.calls) if (isCarried === true) this.#carried.add(name);
+    return played;
   }
 
   /** Returns false if a player couldn't enter. Nobody enters in a world whose regions don't track their players. */

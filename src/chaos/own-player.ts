@@ -3,6 +3,7 @@
 // `own-drill.ts` has some. Deeds come from the studio's `drawDeed`, as they do in the simulator. Calls of its own
 // features are recorded in the history `own`, with the place in the log that each answer names, or in that of the store,
 // where there is no log; calls of the stock world are not.
+import type { Outcome } from '../base/errors.ts';
 import type { Random } from '../base/random.ts';
 import type { CallOptions } from '../client/index.ts';
 import type { Note, Player } from '../crowd/player.ts';
@@ -20,6 +21,7 @@ import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { lookAround, walkNear } from './own-walks.ts';
 import { OWN_BOOK, type Recorder } from './recorder.ts';
 import type { StoreBook } from './store-book.ts';
+import type { ZoneBook } from './zone-book.ts';
 
 /** Deeds that are drawn before a drill begins, to see whether they can be done at all. */
 const DEEDS_TRIED = 200;
@@ -109,6 +111,7 @@ export function ownBooks(o: {
   played(): Pick<Played, 'calls'>;
   readonly recorder: Pick<Recorder, 'asks'>;
   readonly store: Pick<StoreBook, 'answered'>;
+  readonly zones?: ZoneBook | undefined;
   /** A call was decided. */
   readonly decided: (call: string) => void;
   /** A call was refused before its feature saw it, or at a fault in it. */
@@ -123,9 +126,10 @@ export function ownBooks(o: {
     const isStored = promise === 'convergent' || promise === 'tunable';
     const how = isRegional ? (kind === 'command' ? { level } : bound) : {};
     const entry = { book: OWN_BOOK, f, key: group ?? region ?? '', value: { [kind]: args, ...how } } as const;
+    const zones = o.zones?.covers(entry.key, f) === true ? o.zones : undefined;
     // A refusal without a place is a gateway's, and nothing happened.
     const answered =
-      isStored || isCarried
+      isStored || isCarried || zones !== undefined
         ? undefined
         : o.recorder.asks(process, entry, {
             reasonOf: ({ reason, order }) => (order === undefined ? undefined : reason),
@@ -133,7 +137,9 @@ export function ownBooks(o: {
     return (outcome) => {
       // A refusal by the session says nothing of former attempts: one that went another way may have been applied.
       const isUnknown = outcome.kind === 'rejected' && isSessionRefusal(outcome);
-      answered?.(isUnknown ? { kind: 'uncertain' } : outcome);
+      const known: Outcome<unknown> = isUnknown ? { kind: 'uncertain' } : outcome;
+      answered?.(known);
+      zones?.add({ process, f, args, kind, isAtOne: level === 'one', outcome: known });
       if (isUnknown || (outcome.kind !== 'done' && outcome.kind !== 'rejected')) return;
       const isLogRefusal = outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason);
       if (isLogRefusal) o.refused(f, outcome.reason);

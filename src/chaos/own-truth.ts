@@ -75,6 +75,8 @@ interface Era {
 
 export interface OwnTruthOptions {
   readonly topology: Topology;
+  /** The topology at the end, which may have further shards and zones. */
+  readonly last?: Topology;
   /** All of the world's. */
   readonly features: readonly Feature[];
   /** The studio's, including those that were published later. */
@@ -92,12 +94,13 @@ export interface OwnTruthOptions {
 
 /** `topology` and `features` are those that the logs began with. */
 export function ownTruth(options: OwnTruthOptions): OwnTruth {
-  const { topology, features, own, later = [], studio, taken, startOf } = options;
+  const { features, own, later = [], last = options.topology, studio, taken, startOf } = options;
+  const topology = withAddedLogs(options.topology, last, features);
   const economy = options.economy && new EconomyReplay(options.economy);
   const { regions } = topology;
   const isOwn = (name: string): boolean => own.some((feature) => feature.name === name);
   const isJudged = (name: string): boolean => isOwn(name) || (economy !== undefined && name === 'holdings');
-  const withOwn = [topology, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isJudged));
+  const withOwn = [topology, last, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isJudged));
   const plans = logsOf(topology).filter(({ name }) => withOwn.some((plan) => plan.name === name));
   const isRegion = (log: string): boolean => regions.some(({ name }) => name === log);
   const logs = new Map(plans.map(({ name }) => [name, new TappedLog(isRegion(name))]));
@@ -111,6 +114,17 @@ export function ownTruth(options: OwnTruthOptions): OwnTruth {
     if (truth.unknown.length === 0) economy?.replay(surroundingsOf(topology, plan.number), rules, commandsIn(log));
   }
   return economy === undefined ? truth : { ...truth, economy: economy.findings() };
+}
+
+/** An added log names the code that it began with, so it needs none of the features that were published later. */
+function withAddedLogs(first: Topology, last: Topology, features: readonly Feature[]): Topology {
+  const isKnown = (name: string): boolean => features.some((feature) => feature.name === name);
+  const withAdded = <Plan extends GroupPlan | RegionPlan>(before: readonly Plan[], after: readonly Plan[]): Plan[] =>
+    after.map(
+      (plan) =>
+        before.find(({ number }) => number === plan.number) ?? { ...plan, features: plan.features.filter(isKnown) },
+    );
+  return { ...first, groups: withAdded(first.groups, last.groups), regions: withAdded(first.regions, last.regions) };
 }
 
 function commandsIn({ entries }: FinalLog): readonly AppliedEntry[] {

@@ -27,7 +27,7 @@ interface Cost {
 }
 
 export class Promotions {
-  readonly #topology: Topology;
+  readonly #topology: () => Topology;
   readonly #nameOf: (node: NodeId) => string;
   readonly #claims: Appointment[] = [];
   readonly #costs = new Map<string, Cost>();
@@ -37,7 +37,7 @@ export class Promotions {
   readonly #gone = new Map<string, LostPlaces>();
 
   /** `nameOf` knows the nodes that were replaced as well: they were primaries once. */
-  constructor(topology: Topology, nameOf: (node: NodeId) => string) {
+  constructor(topology: () => Topology, nameOf: (node: NodeId) => string) {
     this.#topology = topology;
     this.#nameOf = nameOf;
   }
@@ -48,7 +48,7 @@ export class Promotions {
         if (role === 'primary') this.#claim({ group: region, epoch, node });
       }
       for (const { number, appointments } of placement?.regions ?? []) {
-        const region = this.#topology.regions.find((plan) => plan.number === number)?.name;
+        const region = this.#topology().regions.find((plan) => plan.number === number)?.name;
         if (region === undefined) continue;
         for (const placed of appointments) this.#place(region, placed);
       }

@@ -187,7 +187,7 @@ async function killMeanwhile(random: Random, over: AbortSignal, o: PublishesOpti
   o.notify(`kills ${victim} (${who}) ${afterMs} ms after the world was asked`);
   await nodeControl?.kill();
   await pause(downMs, o.ending);
-  nodeControl?.start();
+  cluster.startNode(victim);
   return [victim];
 }
 

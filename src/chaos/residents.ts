@@ -12,7 +12,8 @@ import type { Note, Player } from '../crowd/player.ts';
 import { Stroll } from '../crowd/stroll.ts';
 import { Walker } from '../crowd/walker.ts';
 import { chooseCraft, settleWorkshop } from '../crowd/workshop.ts';
-import type { Topology } from '../services/topology/topology.ts';
+import { namedRegions } from '../services/topology/growth.ts';
+import type { RegionPlan, Topology } from '../services/topology/topology.ts';
 import type { HoldingsView, Place } from '../wire/calls/calls.ts';
 import { ackLevels } from '../wire/calls/levels.ts';
 import type { ChatHistory } from './chat-history.ts';
@@ -75,9 +76,7 @@ export class Residents {
   constructor(options: ResidentsOptions) {
     this.#o = options;
     const { topology, seed, book, chat, timeline } = options;
-    const homes = topology.regions.flatMap(({ name, westLon, eastLon }) =>
-      EDGES.filter(({ lon }) => lon === westLon || lon === normalLon(eastLon)).map((home) => ({ region: name, home })),
-    );
+    const homes = namedRegions(topology).flatMap((plan) => homesIn(plan).map((home) => ({ region: plan.name, home })));
     const notes = (client: Client): readonly Note[] => [
       book.noteOf(client),
       ...(chat === undefined ? [] : [chat.note]),
@@ -143,7 +142,7 @@ export class Residents {
     const [reader] = this.party.players;
     const unread: string[] = [];
     const worlds = new Set<string>();
-    for (const { name: region } of this.#o.topology.regions) {
+    for (const { name: region } of namedRegions(this.#o.topology)) {
       for (const channel of CHANNELS) {
         const newest = { region, bound: { msOld: 0 } };
         const read =
@@ -182,6 +181,11 @@ export class Residents {
       if (mine.kind === 'done') resident.mine = mine.value;
     }
   }
+}
+
+/** Returns the places on a region's edges at which its residents live. */
+export function homesIn({ westLon, eastLon }: RegionPlan): readonly Place[] {
+  return EDGES.filter(({ lon }) => lon === westLon || lon === normalLon(eastLon));
 }
 
 /** Stands at their home and knows what they have; false when the world did not let them in time. */

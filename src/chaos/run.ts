@@ -14,9 +14,12 @@ import { Stops } from '../host/stops.ts';
 import type { WorldView } from '../host/status/view.ts';
 import type { DrawnWorldFile } from '../host/code/world-file.ts';
 import { pauseUntil } from '../host/waits.ts';
+import { worldFeatures } from '../presets/registry.ts';
 import type { Appointment } from '../verify/invariants.ts';
 import { Cluster } from './cluster.ts';
 import { DrillPlayers } from './drill-players.ts';
+import { type GrowthPlan, planGrowth } from './growth-plan.ts';
+import { growthCheck, growWorld } from './growth.ts';
 import { judgeWorld } from './judge-world.ts';
 import {
   describeStop,
@@ -30,12 +33,12 @@ import {
 } from './leave-traces.ts';
 import type { Merchants } from './merchants.ts';
 import { fightRegion, noFightIn } from './fighters.ts';
-import { drawFaults, strikeAll, type Struck } from './nemesis.ts';
+import { drawFaults, strikeAll } from './nemesis.ts';
 import { mustBeNew, mustShow, type OwnDrill } from './own-drill.ts';
 import { PATIENCE_MS } from './patience.ts';
 import { lookEverySecond, ReportedTroubles } from './progress.ts';
 import { Promotions } from './promotions.ts';
-import { type Publish, publishAll, publishChecks, type PublishPlan } from './publishes.ts';
+import { publishAll, publishChecks, type PublishPlan } from './publishes.ts';
 import { Recorder } from './recorder.ts';
 import type { Strike } from './schedule.ts';
 import { lossesAmong } from './store-book.ts';
@@ -47,6 +50,8 @@ import { isWhole, moved } from './world-facts.ts';
 const ORDINARY_MS = 1_000;
 /** In the world's folder. */
 const TAP_FOLDER = 'applied';
+
+const NO_ATTACK: Pick<Traces, 'struck' | 'publishes' | 'changes'> = { struck: [], publishes: [], changes: [] };
 
 export interface ChaosOptions extends Repeatable {
   /** The world's folder, which then stays; `undefined`: a temporary one. */
@@ -71,7 +76,7 @@ export interface Drilled {
 }
 
 /** Records the events of a drill, before any check runs. */
-interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes'> {
+interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes' | 'changes'> {
   readonly players: DrillPlayers;
   readonly timeline: Timeline;
   readonly recorder: Recorder;
@@ -108,6 +113,7 @@ export async function runDrill(
   for (const world of [options.world, ...(options.publish?.files ?? [])])
     if (world !== undefined) mustShow(world, options);
   if (options.isFight) mustBeNew(options.folder, 'a fight is judged by its logs');
+  if (options.isGrowing === true) mustBeNew(options.folder, '--grow plans its changes');
   if (options.isKernel) enterOwnNetwork();
   const folder = options.folder ?? makeTempFolder('bluemarble-chaos-');
   const drill = new Drill(options, doors, folder);
@@ -133,6 +139,7 @@ class Drill {
   readonly #leaders: Appointment[] = [];
   readonly #troubles = new ReportedTroubles();
   #beganMs: number = Number.POSITIVE_INFINITY;
+  #growth: GrowthPlan | undefined;
   #tale: ReportedStory | undefined;
 
   constructor(options: ChaosOptions, doors: RunPorts, folder: string) {
@@ -171,6 +178,7 @@ class Drill {
       });
       const fightsIn = this.#options.isFight ? fightRegion(cluster.world.topology) : undefined;
       const schedule = drawFaults(cluster, { ...this.#options, fightsIn }, this.note);
+      if (this.#options.isGrowing === true) this.#growth = this.#planGrowth(cluster);
       this.note('starting the world');
       const started = await Promise.race([cluster.start().then(() => true), stops.first.then(() => false)]);
       if (!started) {
@@ -188,6 +196,14 @@ class Drill {
       removeFolder(shimsFolder);
       stops.release();
     }
+  }
+
+  #planGrowth(cluster: Cluster): GrowthPlan {
+    const { world, publish, seed } = this.#options;
+    const versions = [world, ...(publish?.files ?? [])].map((file) => worldFeatures(file?.features ?? []));
+    const plan = planGrowth(cluster.world.topology, versions, seed);
+    this.note(`the operator makes ${plan.steps.length} changes meanwhile`);
+    return plan;
   }
 
   #open(shimsFolder: string): Promise<Cluster> {
@@ -218,9 +234,13 @@ class Drill {
     const timeline = new Timeline(() => this.#sinceBeginMs());
     const recorder = new Recorder(out, `seed-${seed}`);
     recorder.begin('world', undefined);
-    const promotions = new Promotions(topology, (node) => cluster.nameOf(node));
+    const promotions = new Promotions(
+      () => cluster.world.topology,
+      (node) => cluster.nameOf(node),
+    );
     const where = { topology, folder, tapFolder: this.#tapFolder, clock: this.#doors.clock, note: this.note };
-    const players = new DrillPlayers({ ...this.#options, ...where, later: publish?.files ?? [], recorder, timeline });
+    const planned = { later: publish?.files ?? [], growth: this.#growth };
+    const players = new DrillPlayers({ ...this.#options, ...where, ...planned, recorder, timeline });
     this.note(players.describe());
     this.#beganMs = performance.now();
     const progress = this.#showProgress(cluster, recorder, [promotions, players.merchants]);
@@ -232,7 +252,7 @@ class Drill {
         return undefined;
       }
       this.#beganMs = performance.now();
-      const attack = areAllIn ? await this.#attack(cluster, schedule, players.own) : { struck: [], publishes: [] };
+      const attack = areAllIn ? await this.#attack(cluster, schedule, players.own) : NO_ATTACK;
       if (areAllIn) await pause(Math.max(0, forMs - this.#sinceBeginMs()), this.#ending.signal);
       const healedMs = this.#sinceBeginMs();
       this.note(`${seconds(healedMs)}  all faults end`);
@@ -254,12 +274,14 @@ class Drill {
     const { players, timeline, promotions, struck, publishes } = record;
     const [{ clock }, note] = [this.#doors, this.note];
     const faults = struck.filter(({ nodes }) => nodes.length > 0).length;
-    const losses = lossesAmong(struck, cluster.world.topology, this.#beganMs);
+    const losses = lossesAmong(struck, { nodes: cluster.allNodes }, this.#beganMs);
     const misread = players.own?.misread ?? [];
     const published =
       publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
+    const grown = this.#growth && [growthCheck(record.changes, this.#growth.steps.length)];
+    const changed = [...(published ?? []), ...(grown ?? [])];
     const leaders = this.#leaders;
-    const verdict = await judgeWorld(cluster, { ...record, leaders, losses, faults, published, clock, note });
+    const verdict = await judgeWorld(cluster, { ...record, leaders, losses, faults, changed, clock, note });
     const story = {
       ...timeline.totals,
       leaderChanges: cluster.watch.leaderChanges,
@@ -271,12 +293,8 @@ class Drill {
     return { seed, verdict, story, faults, traces };
   }
 
-  /** Until the last fault is over and the last file is published. */
-  async #attack(
-    cluster: Cluster,
-    schedule: readonly Strike[],
-    own: OwnDrill | undefined,
-  ): Promise<{ readonly struck: readonly Struck[]; readonly publishes: readonly Publish[] }> {
+  /** Until the last fault is over, the last file is published, and the last change is made. */
+  async #attack(cluster: Cluster, schedule: readonly Strike[], own: OwnDrill | undefined): Promise<typeof NO_ATTACK> {
     const [{ clock, script }, { publish, seed, forMs }] = [this.#doors, this.#options];
     const about = {
       cluster,
@@ -287,8 +305,9 @@ class Drill {
     };
     const became = (file: DrawnWorldFile): void => own?.become(file);
     const publishing = publish === undefined ? [] : publishAll({ ...about, ...publish, script, seed, forMs, became });
-    const [struck, publishes] = await Promise.all([strikeAll(schedule, about), publishing]);
-    return { struck, publishes };
+    const growing = this.#growth === undefined ? [] : growWorld(this.#growth, { ...about, seed, forMs });
+    const [struck, publishes, changes] = await Promise.all([strikeAll(schedule, about), publishing, growing]);
+    return { struck, publishes, changes };
   }
 
   /** Heals again and again: a node that was to be killed may have been brought up by nobody. */

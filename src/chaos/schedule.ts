@@ -371,9 +371,9 @@ function clockOffsetMs(random: Random): number {
   return random.chance(1, 2) ? sizeMs : -sizeMs;
 }
 
-function shuffled(nodes: readonly string[], random: Random): readonly string[] {
-  const rest = [...nodes];
-  const order: string[] = [];
+export function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
+  const rest = [...items];
+  const order: Item[] = [];
   while (rest.length > 0) order.push(...rest.splice(random.integer(0, rest.length - 1), 1));
   return order;
 }

@@ -5,6 +5,7 @@
 // has come to. Changes are numbered, a block for each replica, for the model `changes`.
 import { isEqual } from '../base/bytes.ts';
 import type { Context } from '../protocols/crdt/index.ts';
+import { namedRegions } from '../services/topology/growth.ts';
 import { STORE_NAME, storeCopies, storeFeatures } from '../services/topology/store-plan.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { decodeCommand, decodeQuery, decodeReply } from '../wire/calls/command.ts';
@@ -66,7 +67,8 @@ export function storeTruth({ topology, features, own, taken }: StoreTruthOptions
     if (log !== STORE_NAME) continue;
     const states = freshStates(topology, features);
     for (const entry of entries) redo(states, entry, { node, reported, numbers, wrong, features });
-    last.set(node, states);
+    // A drained copy stopped early.
+    if (topology.drained?.includes(node) !== true) last.set(node, states);
   }
   const mine = storeFeatures(own);
   const ends = [...last].flatMap(([copy, states]) =>
@@ -177,7 +179,7 @@ function freshStates(topology: Topology, features: readonly Feature[]): Converge
   const here = {
     number: STORE,
     name: STORE_NAME,
-    otherRegions: topology.regions.map(({ number }) => number),
+    otherRegions: namedRegions(topology).map(({ number }) => number),
     homeOf: () => undefined,
   };
   return new ConvergentStates({ features: storeFeatures(features), here, failed: () => {} });

@@ -38,8 +38,8 @@ export interface Findings {
   readonly markets: readonly Check[];
   /** Of a drill of a studio's features. */
   readonly own: OwnFindings | undefined;
-  /** What became of files that were published meanwhile. */
-  readonly published: readonly Check[];
+  /** What became of published files, and of changes of the topology. */
+  readonly changed: readonly Check[];
   readonly nodes: readonly NodeFacts[];
   /** How long the world took to be whole again once the faults were over; `undefined`: it never was. */
   readonly settledMs: number | undefined;
@@ -77,7 +77,7 @@ export function judge(findings: Findings): Verdict {
     ...channelsRead(findings),
     ...findings.markets,
     ...(findings.own === undefined ? [] : ownChecks(findings.own)),
-    ...findings.published,
+    ...findings.changed,
   ];
   const results = [...checks.map(({ result }) => result), ...Object.values(histories).map(({ verdict }) => verdict)];
   const isViolated = results.some((result) => result === 'broken' || result === 'violated');

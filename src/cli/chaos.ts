@@ -16,11 +16,27 @@ const OWN_PLAYERS_MAX = 1_000;
 const TIMES_MAX = 10_000;
 const FOR_MS = 60_000;
 
+const HELP = `
+Examples:
+  bluemarble chaos --for 60s --seed 7
+  bluemarble chaos --for 5m --nemesis kill,isolate,one-way --json
+  bluemarble chaos --for 5m --each
+  bluemarble chaos --for 60s --fight
+  bluemarble chaos --for 3m --grow
+  bluemarble chaos --for 60s --world ./my-world.ts
+  bluemarble chaos --for 60s --world ./my-world.ts --publish ./changed.ts,./my-world.ts --times 20
+
+The same seed, time and kinds of faults give the same schedule, which is printed first.
+Exit codes: 0 every guarantee was kept; 1 one was broken, or the world didn't recover by itself; 2 wrong usage,
+or something on this machine needs a change first; 3 unknown, because some checks couldn't run or no fault was
+injected; 130 stopped by Ctrl-C before a fault was found.`;
+
 interface ChaosOptions {
   readonly for: number;
   readonly seed?: number;
   readonly nemesis?: readonly NemesisName[];
   readonly fight: boolean;
+  readonly grow: boolean;
   readonly clients: number;
   readonly players?: number;
   readonly shards?: number;
@@ -62,6 +78,11 @@ export function chaosCommand(program: Command, script: string): void {
         .default(false)
         .conflicts('each'),
     )
+    .addOption(
+      new Option('--grow', 'meanwhile add and drain nodes, change members, add a shard and a site, split and merge')
+        .default(false)
+        .conflicts('fight'),
+    )
     .option('--clients <n>', 'players who trade', wholeNumber(2, CLIENTS_MAX), 12)
     .option('--world <file>', 'also test your features: a module whose default export lists them', folder)
     .option(
@@ -79,22 +100,7 @@ export function chaosCommand(program: Command, script: string): void {
     .option('--kernel', 'drop packets in the kernel, in a separate network namespace', false)
     .option('--each', 'test each kind of fault alone, then all together, and print a table', false)
     .option('--json', 'print the result as JSON in the last line, and everything else to stderr', false)
-    .addHelpText(
-      'after',
-      `
-Examples:
-  bluemarble chaos --for 60s --seed 7
-  bluemarble chaos --for 5m --nemesis kill,isolate,one-way --json
-  bluemarble chaos --for 5m --each
-  bluemarble chaos --for 60s --fight
-  bluemarble chaos --for 60s --world ./my-world.ts
-  bluemarble chaos --for 60s --world ./my-world.ts --publish ./changed.ts,./my-world.ts --times 20
-
-The same seed, time and kinds of faults give the same schedule, which is printed first.
-Exit codes: 0 every guarantee was kept; 1 one was broken, or the world didn't recover by itself; 2 wrong usage,
-or something on this machine needs a change first; 3 unknown, because some checks couldn't run or no fault was
-injected; 130 stopped by Ctrl-C before a fault was found.`,
-    )
+    .addHelpText('after', HELP)
     .action((options: ChaosOptions) => drill(options, script));
 }
 
@@ -118,6 +124,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
       seed: options.seed ?? Math.floor(Math.random() * 1_000_000),
       nemeses: options.nemesis ?? (options.fight ? [] : NEMESES),
       isFight: options.fight,
+      isGrowing: options.grow,
       clients: options.clients,
       players: options.players,
       shards: options.shards,

@@ -14,6 +14,7 @@ function came(verdict: 'ok' | 'violated' | 'unknown'): Drilled {
       schedule: [],
       struck: [],
       publishes: [],
+      changes: [],
       troubles: [],
       files: ['gold.jsonl'],
       picture: 'seed-7.svg',

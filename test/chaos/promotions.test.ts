@@ -25,7 +25,10 @@ function notify(promotions: Promotions, ...appointments: readonly Appointment[])
 }
 
 test('a promotion counts once, and costs what the returning copy really had', () => {
-  const promotions = new Promotions(topology, (node) => nodeName(topology, node));
+  const promotions = new Promotions(
+    () => topology,
+    (node) => nodeName(topology, node),
+  );
   notify(promotions, promoted);
   assert.deepEqual(promotions.lostPlaces, [{ key: 'eu', value: { from: 71, to: 72 } }]);
   notify(promotions, { ...promoted, lost: [{ node: nodeId(8), from: at(71), to: at(75) }] });
@@ -38,7 +41,10 @@ test('a promotion counts once, and costs what the returning copy really had', ()
 });
 
 test('what placement has forgotten is remembered, and a second primary of an epoch shows', () => {
-  const promotions = new Promotions(topology, (node) => nodeName(topology, node));
+  const promotions = new Promotions(
+    () => topology,
+    (node) => nodeName(topology, node),
+  );
   notify(promotions, promoted);
   notify(promotions, { ...promoted, epoch: 3, mayLose: 0 });
   notify(promotions, { ...promoted, epoch: 3, mayLose: 0, primary: nodeId(6) });
@@ -48,7 +54,10 @@ test('what placement has forgotten is remembered, and a second primary of an epo
 });
 
 test('what only a disk held that never comes back is lost from where the next primary went on', () => {
-  const promotions = new Promotions(topology, (node) => nodeName(topology, node));
+  const promotions = new Promotions(
+    () => topology,
+    (node) => nodeName(topology, node),
+  );
   notify(promotions, { ...promoted, mayLose: 0 }, { ...promoted, epoch: 4, start: at(90), mayLose: 0 });
   promotions.noteGone({ region: 'eu', end: { epoch: 4, sequence: 120 } });
   promotions.noteGone({ region: 'eu', end: { epoch: 1, sequence: 70 } });

@@ -46,7 +46,7 @@ const sound: Findings = {
   markets: [],
   nodes: [],
   own: undefined,
-  published: [],
+  changed: [],
   settledMs: 400,
 };
 

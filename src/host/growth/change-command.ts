@@ -45,17 +45,30 @@ export interface ChangeReport {
   readonly text: string;
 }
 
+interface Ended {
+  readonly report: ChangeReport;
+  readonly code: number;
+}
+
+interface ChangePorts extends Pick<CommandPorts, 'clock'> {
+  readonly terminal: Pick<Terminal, 'note'>;
+}
+
 type Heard = ChangeAnswer | { readonly kind: 'no-world' };
 
 /** Returns the exit code. */
 export async function runChange(wish: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
-  const { folder, isJson, waitMs } = options;
-  const end = (report: ChangeReport, code: number): number => {
-    if (isJson || code === 0) printResult(ports.terminal, isJson, report, [report.text]);
-    if (code !== 0) ports.terminal.note(`${report.text}\n`);
-    for (const note of report.risks ?? []) ports.terminal.note(`${note}\n`);
-    return code;
-  };
+  const { report, code } = await makeChange(wish, options, ports);
+  if (options.isJson || code === 0) printResult(ports.terminal, options.isJson, report, [report.text]);
+  if (code !== 0) ports.terminal.note(`${report.text}\n`);
+  for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
+  return code;
+}
+
+/** Sends the change and waits for it. It prints only the progress, and returns the result with its exit code. */
+export async function makeChange(wish: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
+  const { folder, waitMs } = options;
+  const end = (report: ChangeReport, code: number): Ended => ({ report, code });
   const answer = await sendChange(wish, options, ports);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
@@ -95,7 +108,7 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
 async function sendChange(
   wish: TopologyChange,
   { folder, keepsKeys }: ChangeOptions,
-  { clock }: CommandPorts,
+  { clock }: ChangePorts,
 ): Promise<Heard> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
@@ -111,7 +124,7 @@ async function sendChange(
 async function follow(
   question: ChangeQuestion,
   { folder, waitMs, finished, isChanged }: ChangeOptions & Pick<ChangeReport, 'isChanged'>,
-  { clock, terminal }: CommandPorts,
+  { clock, terminal }: ChangePorts,
 ): Promise<Pick<ChangeReport, 'state' | 'zone' | 'awaited' | 'text'>> {
   const untilMs = clock.monotonicMs() + waitMs;
   let shown: readonly string[] = [];

@@ -61,11 +61,13 @@ export class EconomyReplay {
 
   /** `entries` begins with the log's first entry. Those that an earlier call has replayed are skipped. */
   replay(here: Surroundings, rules: FeatureRegistry, entries: Iterable<AppliedEntry>): void {
-    const log = this.#logs.get(here.name) ?? this.#open(here, rules);
+    // Rules know a zone by the name of its region.
+    const name = here.zoneOf === undefined ? here.name : `${here.name}-${here.number}`;
+    const log = this.#logs.get(name) ?? this.#open(name, here, rules);
     for (const entry of entries) {
       if (entry.index <= log.index) continue;
       log.index = entry.index;
-      this.#apply(here.name, log, entry);
+      this.#apply(name, log, entry);
     }
   }
 
@@ -88,18 +90,18 @@ export class EconomyReplay {
     };
   }
 
-  #open(here: Surroundings, rules: FeatureRegistry): ReplayedLog {
+  #open(name: string, here: Surroundings, rules: FeatureRegistry): ReplayedLog {
     const watched = new Map<Feature, Feature>();
     const find: FeatureRegistry['find'] = (version) => {
       const feature = rules.find(version);
-      if (feature !== undefined && !watched.has(feature)) watched.set(feature, this.#watch(feature, here.name));
+      if (feature !== undefined && !watched.has(feature)) watched.set(feature, this.#watch(feature, name));
       return feature && watched.get(feature);
     };
     const versioned = createVersionedMachine({ ...rules, find }, here, undefined, (line) =>
-      this.#audit.follow(here.name, line),
+      this.#audit.follow(name, line),
     );
     const log = { versioned, slotFaults: [], index: 0 };
-    this.#logs.set(here.name, log);
+    this.#logs.set(name, log);
     return log;
   }
 
