@@ -194,7 +194,7 @@ test('nothing is given up while a node runs a release before 0.2.0', async () =>
   assert.match(text, /^global-5 runs a release before 0\.2\.0.*upgrade each to 0\.2\.0 first\.$/);
   assert.equal(topology, founded);
   const statuses = statusesOf({ ...founded, lost: [1, 2, 3].map(nodeId) }, TWO_LEFT.logs);
-  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, replaced: undefined }]));
+  const older = new Map([...statuses].map(([name, status]) => [name, { ...status, staleLogIns: undefined }]));
   assert.deepEqual(takeOversIn({ ...founded, lost: [1, 2, 3].map(nodeId) }, older), []);
 });
 
