@@ -3,7 +3,7 @@
 // The methods of `holdings` call it. Without it, the rule would take a rich player for a poor one.
 // A rule that only gives, or only moves goods that are set aside, needs no `spends` and passes.
 // So does a rule that looks first, and then calls `bring`.
-import { NAMED_API_LEVEL } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
@@ -45,7 +45,7 @@ export class AbsentGoods {
   /** Below API level 3, a rule may read back the goods that it has just given or freed. */
   #misleads(player: number): boolean {
     if (!this.#isAbsent(player)) return false;
-    return (this.#call.author?.apiLevel ?? 0) >= NAMED_API_LEVEL || !hasFreeGoods(this.#ledger, player);
+    return supports(this.#call.author, 'strict-absent-goods') || !hasFreeGoods(this.#ledger, player);
   }
 
   get #isChecked(): boolean {

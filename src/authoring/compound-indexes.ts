@@ -2,7 +2,7 @@
 //
 // `table.ts` checks each declaration here, and uses these types for `range` and `rank`. `ranking.ts` reads the rows.
 // The compiler knows an index as the pair `[name, columns]` among a table's `Found`.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { FIRST_LEVELS, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
 import { formOf } from '../wire/schema.ts';
@@ -70,8 +70,10 @@ export function mustAllowIndexes(
     const says = (fault: string): Error => new InvalidInputError(`${path} has the index "${name}", ${fault}`);
     if (guarantee === 'convergent' || guarantee === 'tunable')
       throw says(`but a ${guarantee} feature keeps no rows in order: make the feature linearizable or regional`);
-    if (apiLevel < CORRECTED_TABLES)
-      throw says(`which needs API level ${CORRECTED_TABLES}: upgrade every node, then run \`bluemarble publish\``);
+    if (!supports({ apiLevel }, 'compound-indexes'))
+      throw says(
+        `which needs API level ${FIRST_LEVELS['compound-indexes']}: upgrade every node, then run \`bluemarble publish\``,
+      );
     if (Object.hasOwn(found, name)) throw says('and .foundBy uses that name too: rename one of them');
   }
 }

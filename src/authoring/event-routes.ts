@@ -1,7 +1,7 @@
 // Finds the logs that get a studio's event: those of the features that handle it, and the regions that the sender names.
 //
 // `logged-calls.ts` makes one route for each event. An event travels once to each log, however many handlers it has there.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Surroundings } from '../world/feature.ts';
 import { MAPS_ORIGIN } from '../world/maps/terrain.ts';
@@ -21,7 +21,7 @@ export function routeTo(
   takers: readonly Taker[],
   { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
 ): Pick<Route, 'to' | 'aimed'> {
-  if (apiLevel < CORRECTED_TABLES) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
+  if (!supports({ apiLevel }, 'event-routes')) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
   const reachesRegions = inGroups.length < takers.length;
   const logs = (here: Surroundings, regions: readonly number[]): readonly (number | undefined)[] => {

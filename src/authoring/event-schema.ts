@@ -3,7 +3,7 @@
 // `names.ts` makes one schema for each event. Two logs never change their rules at the same moment, so an event may reach
 // older or newer rules. The taker ignores a column that it doesn't know, and gives a missing one its default.
 // Code of the first API level sends values by position, and all code reads both forms.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { noteLimit } from '../base/reached-limits.ts';
@@ -21,7 +21,7 @@ export function eventSchema(columns: Columns, apiLevel: number): Schema<unknown>
   return {
     ...byPosition,
     encode(writer, value) {
-      if (apiLevel < CORRECTED_TABLES) return byPosition.encode(writer, value);
+      if (!supports({ apiLevel }, 'named-event-fields')) return byPosition.encode(writer, value);
       const named = writtenByName(value);
       if (writer.length + named.length <= EVENT_BYTES_MAX) return void writer.raw(named);
       // An event near the limit has no room for names.

@@ -2,7 +2,7 @@
 //
 // `logged-feature.ts` has it created. Commands get `parts`, and queries get `reading`. Other features of the log read
 // `beside`, and their commands write `lent`.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { savedTogether } from '../base/slices.ts';
 import { type AnyColumn, type Columns, personalMarks, type Trait } from '../wire/columns.ts';
@@ -166,7 +166,7 @@ export class TablePlans {
   get #recordsGoods(): boolean {
     const { apiLevel, saved, parts } = this.#plan;
     const setsAside = Object.values(parts).some((part) => part.kind === 'capability' && part.setsAside === true);
-    return apiLevel >= CORRECTED_TABLES && saved === undefined && setsAside;
+    return supports({ apiLevel }, 'held-goods') && saved === undefined && setsAside;
   }
 
   /** All but the record of goods, in the order in which they are saved. */
@@ -258,7 +258,7 @@ export class TablePlans {
   }
 
   #lent(parts: Context): Context | undefined {
-    if (this.#plan.apiLevel < CORRECTED_TABLES) return undefined;
+    if (!supports(this.#plan, 'lent-parts')) return undefined;
     return Object.freeze(Object.fromEntries(this.#of.map(({ part }) => [part, parts[part]])));
   }
 
@@ -268,7 +268,9 @@ export class TablePlans {
    */
   #emptyContext(): Record<string, unknown> {
     const { apiLevel, parts } = this.#plan;
-    return apiLevel >= CORRECTED_TABLES && Object.hasOwn(parts, '__proto__') ? { ['__proto__']: undefined } : {};
+    return supports({ apiLevel }, 'any-part-name') && Object.hasOwn(parts, '__proto__')
+      ? { ['__proto__']: undefined }
+      : {};
   }
 
   /** What the state has besides its author's tables. */
@@ -308,7 +310,7 @@ export class TablePlans {
 
   /** Code of the first API level may find its hidden state under a former name. Newer code always finds it moved. */
   #namesOf(name: string, formerly: string | undefined): readonly string[] {
-    return formerly === undefined || this.#plan.apiLevel >= CORRECTED_TABLES ? [name] : [name, formerly];
+    return formerly === undefined || supports(this.#plan, 'renames') ? [name] : [name, formerly];
   }
 
   #columnNames(part: string, { formerly, columns }: Table, column: string): readonly string[] {

@@ -1,7 +1,7 @@
 // The calls of a feature in a log, and its work at a time, out of the functions that its author wrote.
 //
 // `logged-feature.ts` gives them to the feature. Each runs as one rule of an entry: `entry.ts`.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { type Decision, InvalidInputError } from '../base/errors.ts';
 import { StepLimitError, withinBudget } from '../base/step-budget.ts';
 import {
@@ -70,7 +70,7 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
     events,
     isStock,
     author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
-    heedsOwners: plan.apiLevel >= CORRECTED_TABLES,
+    heedsOwners: supports(plan, 'restricted-owners'),
   };
 }
 
@@ -121,12 +121,12 @@ export function takerOf(
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
   return taker(event, (state: FeatureState, value, context) => {
-    const travel = o.plan.apiLevel >= CORRECTED_TABLES && spends !== undefined ? (spends(value) ?? {}) : undefined;
+    const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
     if (travel !== undefined && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
     runRule(state, context, options, (given) => run(given, value));
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.
-    if (state.call.isCrowded && o.plan.apiLevel >= CORRECTED_TABLES)
+    if (state.call.isCrowded && supports(o.plan, 'kept-events'))
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   });
 }

@@ -1,5 +1,5 @@
 // A feature whose calls stand in a log, `linearizable` or `regional`, as the `Feature` that groups and regions run.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
@@ -113,7 +113,7 @@ function ofStudios(
   { apiLevel }: Described['plan'],
   { goods }: TablePlans,
 ): Pick<Feature<FeatureState>, 'renaming' | 'goods'> {
-  return { renaming: renamingOf(apiLevel >= CORRECTED_TABLES), ...(goods === undefined ? {} : { goods }) };
+  return { renaming: renamingOf(supports({ apiLevel }, 'renames')), ...(goods === undefined ? {} : { goods }) };
 }
 
 /** Players see rows of it. */

@@ -2,7 +2,7 @@
 //
 // The region's primary runs `locates` before it makes the entry, and writes the places into it. So all copies decide alike.
 // `logged-calls.ts` uses this for commands, and `turns.ts` for the rules of rows.
-import { needApiLevel, OTHER_PLAYERS } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { LOCATED_MAX, NEAR_MAX, WIDE_NEAR_MAX } from '../wire/space/turns.ts';
 import type { Command } from '../world/feature.ts';
@@ -39,8 +39,7 @@ export function asksForPlayers({ sees, max, locates }: LookOptions): boolean {
 
 /** Returns the options of `.at` or `.met` that count. Code of the first API level had only `sees`. */
 export function dueLooks({ apiLevel }: LookingPlan, { sees, max, locates }: LookOptions): LookOptions {
-  if (max !== undefined || locates !== undefined) needApiLevel(OTHER_PLAYERS, 'locates or max behind a rule');
-  if (apiLevel < OTHER_PLAYERS) return { sees };
+  if (!supports({ apiLevel }, 'other-players')) return { sees };
   return { sees: sees ?? (locates === undefined ? undefined : 0), max, locates };
 }
 
@@ -48,8 +47,7 @@ export function dueLooks({ apiLevel }: LookingPlan, { sees, max, locates }: Look
 export function refuseLooks(name: string, plan: LookingPlan): void {
   const asking = (rules: Rules = {}) => Object.entries(rules).filter(([, rule]) => asksForPlayers(rule));
   const commands = asking(plan.commands);
-  if (commands.length > 0) needApiLevel(OTHER_PLAYERS, 'sees or locates behind a command');
-  if (plan.apiLevel < OTHER_PLAYERS) return;
+  if (!supports(plan, 'other-players')) return;
   const [misplaced] = [
     ...asking(plan.queries),
     ...asking(plan.requests),
@@ -91,7 +89,7 @@ export function lookingCommand<State extends { readonly reading: object; readonl
   rule: LookOptions,
   call: Command<State>,
 ): Command<State> {
-  if (apiLevel < OTHER_PLAYERS || !asksForPlayers(rule)) return call;
+  if (!supports({ apiLevel }, 'other-players') || !asksForPlayers(rule)) return call;
   return {
     ...call,
     lookMetres: rule.sees ?? 0,

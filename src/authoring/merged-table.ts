@@ -2,7 +2,7 @@
 //
 // A counter adds up, a set keeps what was added, any other column keeps the last write. A row is a struct under its key
 // (`protocols/crdt`). Where there are counters no row can be removed: a count from another copy would bring it back.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import { mustFitStore, storedKey, valueOfKey } from './merged-columns.ts';
@@ -66,7 +66,7 @@ export class MergedTable {
   readonly #isCorrected: boolean;
 
   constructor(o: MergedTableOptions) {
-    this.#isCorrected = o.apiLevel >= CORRECTED_TABLES;
+    this.#isCorrected = supports(o, 'corrected-tables');
     this.#name = o.name;
     this.#rows = o.rows as Rows;
     this.#columns = o.columns;

@@ -1,5 +1,5 @@
 // A feature whose copies are changed apart, `convergent` or `tunable`, over the convergent types.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { Random } from '../base/random.ts';
@@ -87,7 +87,7 @@ function keptBy(feature: string, { parts, apiLevel, guarantee }: FeaturePlan): K
   const tables = named.filter((each): each is [string, Table] => each[1].kind === 'table');
   for (const [part, table] of tables) mustAllowIndexes(`${feature}.${part}`, table, { guarantee, apiLevel });
   if (own === undefined) {
-    if (apiLevel >= CORRECTED_TABLES)
+    if (supports({ apiLevel }, 'corrected-tables'))
       for (const [part, { columns }] of tables) mustBeMergeable(`${feature}.${part}`, columns, apiLevel);
     const type = structOf(Object.fromEntries(tables.map(([part, { columns }]) => [part, mergedType(columns)])));
     const open: Kept['opened'] = (view, changer) => openTables(tables, view as Struct<Fields>, { apiLevel, changer });

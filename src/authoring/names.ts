@@ -1,5 +1,5 @@
 // Features by what `world({ … })` calls them: a feature does not know its own name.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import { eventSchema, personalEvent } from './event-schema.ts';
@@ -39,7 +39,7 @@ export class Names {
     const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
     const columns = partNamed(from.parts, event, 'event');
     // Earlier releases end at a log in which two features take one event.
-    const isShared = apiLevel >= CORRECTED_TABLES;
+    const isShared = supports({ apiLevel }, 'event-routes');
     const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns), isShared };
     this.#events.set(name, shape);
     return shape;

@@ -4,7 +4,7 @@
 // 1. No studio's rule can free what a stock feature has locked.
 // 2. From API level 3, it can't free what another of the studio's features has on record, unless it lists that feature.
 // 3. Any rule can free goods that no feature claims. Code of API level 1 keeps no record of them.
-import { NAMED_API_LEVEL } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { NO_STACKS } from '../wire/economy/goods.ts';
 import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../world/held-rows.ts';
@@ -94,7 +94,7 @@ function wantedIn(ledger: Ledger, player: number, { gold, items, stacks = NO_STA
 /** Returns the claims of the studio's other features. Below API level 3, they share their locks. */
 function recordedClaims({ ledger, call, held }: Unlocking, wanted: Wanted): readonly RecordedClaim[] {
   const { author } = call;
-  if (author === undefined || author.apiLevel < NAMED_API_LEVEL) return [];
+  if (author === undefined || !supports(author, 'own-locks')) return [];
   const parts = partsOf(call);
   const listed = parts.find(({ feature }) => feature.name === author.feature)?.feature.needs ?? [];
   return parts.flatMap(({ feature, state }) => {

@@ -1,7 +1,7 @@
 // The requests of a world: which features answer them, and what arguments they take.
 //
 // `world.ts` makes one for a world that has requests. `ask.ts` and the two features that carry requests look them up here.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
 import { REQUEST_BYTES_MAX } from '../wire/events/requests.ts';
@@ -104,7 +104,7 @@ export function fittingJson(value: unknown, what: string): string {
 
 /** Node runs world files without checking their types. */
 function refuseMisuse(name: string, { guarantee, '~plan': plan }: SomeFeature): void {
-  if (plan.apiLevel < CORRECTED_TABLES)
+  if (!supports(plan, 'requests'))
     throw new InvalidInputError(`"${name}" uses requests, which older nodes can't run: upgrade all nodes first`);
   if (plan.requests !== undefined && guarantee !== 'linearizable')
     throw new InvalidInputError(`"${name}" is ${guarantee}: only a linearizable feature answers requests`);

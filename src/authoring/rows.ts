@@ -2,7 +2,7 @@
 //
 // `table.ts` describes both to the compiler; here is what they do. Rows come in the order of a column, equal ones in that
 // of their keys, and rows with one value in the order in which they were inserted: the same on every copy.
-import { API_LEVEL, CORRECTED_TABLES, STRICT_TABLES } from '../base/api-level.ts';
+import { API_LEVEL, supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { Columns, Trait } from '../wire/columns.ts';
@@ -41,7 +41,7 @@ export class ReadRows {
   readonly #canRank: boolean;
 
   constructor(table: Table<Row>, refusal: string, apiLevel: number = API_LEVEL) {
-    this.#canRank = apiLevel >= CORRECTED_TABLES;
+    this.#canRank = supports({ apiLevel }, 'ranks');
     if (!this.#canRank) Object.defineProperties(this, { rank: { value: undefined }, top: { value: undefined } });
     this.table = table;
     this.keys = keysOf(table.plan);
@@ -213,8 +213,8 @@ export class WrittenRows extends ReadRows {
 
   constructor(table: Table<Row>, columns: Columns, following: Following, apiLevel: number) {
     super(table, '', apiLevel);
-    this.#isCorrected = apiLevel >= CORRECTED_TABLES;
-    this.#isStrict = apiLevel >= STRICT_TABLES;
+    this.#isCorrected = supports({ apiLevel }, 'corrected-tables');
+    this.#isStrict = supports({ apiLevel }, 'strict-tables');
     const facts = Object.entries(columns).map(([name, { '~column': column }]) => ({ name, ...column }));
     const having = (trait: Trait): ReadonlySet<string> =>
       new Set(facts.flatMap(({ name, traits }) => (traits.includes(trait) ? [name] : [])));

@@ -2,7 +2,7 @@
 //
 // It reads each rule's source, and errs towards naming a rule. One that hands its context or `holdings` to a helper counts.
 // The result only warns an operator. `absent-goods.ts` catches the rules that really lack goods.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import type { FeaturePlan, Run } from './plan.ts';
 
 /** These methods work although the player's goods are in another shard. */
@@ -24,7 +24,7 @@ export function rulesWithoutSpends(feature: string, plan: FeaturePlan): readonly
   const bringing = sources.filter((source) => /\.bring\s*\(/.test(source));
   const isBrought = (event: string): boolean => bringing.some((source) => source.split(/['"`]/).includes(event));
   const handlers = plan.taken.filter(
-    ({ event, spends }) => (spends === undefined || plan.apiLevel < CORRECTED_TABLES) && !isBrought(event),
+    ({ event, spends }) => (spends === undefined || !supports(plan, 'spending-events')) && !isBrought(event),
   );
   const rules: readonly (readonly [string, object])[] = [
     ...calls

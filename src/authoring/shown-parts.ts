@@ -1,7 +1,7 @@
 // Which rows of a feature players in sight are shown, and which of their columns: `.seen` behind a column.
 //
 // `logged-feature.ts` reports each change of such a row, and all of them where a copy becomes primary.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Trait } from '../wire/columns.ts';
 import { type Form, formOf } from '../wire/schema.ts';
@@ -93,7 +93,7 @@ export function mustHaveOneKey(parts: Parts, at: string): void {
 export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
   if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
   if (atlasesIn(parts).length > 0) return 'all';
-  if (guarantee !== 'regional' || apiLevel < CORRECTED_TABLES) return 'none';
+  if (guarantee !== 'regional' || !supports({ apiLevel }, 'nearness')) return 'none';
   const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
   const asks = (run: Run): boolean =>
     asksForPlayers(run) ||

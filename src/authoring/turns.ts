@@ -2,7 +2,7 @@
 //
 // Their rows wait until the region's primary has looked: `services/space/turns.ts`. It then makes the command here, which runs
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
-import { SEES_QUITTERS } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import type { Shape } from '../wire/calls/call-shape.ts';
 import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/space/turns.ts';
@@ -105,7 +105,7 @@ export function lookingRules(o: Described): LookingRules<FeatureState> | undefin
   return {
     met,
     lookMetres: Math.max(...looking.map(({ metres = 0, sees = 0 }) => Math.max(metres, sees))),
-    seesQuitters: plan.apiLevel >= SEES_QUITTERS,
+    seesQuitters: supports(plan, 'sees-quitters'),
     ...(isWide(o) ? { wants: wantsOf(o) } : {}),
     nextMs: (state) => state.turns.nextMs,
     due(state, nowMs) {

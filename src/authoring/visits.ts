@@ -2,7 +2,7 @@
 //
 // `logged-feature.ts` adds them, and `world.ts` adds the features that decide them: `visits-feature.ts` for the whole
 // world, and `region-visits.ts` for each region.
-import { CORRECTED_TABLES } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { NOT_HERE, REGION_VISITS } from '../wire/accounts/region-visits.ts';
 import { nothing } from '../wire/schema.ts';
@@ -38,7 +38,7 @@ export function visitFeatures(plans: readonly FeaturePlan[], hasMaps: boolean): 
 
 /** The sender of such an event may pass `{ player }`. */
 function takesFromGroups({ guarantee, apiLevel, taken }: FeaturePlan): boolean {
-  const isAllowed = guarantee === 'regional' && apiLevel >= CORRECTED_TABLES;
+  const isAllowed = guarantee === 'regional' && supports({ apiLevel }, 'event-routes');
   return isAllowed && taken.some(({ from }) => from?.guarantee === 'linearizable');
 }
 
@@ -48,7 +48,7 @@ export function refuseHearing(name: string, plan: FeaturePlan): void {
   if (!hearsOfPlayers(plan) || guarantee === 'linearizable') return;
   if (guarantee !== 'regional')
     throw new InvalidInputError(`"${name}" is ${guarantee}: only linearizable and regional features hear of players`);
-  if (apiLevel >= CORRECTED_TABLES) return;
+  if (supports({ apiLevel }, 'regional-visits')) return;
   throw new InvalidInputError(
     `"${name}" is regional and hears of players, which needs API level 2: upgrade all machines, then publish this file`,
   );

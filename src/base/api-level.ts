@@ -2,28 +2,75 @@
 //
 // Kept code imports the running package, so a replay would decide old entries by today's corrections. To prevent that, kept
 // code has a level, which is part of its digest. `feature()` notes the level while the code loads. A correction that changes
-// what a call answers or stores checks the feature's level first.
+// what a call answers or stores asks `supports` first.
 
-/** Code that a release kept before there were levels. Stock features have this level too. */
+/** Code that was kept before 0.2.0 has this level. Stock features have it too. */
 export const FIRST_API_LEVEL = 1;
-/** Corrects how tables treat keys, `null`, counters and renames. */
-export const CORRECTED_TABLES = 2;
-/** Has `dataTable`, and imports of JSON without an attribute. */
-export const DESIGNERS_DATA = 2;
-/** Has `locates` and `max`, and `sees` on commands. */
-export const OTHER_PLAYERS = 2;
-/** Has `tilemaps`. */
-export const PLACES_ON_MAPS = 2;
-/** Rules that look around go on seeing a player who has left the world. */
-export const SEES_QUITTERS = 2;
-/** From this level on, a world file must name its level to get it. Releases before 0.3.0 can't load such a file. */
-export const NAMED_API_LEVEL = 3;
-/** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
-export const STRICT_TABLES = 3;
+/** New code loads at this level, and keeps it unless it names another. A named level is in the source, and so in the digest. */
+export const API_LEVEL: number = 2;
 /** The highest level that this release can run. */
 export const NEWEST_API_LEVEL = 3;
-/** New code loads at this level, and keeps it unless it names another. A named level is in the source, and so in the digest. */
-export const API_LEVEL: number = CORRECTED_TABLES;
+
+/** Each behaviour that depends on the level, with the first level that has it. Never change a released number. */
+export const FIRST_LEVELS = {
+  /** Corrects how tables treat keys, `null` and counters. */
+  'corrected-tables': 2,
+  /** Tables have indexes over several columns. */
+  'compound-indexes': 2,
+  /** Tables have `rank` and `top`. */
+  ranks: 2,
+  /** Values and hidden state follow each rename. */
+  renames: 2,
+  /** Other features may read a feature's parts. */
+  'lent-parts': 2,
+  /** A part may have the name `__proto__`. */
+  'any-part-name': 2,
+  /** The log records which feature holds which goods. */
+  'held-goods': 2,
+  /** A rule is rejected if it takes the goods of a restricted player. */
+  'restricted-owners': 2,
+  /** Events carry their fields by name. */
+  'named-event-fields': 2,
+  /** Several features may take one event, and regions may take the events of groups. */
+  'event-routes': 2,
+  /** An event handler may declare `spends`. */
+  'spending-events': 2,
+  /** The log keeps an event whose handler finds an outbox full. */
+  'kept-events': 2,
+  /** Features send requests to each other. */
+  requests: 2,
+  /** Regional features have `joined` and `left`. */
+  'regional-visits': 2,
+  /** Rules have `locates` and `max`, and commands have `sees`. */
+  'other-players': 2,
+  /** Rules that look around go on seeing a player who has left the world. */
+  'sees-quitters': 2,
+  /** A feature without places may call `isNear` and `standsAt`. */
+  nearness: 2,
+  /** A world file may choose and retire stock features. */
+  'stock-options': 2,
+  /** A feature declares that it needs positions. */
+  positions: 3,
+  /** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
+  'strict-tables': 3,
+  /** A rule can't read the goods of a player on another shard, even those that it has just given. */
+  'strict-absent-goods': 3,
+  /** A feature can't release the locks of another feature. */
+  'own-locks': 3,
+  /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
+  revisions: 3,
+} as const;
+
+/** Whether code at this level has the behaviour. Without a level, it has none. */
+export function supports(
+  code: { readonly apiLevel?: number | undefined } | undefined,
+  behaviour: keyof typeof FIRST_LEVELS,
+): boolean {
+  return (code?.apiLevel ?? FIRST_API_LEVEL) >= FIRST_LEVELS[behaviour];
+}
+
+/** From this level on, a world file must name its level to get it. Release 0.2.0 can't load such a file. */
+export const NAMED_API_LEVEL = 3;
 
 let levelOfLoad = API_LEVEL;
 let tooNewOfLoad: Set<string> | undefined;

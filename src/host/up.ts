@@ -6,7 +6,7 @@
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { hasFile } from '../adapters/node/files/process-files.ts';
 import { StartError } from '../adapters/node/start-error.ts';
-import { NAMED_API_LEVEL } from '../base/api-level.ts';
+import { supports } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isInLog } from '../services/topology/growth.ts';
@@ -34,7 +34,7 @@ import {
   type KnownWorld,
   refuseFewerShards,
 } from './joining/joining.ts';
-import { commonLevel, fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
+import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
@@ -280,7 +280,8 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
 /** Throws `StartError` as `publish` does. A machine may always start with the code that all others have. */
 function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldFile): void {
   const { others = [] } = world;
-  if (commonLevel(others) >= NAMED_API_LEVEL || others.every(({ own }) => own?.digest === digest)) return;
+  if (others.every((other) => supports(other, 'revisions')) || others.every(({ own }) => own?.digest === digest))
+    return;
   const former = formerFeaturesOf(world);
   checkDuringUpgrade(mapChanges(former, features), catalogueChanges(former, features));
 }

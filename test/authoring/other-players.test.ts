@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { call, feature, flat, metresOf, placeAt, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import { atApiLevel, enterApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
+import { atApiLevel, FIRST_API_LEVEL } from '../../src/base/api-level.ts';
 
 const START = flat(1_000, 1_000);
 
@@ -98,7 +98,7 @@ test('options that cannot work are refused with a sentence', () => {
   for (const [field, sentence] of wrong) assert.throws(() => world({ field }), sentence);
 });
 
-test('code of the first API level keeps its commands, and a publish waits for the second level', () => {
+test('code of the first API level keeps its commands', () => {
   const make = () =>
     world({
       field: feature('regional', { pits: table({ id: t.id, place: t.place, at: t.time }) })
@@ -108,12 +108,4 @@ test('code of the first API level keeps its commands, and a publish waits for th
   const [field] = atApiLevel(FIRST_API_LEVEL, make);
   assert.deepEqual(Object.keys(field?.commands ?? {}), ['go', '$turn']);
   assert.ok(field?.commands['go'] && !('wants' in field.commands['go']));
-  const tooNew = new Set<string>();
-  const leave = enterApiLevel(FIRST_API_LEVEL, tooNew);
-  try {
-    make();
-  } finally {
-    leave();
-  }
-  assert.equal(tooNew.size, 2);
 });

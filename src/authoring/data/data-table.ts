@@ -2,7 +2,6 @@
 //
 // A world file calls it while it loads, so a bad cell fails the load and the world keeps its code. A replay calls it
 // again. So a change in this folder that refuses accepted data, or reads it differently, needs an API level.
-import { DESIGNERS_DATA, needApiLevel } from '../../base/api-level.ts';
 import { type CsvCells, type CsvFile, noteDataTable } from '../../base/data-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Named, ValueOf } from '../../wire/columns.ts';
@@ -45,7 +44,6 @@ export function dataTable<C extends Columns>(
   columns: C,
   options?: DataOptions,
 ): DataTable<{ [Name in keyof C]: ValueOf<C[Name]> }, Named<C, 'key'>, Named<C, 'index'>> {
-  needApiLevel(DESIGNERS_DATA, 'dataTable');
   if (Object.keys(mustBeColumns(columns)).length === 0) {
     throw new InvalidInputError('dataTable needs columns, such as { kind: t.text(32).key, price: t.int }');
   }

@@ -1,5 +1,5 @@
 // `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
-import { NAMED_API_LEVEL, needApiLevel, PLACES_ON_MAPS } from '../../base/api-level.ts';
+import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
@@ -59,7 +59,6 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   maps: Readonly<Record<Name, MapData | PlainGrid>>,
   options: TilemapsOptions<NoInfer<Name>, Instanced>,
 ): Tilemaps<Name, Instanced> {
-  needApiLevel(PLACES_ON_MAPS, 'tilemaps');
   const names = Object.keys(Object(maps) as object).sort();
   const { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits } = checkedOptions(
     names,

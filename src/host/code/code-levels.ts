@@ -1,16 +1,17 @@
 // Chooses the API level at which a world reads its world file, and the digest that identifies the result.
 //
 // `up.ts`, `publish.ts` and nodes without kept code call it. Files that a world already has keep their digest and
-// level. So a restart or an upgrade changes no rule, and a machine can go back to the earlier release.
+// level. So a restart or an upgrade changes no rule, and a machine can go back to 0.2.0.
 import { markOfReads } from '../../adapters/node/code/file-reads.ts';
 import { keptLevel, keptReads } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, FIRST_API_LEVEL, NEWEST_API_LEVEL } from '../../base/api-level.ts';
+import { TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { codeFolder, isCodeKept } from './kept-code.ts';
 import type { FormerWorld } from './world-change.ts';
 import { readWorldFile, type WorldFile } from './world-file.ts';
 
-/** Another machine reports this about itself. Earlier releases report no level. */
+/** Another machine reports this about itself. */
 export interface LevelReport {
   readonly apiLevel?: number | undefined;
   readonly own?: { readonly digest: string } | undefined;
@@ -23,7 +24,7 @@ interface LevelledWorld extends Pick<FormerWorld, 'folder' | 'own'> {
 
 /** The highest level that this release and all these machines can run. `undefined` is a machine that doesn't answer. */
 export function commonLevel(others: readonly (LevelReport | undefined)[]): number {
-  return Math.min(NEWEST_API_LEVEL, ...others.map((other) => other?.apiLevel ?? FIRST_API_LEVEL));
+  return Math.min(NEWEST_API_LEVEL, ...others.map((other) => other?.apiLevel ?? API_LEVEL));
 }
 
 /** The level of the code that the world runs; `undefined` if it has none. The first release kept no code. */
@@ -70,22 +71,26 @@ export async function fileForStart(
  * Reads the file for `publish`. `common` is the level that all nodes can run. Unchanged files keep their level, and so
  * their meaning. Changed ones get the level that their tests had.
  */
-export async function fileForPublish(world: LevelledWorld, file: string, common: number): Promise<WorldFile> {
+export async function fileForPublish(
+  world: LevelledWorld,
+  file: string,
+  common: number | undefined,
+): Promise<WorldFile> {
+  if (common === undefined) throw new StartError(`Nothing was published: the world ${TOO_OLD}.`);
   if (world.own !== undefined && levelOf(world) === FIRST_API_LEVEL) {
     // A changed file may need a higher level to load.
     const [kept] = await Promise.allSettled([readAsInWorld(world, file)]);
     if (kept.status === 'fulfilled' && kept.value.digest === world.own.digest) return kept.value;
   }
-  const apiLevel = Math.max(levelOf(world) ?? FIRST_API_LEVEL, Math.min(common, API_LEVEL));
-  const read = await readWorldFile(file, undefined, { apiLevel });
+  const read = await readWorldFile(file);
   const { tooNew = [] } = read.code ?? {};
   if (tooNew.length > 0 && common < NEWEST_API_LEVEL && read.digest !== world.own?.digest) {
     throw new StartError(
-      `Nothing was published: ${file} uses ${tooNew.join(' and ')}, and a machine is unreachable or runs an earlier ` +
-        'release. Publish again when all machines run this one.',
+      `Nothing was published: ${file} uses ${tooNew.join(' and ')}, and a machine is unreachable or runs 0.2.0. ` +
+        'Publish again when all machines run this release.',
     );
   }
-  return apiLevel === levelOf(world) ? asKnown(world, read) : read;
+  return levelOf(world) === API_LEVEL ? asKnown(world, read) : read;
 }
 
 /**
@@ -125,7 +130,7 @@ function levelForStart(world: LevelledWorld, read: WorldFile, isAlone: boolean):
   }
   // The world gets its first features. Another machine may have started with the same file already.
   const levels = others.map((other) => (read.code?.digests.byLevel.indexOf(other.own?.digest ?? '') ?? -1) + 1);
-  return levels.find((level) => level > 0) ?? Math.min(API_LEVEL, commonLevel(others));
+  return levels.find((level) => level > 0) ?? API_LEVEL;
 }
 
 /** Keeps the world's digest if the files are unchanged. `read` must be at the world's level. */

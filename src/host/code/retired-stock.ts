@@ -3,7 +3,7 @@
 // `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. A file without options gets the options
 // that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
 // Earlier releases ignored these names, so code of the first API level keeps all stock features.
-import { FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { supports } from '../../base/api-level.ts';
 import { listableFeatures, worldFeatures } from '../../presets/registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
@@ -21,7 +21,8 @@ export interface RetiringFile {
 
 /** Returns the studio's features, with options that leave the retired stock features out. */
 export function withoutRetiredStock({ features, retired, apiLevel }: RetiringFile): readonly Feature[] {
-  if (apiLevel === FIRST_API_LEVEL || retired.length === 0 || setupOf(features) !== undefined) return features;
+  if (!supports({ apiLevel }, 'stock-options') || retired.length === 0 || setupOf(features) !== undefined)
+    return features;
   const all = listedIn(features);
   const kept = without(all, retired);
   if (kept.length === all.length) return features;
@@ -41,7 +42,7 @@ function without(all: readonly ListedFeature[], names: readonly string[]): reado
  * may have been the studio's. `stock-change.ts` checks those against the stored world.
  */
 export function retiredFaults({ features, retired, apiLevel }: RetiringFile): readonly string[] {
-  if (apiLevel === FIRST_API_LEVEL) return [];
+  if (!supports({ apiLevel }, 'stock-options')) return [];
   const setup = setupOf(features);
   const kept = listedIn(features).filter(({ name }) => !retired.includes(name));
   return retired.flatMap((name) => {

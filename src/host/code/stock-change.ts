@@ -2,7 +2,7 @@
 //
 // `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/removed-stock.ts`).
-import { FIRST_API_LEVEL } from '../../base/api-level.ts';
+import { supports } from '../../base/api-level.ts';
 import { defaultsBeside, findFeature, listableFeatures } from '../../presets/registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
@@ -103,13 +103,13 @@ export class StockChange {
     ];
   }
 
-  /** Nodes of earlier releases can't run options. A world's API level rises once it has no such node. */
+  /** Code from before 0.2.0 has no options. On several machines, only a publish raises its API level. */
   #levelFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
-    if (code?.apiLevel !== FIRST_API_LEVEL || this.#world.own?.stock !== undefined) return [];
+    if (code === undefined || supports(code, 'stock-options') || this.#world.own?.stock !== undefined) return [];
     if (!this.#hasOptions && !this.#before.some(({ name }) => retired.includes(name))) return [];
     return [
-      `${file} chooses the world's stock features, which machines of earlier releases can't do. Run all machines with ` +
-        `this release and the previous file. Then run \`bluemarble publish ${file}\`.`,
+      `${file} chooses the world's stock features, which code from before 0.2.0 can't do. Start all machines with ` +
+        `the previous file. Then run \`bluemarble publish ${file}\`.`,
     ];
   }
 
@@ -158,7 +158,7 @@ export class StockChange {
 
   /** A file without options may retire its own feature of such a name. Only the stored world knows whose it is. */
   #retiredFaults({ file, code, retired = [] }: NamedFeatures): readonly string[] {
-    if (code?.apiLevel === FIRST_API_LEVEL) return [];
+    if (code !== undefined && !supports(code, 'stock-options')) return [];
     return retired
       .filter((name) => this.#has(name))
       .flatMap((name) => partFault(name, this.#after) ?? [])

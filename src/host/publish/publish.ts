@@ -4,7 +4,7 @@
 // supervisor (`publishing.ts`) repeatedly, until all logs have the new rules.
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { API_LEVEL, FIRST_API_LEVEL, NAMED_API_LEVEL } from '../../base/api-level.ts';
+import { API_LEVEL, supports } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
@@ -63,7 +63,7 @@ export async function publishFile(options: PublishOptions, doors: CommandPorts):
     );
   }
   refuseWhileHanging(world, status.view);
-  const read = await fileForPublish(world, file, status.apiLevel ?? FIRST_API_LEVEL);
+  const read = await fileForPublish(world, file, status.apiLevel);
   const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
   for (const line of notes) terminal.note(`${line}\n`);
@@ -84,7 +84,7 @@ export async function publishFile(options: PublishOptions, doors: CommandPorts):
       `This world had ${file} before. Publishing it again takes later changes back:\n${changes.map((line) => `  ${line}\n`).join('')}`,
     );
   }
-  const obstacles = (status.apiLevel ?? 0) < NAMED_API_LEVEL ? checkDuringUpgrade(maps, catalogue) : [];
+  const obstacles = supports(status, 'revisions') ? [] : checkDuringUpgrade(maps, catalogue);
   const change = { world, read, topology, logs: changing, view: status.view, obstacles };
   const { logs, rehearsed, rollback } = await runTrials(change, options, doors);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
@@ -233,13 +233,6 @@ function previousCode(world: World, stock: readonly string[]): World['own'] {
 function levelNotes(world: World, { code, digest }: WorldFile): readonly string[] {
   if (digest === world.own?.digest) return [];
   const [from, to = API_LEVEL] = [levelOf(world), code?.apiLevel];
-  if (to < API_LEVEL) {
-    return [
-      `Your features stay at API level ${to}, because a machine is unreachable or runs an earlier release. Publish again when all run this one.`,
-    ];
-  }
   if (from === undefined || from === to) return [];
-  return [
-    `This raises your features from API level ${from} to ${to}. The world can't go back to an earlier release afterwards.`,
-  ];
+  return [`This raises your features from API level ${from} to ${to}.`];
 }

@@ -92,16 +92,13 @@ test("a file that names its level isn't published while a machine runs 0.2.0", a
   );
 });
 
-test('publish raises the level of a changed file only when every machine answers and runs this release', async (t) => {
+test("publish raises the level of a changed file even while a machine doesn't answer", async (t) => {
   const { world, file, digest: first } = await releasedWorld(t);
   const changed = `${RULES}// changed`;
   const digest = releasedDigest(changed);
   writeFileSync(file, changed);
   const upgraded = { apiLevel: API_LEVEL };
-  for (const other of [{}, undefined]) {
-    assert.equal((await fileForPublish(world, file, commonLevel([upgraded, other]))).digest, digest);
-  }
-  const raised = await fileForPublish(world, file, commonLevel([upgraded, upgraded]));
+  const raised = await fileForPublish(world, file, commonLevel([upgraded, undefined]));
   assert.equal(levelIn(raised), API_LEVEL);
   assert.notEqual(raised.digest, digest);
   const next = openWorld({ folder: world.folder, basePort: undefined, entropy, file: raised });
@@ -112,13 +109,13 @@ test('publish raises the level of a changed file only when every machine answers
   assert.equal(loadKept(codeFolder(world.folder), first)['level'], 1, 'old entries keep their level');
 });
 
-test("designers' data isn't published while a machine may run an earlier release", async (t) => {
+test("designers' data can be published to a world from before 0.2.0", async (t) => {
   const { world, file } = await releasedWorld(t);
   writeFileSync(
     file,
     `${RULES.replace('feature,', 'dataTable, feature,')}dataTable([{ price: 5 }], { price: t.int });`,
   );
-  await assert.rejects(fileForPublish(world, file, commonLevel([undefined])), /uses dataTable, and a machine is/);
+  await assert.rejects(fileForPublish(world, file, undefined), /the world runs a release before 0\.2\.0/);
   assert.equal(levelIn(await fileForPublish(world, file, API_LEVEL)), API_LEVEL);
   assert.equal(levelIn(await readAsKept(world.folder, file)), 1, 'a node without a digest still reads the file');
 });
@@ -128,7 +125,6 @@ test('the first features of a world on several machines get a level that all mac
   const read = await readWorldFile(file);
   const beside = async (other: object): Promise<string> =>
     (await fileForStart({ ...world, own: undefined, others: [other] }, read, false)).digest;
-  assert.equal(await beside({}), digest);
   assert.equal(await beside({ apiLevel: API_LEVEL, own: { digest } }), digest);
   assert.equal(await beside({ apiLevel: API_LEVEL }), read.digest);
 });

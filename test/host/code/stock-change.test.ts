@@ -196,7 +196,7 @@ test('stock features change only after all machines are upgraded, and released c
   assert.equal(setupOf(released.features), undefined);
   assert.deepEqual(planChange(founded(released), released).lines, []);
   for (const file of [released, await read(t, 'export default world({}, { stock: [chat] });', 1)]) {
-    assert.throws(() => planChange(founded(), file), /machines of earlier releases can't.*bluemarble publish/);
+    assert.throws(() => planChange(founded(), file), /code from before 0.2.0 can't.*bluemarble publish/);
   }
 });
 

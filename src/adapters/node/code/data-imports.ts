@@ -7,7 +7,6 @@ import { readFileSync, statSync } from 'node:fs';
 import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
 import { relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { DESIGNERS_DATA, needApiLevel } from '../../../base/api-level.ts';
 import type { CsvCells } from '../../../base/data-file.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { tablesIn } from '../../csv/tables.ts';
@@ -53,13 +52,11 @@ export class DataImports {
     if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
     // A `.tmx` file is marked too, so that the reader can say how to convert it.
     if (/\.tm[jx]$/i.test(url) && type === undefined) {
-      needApiLevel(DESIGNERS_DATA, 'the import of a Tiled map');
       return { ...resolved, format: TILED };
     }
     // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
     if (!url.endsWith('.json') || !isStudios || (type ?? 'json') !== 'json') return resolved;
-    if (type === undefined) needApiLevel(DESIGNERS_DATA, "a JSON import that lacks with { type: 'json' }");
     // Without the attribute, Node caches this module apart from a `require` of the same file.
     return { ...resolved, format: JSON_FILE, importAttributes: {} };
   }
