@@ -4,12 +4,15 @@
 // 1. The limit is a time. The copy measures what applying an entry costs, and turns that into a number of commands.
 // 2. Players, services with a session, and the world's own commands each have a share. None can use up another's.
 // 3. A repeat of a waiting command gets that command's answer, and no entry of its own.
+// 4. A session that is refused again and again gets a place in a reserve. Without it, the players of the nearest gateway
+//    would take each place that comes free.
 // Invariants: a refused command is in no log. A repeat of a waiting command is never refused.
 import { type Sender, sessionOfCommand } from '../wire/calls/senders.ts';
 import type { AckLevel } from '../wire/calls/levels.ts';
 import { type GroupAnswer, overloaded } from '../wire/peers/peer.ts';
 import { ApplyCost } from './apply-cost.ts';
 import type { Clock } from './ports.ts';
+import { RefusedSessions } from './refused-sessions.ts';
 
 /** Work that is ready and waits to be applied. */
 const BACKLOG_MS_MAX = 100;
@@ -19,6 +22,9 @@ const ADMITTED_MS_MAX = 500;
 const STUCK_MS = 1_000;
 /** So many commands may always wait, however slow the machine is. */
 const ADMITTED_MIN: Readonly<Record<Sender, number>> = { player: 32, service: 32, world: 256 };
+/** A session may use one more place of the reserve for each such wait. So shorter waits can't crowd out a longer one. */
+const RESERVE_STEP_MS = 250;
+const RESERVE_MAX = 32;
 /** Callers of one command. A gateway makes at most twelve attempts, so the oldest caller has given up by then. */
 const CALLERS_MAX = 16;
 const RETRY_AFTER_MS_MIN = 20;
@@ -53,6 +59,9 @@ export class Admission {
   readonly #cost = new ApplyCost();
   /** Commands that are admitted and not applied. */
   readonly #admitted: Record<Sender, number> = { player: 0, service: 0, world: 0 };
+  /** Counts those of them that have a place in the reserve. */
+  readonly #reserved: Record<Sender, number> = { player: 0, service: 0, world: 0 };
+  readonly #refused = new RefusedSessions();
   /** By session, number and level. */
   readonly #callers = new Map<string, Answer[]>();
   /** One command at a time is timed. */
@@ -72,7 +81,11 @@ export class Admission {
       if (callers.length > CALLERS_MAX) callers.shift()?.({ kind: 'uncertain' });
       return undefined;
     }
-    if (this.#hasRoom(sender)) return this.#enter(sender, key, [answer]);
+    const hasRoom = this.#hasRoom(sender);
+    if (hasRoom || this.#hasReserveFor(sender, session)) {
+      this.#refused.admitted(session);
+      return this.#enter(sender, key, [answer], !hasRoom);
+    }
     answer(overloaded(this.#retryAfterMs));
     return undefined;
   }
@@ -100,13 +113,20 @@ export class Admission {
     return backlogMs < BACKLOG_MS_MAX && this.#waitedMs < STUCK_MS;
   }
 
-  #enter(sender: Sender, key: string | undefined, callers: Answer[]): AdmittedCommand {
+  #hasReserveFor(sender: Sender, session: number): boolean {
+    if (sender === 'world') return false;
+    const waitedMs = this.#refused.refused(session, this.#o.clock.monotonicMs());
+    return this.#reserved[sender] < Math.min(Math.floor(waitedMs / RESERVE_STEP_MS), RESERVE_MAX);
+  }
+
+  #enter(sender: Sender, key: string | undefined, callers: Answer[], isReserved: boolean): AdmittedCommand {
     let isCounted = true;
     const command: AdmittedCommand = {
       applied: () => {
         if (!isCounted) return;
         isCounted = false;
         this.#admitted[sender] -= 1;
+        if (isReserved) this.#reserved[sender] -= 1;
         if (this.#timed?.command === command) this.#timed = undefined;
       },
       answer: (answer) => {
@@ -116,6 +136,7 @@ export class Admission {
       },
     };
     this.#admitted[sender] += 1;
+    if (isReserved) this.#reserved[sender] += 1;
     if (key !== undefined) this.#callers.set(key, callers);
     this.#timed ??= { command, sinceMs: this.#o.clock.monotonicMs() };
     return command;

@@ -138,6 +138,31 @@ for (const [name, open] of Object.entries({ group: slowGroup, region: slowRegion
     assert.equal(answered(own), 3);
   });
 
+  test(`a ${name} serves a player who keeps asking, although others always take its room first`, () => {
+    const log = costing(open(), 2);
+    const command = ofPlayers(1);
+    const tries = [1, 2].map(() => {
+      propose(log, ofPlayers(300));
+      const answers = propose(log, command);
+      log.clock.advance(1_000);
+      return answers[0]?.kind;
+    });
+    assert.deepEqual(tries, ['unavailable', 'answered']);
+  });
+
+  test(`a full ${name} has a small reserve, and keeps a part of it for the player who has waited longest`, () => {
+    const log = costing(open(), 2);
+    const [oldest, crowd] = [ofPlayers(1), ofPlayers(100)];
+    for (const refused of [oldest, crowd]) {
+      propose(log, [...ofPlayers(250), ...refused]);
+      log.clock.advance(2_000);
+    }
+    propose(log, ofPlayers(250));
+    const answers = [propose(log, crowd), propose(log, oldest)];
+    log.clock.advance(2_000);
+    assert.deepEqual(answers.map(answered), [8, 1]);
+  });
+
   test(`a repeat of a command that waits in a full ${name} gets its answer, and no entry`, () => {
     const log = costing(open(), 2);
     const [before, commands] = [countIn(log), ofPlayers(250)];

@@ -13,7 +13,7 @@ export const inOverload: readonly PlantedFault[] = [
         from: `    answer(overloaded(this.#retryAfterMs));
     return undefined;`,
         to: `    answer(overloaded(this.#retryAfterMs));
-    return this.#enter(sender, undefined, []);`,
+    return this.#enter(sender, undefined, [], false);`,
       },
     ],
   },

@@ -15,9 +15,6 @@ import { SEGMENTS_HELD_MAX } from '../../runtime/journal.ts';
 import { SECTOR_BYTES } from '../../runtime/journal-record.ts';
 import { SLOW_SYNC_MS_MAX } from '../plan/draws.ts';
 
-/** An overloaded log rightly refuses most calls, so a probe needs many more tries there. */
-const OVERLOAD_PATIENCE = 10;
-
 /** No process writes more for longer than a moment: a batch is a sector or two, and waits for a message. */
 const BYTES_PER_MS_MAX = 1_024;
 /** The present segment, and the one that is prepared. */
@@ -105,11 +102,10 @@ export class RunProgress {
     const { cluster, workload } = this.parts;
     const probes = workload.probe();
     const isServed = (): boolean => probes.every(({ isDone }) => isDone);
-    const patienceMs = cluster.world.plan.limits.admittedMax === undefined ? limitMs : limitMs * OVERLOAD_PATIENCE;
-    if (this.until(isServed, patienceMs)) return;
+    if (this.until(isServed, limitMs)) return;
     const { groups } = cluster.world.topology;
     const first = groups.find(({ number }) => cluster.leaderOf(number) === undefined);
-    const within = `within ${patienceMs} ms ${when}: ${this.picture()}`;
+    const within = `within ${limitMs} ms ${when}: ${this.picture()}`;
     if (first !== undefined) this.broken('LEAD', `${first.name} has no leader ${within}`);
     else this.broken('SERVE', `fresh commands are not done at every gateway ${within}`);
   }
