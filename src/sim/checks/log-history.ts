@@ -156,9 +156,7 @@ export class LogHistory {
       this.#stands(place, last.epoch, entry, machineDied);
       last = place;
     }
-    // A later leader may have replaced the end of the log, in a write that reached the disk without a sync.
-    const isReplaced = last.epoch > disk.last.epoch;
-    const [forgets, lacks] = [isOlder(hardState, disk.hardState), !isReplaced && !this.chain.holds(last, disk.last)];
+    const [forgets, lacks] = [isOlder(hardState, disk.hardState), !this.#keepsEnough(last, disk.last)];
     if ((forgets && !mayForget) || (lacks && !mayLack)) {
       this.broken('FORGET', `${node} had ${describe(disk)} on its disk, and finds ${describe({ hardState, last })}`);
     } else if (lacks) disk.destroyed.push(disk.last);
@@ -275,6 +273,16 @@ export class LogHistory {
 
   broken(invariant: Invariant, what: string): void {
     this.#verdicts.broken(invariant, `${this.name}: ${what}`);
+  }
+
+  /**
+   * Whether the log that a copy finds has all that it must keep of the log that it had synced. A later leader may have
+   * replaced the end, in a write that reached the disk without a sync. It never replaces a committed entry.
+   */
+  #keepsEnough(found: LogPosition, synced: LogPosition): boolean {
+    const { chain } = this;
+    if (found.epoch <= synced.epoch) return chain.holds(found, synced);
+    return chain.common(found, synced) >= chain.common(this.#committedBefore(found.epoch), synced);
   }
 
   #writesEntry(node: number, disk: CopyDisk, entry: Entry): void {

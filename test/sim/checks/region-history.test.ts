@@ -61,3 +61,18 @@ test('an entry that only a page cache had may be written anew, and one that surv
     assert.equal(verdicts.first?.invariant, machineDied ? 'LM' : undefined);
   }
 });
+
+test('a restarted copy may find its uncommitted end replaced in a later epoch, but never a committed entry', () => {
+  const verdictAfter = (...epochs: readonly number[]): string | undefined => {
+    const { history, verdicts } = region();
+    history.writes(2, written(3, 4));
+    const entries = epochs.flatMap((epoch, at) => written(at + 1, epoch).entries);
+    const found = { ...emptyRecovered(), hardState: { term: 5, votedFor: undefined }, entries };
+    history.recovered(2, found, { machineDied: true, mayLack: false });
+    return verdicts.first?.invariant;
+  };
+  assert.equal(verdictAfter(2, 4, 5), undefined);
+  assert.equal(verdictAfter(2, 5), 'FORGET');
+  assert.equal(verdictAfter(2, 5, 5, 5), 'FORGET');
+  assert.equal(verdictAfter(2, 4), 'FORGET');
+});
