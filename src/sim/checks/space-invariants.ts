@@ -10,9 +10,11 @@ import type { Spaces } from '../../services/space/spaces.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { decodeUpdate } from '../../wire/space/motion.ts';
+import { NO_REGION } from '../../wire/peers/connections.ts';
 import { decodePeerMessage } from '../../wire/peers/peer.ts';
 import { decodeSpaceMessage, type SpaceMessage } from '../../wire/space/space.ts';
 import type { EventQueue } from '../machine/queue.ts';
+import { ConnectionInvariants } from './connection-invariants.ts';
 import type { Verdicts } from './violation.ts';
 
 // As in `wire/peers/peer.ts`: looked at without decoding the whole.
@@ -53,6 +55,7 @@ interface Opening {
 
 interface Living {
   readonly spaces: Spaces;
+  readonly connections: ConnectionInvariants;
   readonly openings: Map<number, Opening>;
   /** The epoch under which a region has each player, as this gateway knows. */
   readonly held: Map<number, { readonly epoch: number; readonly presence: Presence }>;
@@ -98,7 +101,8 @@ export class SpaceInvariants {
   lives(node: number, spaces: Spaces): void {
     const { nowUs } = this.#queue;
     const times = { isTouched: true, touchedUs: nowUs, lateUntilUs: 0 };
-    this.#living.set(node, { spaces, openings: new Map(), held: new Map(), ...times });
+    const connections = new ConnectionInvariants(node, spaces, this.#queue, this.#verdicts);
+    this.#living.set(node, { spaces, connections, openings: new Map(), held: new Map(), ...times });
   }
 
   died(node: number): void {
@@ -126,12 +130,13 @@ export class SpaceInvariants {
     // Who has gone from one may be in another one at this very node by now.
     for (const [region, opening] of living.openings) this.#lookForGone(living, opening, { node, region });
     this.#lookAtHeld(node, living);
+    living.connections.stepped();
   }
 
   sent(from: number, to: number, frame: Uint8Array): void {
     if (frame[0] !== SPACE || this.#living.size === 0) return;
     const message = decodePeerMessage(frame);
-    if (message.kind !== 'space') return;
+    if (message.kind !== 'space' || message.region === NO_REGION) return;
     const said = decodeSpaceMessage(message.body);
     if (!('player' in said)) return;
     this.#goes(from, to, { region: message.region, said });
@@ -140,6 +145,7 @@ export class SpaceInvariants {
 
   /** A gateway's message has come to a region's node. */
   heard(node: number, from: number, region: number, body: Uint8Array): void {
+    if (region === NO_REGION) return this.#living.get(node)?.connections.heard(from, body);
     const said = decodeSpaceMessage(body);
     const opening = this.#living.get(node)?.openings.get(region);
     const stays = said.kind === 'present' ? said.stays : said.kind === 'enter' ? [said] : [];

@@ -27,9 +27,6 @@ export function looseSpaces(world: World, options: SpacesOptions, links: Links):
     clock: watchedClock(clock, () => world.spaceInvariants.touched(self)),
     sender: new BatchedSender(clock, loosened(world, links, random)),
     regions: regions.map((plan) => ({ ...plan, tickMs: SIM_TICK_MS })),
-    // The invariants of these runs know neither claims nor quitters. `steps/connection-scenario.ts` plays claims.
-    gateways: () => [],
-    seesQuitters: () => false,
   };
 }
 

@@ -93,20 +93,20 @@ export class ThingInvariants {
   watched(space: CopiedSpace, isHere: (region: number, player: PlayerId) => boolean): CopiedSpace {
     const life = ++this.#lives;
     return {
-      ofLog: (region, notices) => space.ofLog(region, notices),
-      people: (region) => space.people(region),
-      standing: (region) => space.standing(region),
-      thingsNear: (region, place) => space.thingsNear(region, place),
-      isLand: (place) => space.isLand(place),
+      ...space,
       seenAt: (region, player) => {
         const seen = space.seenAt(region, player);
         if (seen !== undefined && !('inMs' in seen) && isHere(region, player)) this.#stands(life, region, player, seen);
         return seen;
       },
-      near: (region, place, metres) => {
-        const near = space.near(region, place, metres);
-        for (const { player, lat, lon } of near ?? [])
+      near: (region, place, metres, max) => {
+        const near = space.near(region, place, metres, max);
+        for (const { player, lat, lon } of near ?? []) {
+          // Until rules see a player who has come back, they see the place where that player quit.
+          const quitAt = space.quitAt?.(region, playerId(player));
+          if (quitAt?.lat === lat && quitAt.lon === lon) continue;
           if (isHere(region, playerId(player))) this.#stands(life, region, player, { lat, lon });
+        }
         return near;
       },
     };
