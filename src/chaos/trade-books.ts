@@ -31,7 +31,9 @@ export function tradeBooks(recorder: Recorder, isSharded: boolean): Note {
     });
     return (outcome) => {
       if (call === 'names.claim' && outcome.kind === 'done') claimed.set(player, nameIn(args));
-      for (const each of answered) each(outcome);
+      // Until the second shard opens, a gift names a log position. Its two halves can't both claim that.
+      const isHalved = isSharded && call === 'trade.give' && outcome.kind === 'done';
+      for (const each of answered) each(isHalved ? { kind: 'done', value: outcome.value } : outcome);
     };
   };
 }
