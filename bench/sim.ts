@@ -11,7 +11,7 @@ const SEEDS = 30;
 /** The engine compiles what runs often: the first fifty seeds of a process take more than twice as long. */
 const WARM_UP_SEEDS = 60;
 
-export function benchSim(rounds: number): Promise<void> {
+export async function benchSim(rounds: number): Promise<void> {
   const rows: Row[] = [];
   for (const { what, plans } of [
     { what: 'five replicas, load and faults', plans: plansOf(fiveReplicas) },
@@ -21,11 +21,11 @@ export function benchSim(rounds: number): Promise<void> {
     { what: 'seed topology with regions', plans: plansOf(stockWorld, { regions: true }) },
   ]) {
     process.stderr.write(`${what}: warming up\n`);
-    for (let i = 0; i < WARM_UP_SEEDS; i++) plans.next().value();
+    for (let i = 0; i < WARM_UP_SEEDS; i++) await plans.next().value();
     const runs: Speed[] = [];
     for (let round = 0; round < rounds; round++) {
       process.stderr.write(`${what}, round ${round + 1} of ${rounds}\n`);
-      runs.push(window(plans));
+      runs.push(await window(plans));
     }
     rows.push({
       what,
@@ -36,7 +36,6 @@ export function benchSim(rounds: number): Promise<void> {
     });
   }
   process.stdout.write(table(rows));
-  return Promise.resolve();
 }
 
 interface Speed {
@@ -50,7 +49,7 @@ interface Speed {
 function* plansOf(
   world: WorldUnderTest,
   o: { readonly isCalm?: boolean; readonly isQuiet?: boolean; readonly regions?: boolean } = {},
-): Generator<() => Verdict, never> {
+): Generator<() => Promise<Verdict>, never> {
   for (let seed = 1; ; seed++) {
     const drawn = drawPlan({ seed, topology: world.topology });
     if (o.regions !== undefined && (drawn.regions !== undefined) !== o.regions) continue;
@@ -61,11 +60,11 @@ function* plansOf(
   }
 }
 
-function window(plans: Generator<() => Verdict, never>): Speed {
+async function window(plans: Generator<() => Promise<Verdict>, never>): Promise<Speed> {
   const before = process.cpuUsage();
   let [virtualS, decided, steps] = [0, 0, 0];
   for (let i = 0; i < SEEDS; i++) {
-    const verdict = plans.next().value();
+    const verdict = await plans.next().value();
     prove(verdict.result === 'ok', `a simulated run failed: ${verdict.what}`);
     virtualS += verdict.virtualMs / 1_000;
     decided += verdict.decided;

@@ -78,14 +78,14 @@ export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<num
   const tally: Tally = { ...none, decidedOf, exercised: new Set(), notChecked: [], failures: [], digests: new Map() };
   const beganMs = performance.now();
   if (wish.isTold) {
-    count(tally, reportSeed(wish, world, terminal));
+    count(tally, await reportSeed(wish, world, terminal));
   } else {
     await runAll(wish, terminal, tally);
   }
   const seconds = (performance.now() - beganMs) / 1_000;
   tally.notChecked = uncheckedIn(world, tally.exercised);
   tally.failures.sort((a, b) => a.seed - b.seed);
-  for (const failure of tally.failures.slice(0, TOLD_MAX)) notify(failure, wish, { world, terminal });
+  for (const failure of tally.failures.slice(0, TOLD_MAX)) await notify(failure, wish, { world, terminal });
   const print = (text: string): void => (wish.isJson ? terminal.note(text) : terminal.print(text));
   print(summary(tally, wish, seconds) + economyLines(tally, world));
   if (wish.isJson) terminal.print(`${JSON.stringify(reportOf(tally, seconds))}\n`);
@@ -181,10 +181,10 @@ function reportOf(tally: Tally, seconds: number): object {
 }
 
 /** One seed in full, as it happens. */
-function reportSeed(wish: SeedsWish, world: WorldUnderTest, terminal: Terminal): Failure {
+async function reportSeed(wish: SeedsWish, world: WorldUnderTest, terminal: Terminal): Promise<Failure> {
   const plan = planOf({ ...wish, seed: wish.from }, world);
   terminal.note(`${describePlan(plan)}\n`);
-  const verdict = runTold(plan, world, (atMs, lane, what) => {
+  const verdict = await runTold(plan, world, (atMs, lane, what) => {
     const who = lane === 0 ? 'world ' : `node ${lane}`;
     terminal.note(`${atMs.toFixed(1).padStart(9)} ms  ${who}  ${what}\n`);
   });
@@ -192,26 +192,26 @@ function reportSeed(wish: SeedsWish, world: WorldUnderTest, terminal: Terminal):
   return { seed: wish.from, verdict };
 }
 
-function runTold(plan: Plan, world: WorldUnderTest, note: Note): Verdict {
+async function runTold(plan: Plan, world: WorldUnderTest, note: Note): Promise<Verdict> {
   try {
-    return runPlan(plan, world, note);
+    return await runPlan(plan, world, note);
   } catch (cause) {
     throw new StartError(troubleOf(plan.seed, cause), { cause });
   }
 }
 
-function notify(
+async function notify(
   { seed, verdict }: Failure,
   wish: SeedsWish,
   { world, terminal }: { readonly world: WorldUnderTest; readonly terminal: Terminal },
-): void {
+): Promise<void> {
   const whole = planOf({ ...wish, seed }, world);
   // The search can take minutes, and Ctrl-C must not cost the seed's number.
   terminal.note(`\nlooking for a smaller run of failed seed ${seed}\n`);
-  const smaller = minimise(whole, verdict, world);
+  const smaller = await minimise(whole, verdict, world);
   const marks: Mark[] = [];
   const reported = seedStory(smaller.plan, world);
-  runPlan(smaller.plan, world, (...[atMs, lane, what, look]) => {
+  await runPlan(smaller.plan, world, (...[atMs, lane, what, look]) => {
     marks.push({ atMs, lane, what });
     reported.note(atMs, lane, what, look);
   });

@@ -31,7 +31,7 @@ async function perform(task: SeedTask): Promise<Result> {
 async function runSeed(task: SeedTask): Promise<Result> {
   const { runPlan } = await import('../sim/run.ts');
   const world = await loadWorld(task);
-  return { kind: 'verdict', seed: task.seed, verdict: runPlan(planOf(task, world), world) };
+  return { kind: 'verdict', seed: task.seed, verdict: await runPlan(planOf(task, world), world) };
 }
 
 if (!isMainThread && parentPort !== null) {

@@ -3,6 +3,7 @@
 // `run.ts` makes one out of a seed and disturbs it; `simulate/game.ts` makes one for a studio's own test.
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
+import { readMap } from '../wire/topology/placement.ts';
 import { Books } from './checks/audit.ts';
 import { Invariants } from './checks/invariants.ts';
 import { LogClocks } from './checks/log-clocks.ts';
@@ -21,7 +22,7 @@ import type { Plan } from './plan/plan.ts';
 import { Workload } from './play/workload.ts';
 import type { WorldUnderTest } from './play/worlds.ts';
 import type { StateMachine } from '../protocols/state-machine.ts';
-import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
+import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import { type Guild, GUILD_MEMBERS_MAX, type GuildMember, guilds } from '../stock/guilds.ts';
 import { storeCopies } from '../services/topology/store-plan.ts';
@@ -36,6 +37,7 @@ import { ThingInvariants } from './wilds/thing-invariants.ts';
 
 /** More than any run has. */
 const PLAYERS_MAX = 1_000;
+const PLACED = { name: 'placement.map', shape: readMap };
 
 export interface JudgedOptions extends Overheard {
   readonly plan: Plan;
@@ -93,13 +95,15 @@ export class JudgedWorld {
       queue,
       verdicts,
       invariants: this.invariants,
-      logClocks: this.#watchClocks(),
+      logClocks: new LogClocks(queue, verdicts),
       regionInvariants: this.regionInvariants,
       spaceInvariants: new SpaceInvariants(topology, queue, verdicts),
       storeInvariants: this.store?.invariants,
       thingInvariants: this.things,
       ...overheard,
     });
+    this.#follow(topology);
+    this.cluster.watch((later) => this.#follow(later));
     this.invariants.note = overheard.note;
     this.regionInvariants.note = overheard.note;
     this.operator = new Operator(this.cluster);
@@ -147,22 +151,35 @@ export class JudgedWorld {
 
   #watchGroups(topology: Topology): Invariants {
     return new Invariants(topology, this.verdicts, (group, index, machine) => {
-      const home = topology.groups.find(({ number }) => number === group);
+      const home = this.cluster.world.topology.groups.find(({ number }) => number === group);
       if (home?.features.includes('guilds') === true && this.keepsStock('guilds')) {
         if (checkGuilds(machine, index, this.verdicts) > 0) this.#hadGuilds = true;
       }
       if (home?.features.includes('holdings') === true) this.books.applied(group, index, machine);
+      if (home?.features.includes('placement') === true) this.#readPlacement(index, machine);
     });
   }
 
-  #watchClocks(): LogClocks {
-    const logClocks = new LogClocks(this.queue, this.verdicts);
+  /** Majorities of a region count the copies that placement has committed, whatever the copies believe. */
+  #readPlacement(index: number, machine: StateMachine): void {
+    const placed = serviceValue(PLACED, machine.query(serviceQuery(PLACED, null), index, 0));
+    for (const { number, epoch, copies } of placed?.regions ?? []) {
+      this.regionInvariants.histories.get(number)?.placed(epoch, copies);
+    }
+  }
+
+  /** Extends all checks to the logs and copies of this topology. */
+  #follow(topology: Topology): void {
+    const { logClocks } = this.cluster.world;
+    this.invariants.follow(topology);
+    this.regionInvariants.follow(topology);
+    this.store?.invariants.follow(storeCopies(topology));
+    if (shardsOf(topology).length > 0) this.books.addShard();
     for (const { histories } of [this.invariants, this.regionInvariants]) {
       for (const history of histories.values()) {
         history.stamped = (timeMs) => logClocks.stamped(history.name, timeMs);
       }
     }
-    return logClocks;
   }
 }
 

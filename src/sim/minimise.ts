@@ -17,25 +17,25 @@ export interface Smaller {
   readonly verdict: Verdict;
 }
 
-export function minimise(plan: Plan, verdict: Verdict, world: WorldUnderTest): Smaller {
+export async function minimise(plan: Plan, verdict: Verdict, world: WorldUnderTest): Promise<Smaller> {
   let best: Smaller = { plan, verdict };
   let runs = 0;
-  const holds = (candidate: Plan): boolean => {
+  const holds = async (candidate: Plan): Promise<boolean> => {
     if (runs >= RUNS_MAX) return false;
     runs += 1;
-    const found = runPlan(candidate, world);
+    const found = await runPlan(candidate, world);
     if (found.invariant !== verdict.invariant) return false;
     best = { plan: candidate, verdict: found };
     return true;
   };
   for (let size = Math.ceil(plan.faults.length / 2); size >= 1; size = Math.floor(size / 2)) {
     for (let start = best.plan.faults.length - size; start >= 0; start -= size) {
-      holds({ ...best.plan, faults: without(best.plan.faults, start, size) });
+      await holds({ ...best.plan, faults: without(best.plan.faults, start, size) });
     }
   }
   const endsMs = Math.max(0, ...best.plan.faults.map(({ atMs, forMs }) => atMs + forMs)) + REST_MS;
-  if (endsMs < best.plan.chaosMs) holds({ ...best.plan, chaosMs: endsMs });
-  if (best.plan.clients > 2) holds({ ...best.plan, clients: 2 });
+  if (endsMs < best.plan.chaosMs) await holds({ ...best.plan, chaosMs: endsMs });
+  if (best.plan.clients > 2) await holds({ ...best.plan, clients: 2 });
   return best;
 }
 

@@ -78,7 +78,7 @@ export interface Verdict {
 export type Note = (atMs: number, lane: number, what: string, look: () => ClusterLook) => void;
 
 /** `untilMs`: what comes later in the run is not asked for. */
-export function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Verdict {
+export async function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Promise<Verdict> {
   // The space of players who stand still takes the place of the one that walkers need.
   const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
   return new Run(played, peopled(plan, world), note).verdict(untilMs);
@@ -166,7 +166,7 @@ class Run {
     });
   }
 
-  verdict(untilMs?: number): Verdict {
+  async verdict(untilMs?: number): Promise<Verdict> {
     const progress = this.#progress;
     if (untilMs !== undefined) this.#queue.at(untilMs * 1_000, () => this.#verdicts.end());
     const { deafLeaderOf, ...drill } = this.#plan.drill;
@@ -175,44 +175,44 @@ class Run {
     this.#queue.at(300_000, () => this.#workload.begin());
     this.#walkers.begin();
     this.#queue.at(FORAGE_US, () => this.#foragers?.begin(this.#walkers.all));
-    progress.for(this.#plan.chaosMs);
-    this.#recover();
-    if (this.#plan.homeCalmMs !== undefined) goHome(progress, this.#plan.homeCalmMs);
-    keepCalm(progress);
-    rejoin(progress, this.#nemesis, this.#plan.drill);
+    await progress.for(this.#plan.chaosMs);
+    await this.#recover();
+    if (this.#plan.homeCalmMs !== undefined) await goHome(progress, this.#plan.homeCalmMs);
+    await keepCalm(progress);
+    await rejoin(progress, this.#nemesis, this.#plan.drill);
     this.#walkers.unwatch();
-    if (drill.transfer !== undefined) transfer(progress, drill.transfer);
+    if (drill.transfer !== undefined) await transfer(progress, drill.transfer);
     if (drill.exchange !== undefined) {
-      exchange(progress, drill.exchange, new Random(`drills ${this.#plan.seed}`));
+      await exchange(progress, drill.exchange, new Random(`drills ${this.#plan.seed}`));
     }
     if (drill.edge !== undefined) {
       const random = new Random(`edge ${this.#plan.seed}`);
-      bearTheEdge(progress, this.#nemesis, { drill: drill.edge, random });
+      await bearTheEdge(progress, this.#nemesis, { drill: drill.edge, random });
     }
-    if (deafLeaderOf !== undefined) deafenLeader(progress, this.#nemesis, deafLeaderOf);
+    if (deafLeaderOf !== undefined) await deafenLeader(progress, this.#nemesis, deafLeaderOf);
     if (drill.depose !== undefined) {
       const random = new Random(`depose ${this.#plan.seed}`);
-      deposePrimary(progress, this.#nemesis, { drill: drill.depose, random });
+      await deposePrimary(progress, this.#nemesis, { drill: drill.depose, random });
     }
     if (drill.losesCopyOf !== undefined) {
       const random = new Random(`lost copy ${this.#plan.seed}`);
-      forgetCopy(progress, this.#nemesis, { region: drill.losesCopyOf, random, serveMs: REGIONS_SERVE_MS_MAX });
+      await forgetCopy(progress, this.#nemesis, { region: drill.losesCopyOf, random, serveMs: REGIONS_SERVE_MS_MAX });
     }
-    if (drill.comesBack) comeBack(progress, this.#nemesis);
+    if (drill.comesBack) await comeBack(progress, this.#nemesis);
     this.#workload.isOver = true;
-    this.#foragers?.bearPromotion(progress);
-    this.#cross();
-    if (drill.putsBack) this.#putBack();
-    if (drill.rotsMemory) this.#rot();
+    await this.#foragers?.bearPromotion(progress);
+    await this.#cross();
+    if (drill.putsBack) await this.#putBack();
+    if (drill.rotsMemory) await this.#rot();
     this.#workload.isOver = true;
-    progress.until(() => this.#workload.open === 0, 4_000);
+    await progress.until(() => this.#workload.open === 0, 4_000);
     this.#answerChecker.finish();
-    this.#spreadAll();
-    return this.#conclude();
+    await this.#spreadAll();
+    return await this.#conclude();
   }
 
-  #conclude(): Verdict {
-    const economy = this.#economy && !this.#progress.isOver && checkEconomy(this.#progress, this.#economy);
+  async #conclude(): Promise<Verdict> {
+    const economy = this.#economy && !this.#progress.isOver && (await checkEconomy(this.#progress, this.#economy));
     const { first } = this.#verdicts;
     if (first !== undefined) this.#note?.(this.#queue.nowMs, 0, `${first.invariant}: ${first.what}`, this.#look);
     return {
@@ -242,31 +242,31 @@ class Run {
     return groups.find(({ features }) => features.includes('holdings'))?.number;
   }
 
-  #putBack(): void {
+  async #putBack(): Promise<void> {
     const group = this.#busiest;
     const random = new Random(`older folder ${this.#plan.seed}`);
-    if (group !== undefined) putFolderBack(this.#progress, this.#nemesis, { group, random });
+    if (group !== undefined) await putFolderBack(this.#progress, this.#nemesis, { group, random });
   }
 
-  #rot(): void {
+  async #rot(): Promise<void> {
     const group = this.#busiest;
     const random = new Random(`rot ${this.#plan.seed}`);
-    if (group !== undefined) rotMemory(this.#progress, { group, random });
+    if (group !== undefined) await rotMemory(this.#progress, { group, random });
   }
 
   /** Somebody is struck while he walks over an edge; in the end all who walk are where they are. */
-  #cross(): void {
+  async #cross(): Promise<void> {
     const crossing = this.#plan.motion?.crossing;
     const walkers = this.#walkers;
-    if (crossing !== undefined) crossTheEdge(this.#progress, this.#nemesis, { drill: crossing, walkers });
-    walkers.settle(this.#progress, 'when all is over', crossing === undefined);
+    if (crossing !== undefined) await crossTheEdge(this.#progress, this.#nemesis, { drill: crossing, walkers });
+    await walkers.settle(this.#progress, 'when all is over', crossing === undefined);
   }
 
   /**
    * All faults end: fresh commands are done at every gateway, changes of members that were begun come to
    * their end, and all copies become equal.
    */
-  #recover(): void {
+  async #recover(): Promise<void> {
     const progress = this.#progress;
     const { electionMs, mark } = progress.parts;
     mark('all faults end');
@@ -274,18 +274,18 @@ class Run {
     this.#operator.tend();
     const regionsMs = this.#plan.regions === undefined ? 0 : REGIONS_SERVE_MS_MAX;
     const serveMs = Math.max(SERVE_ELECTIONS_MAX * electionMs, regionsMs);
-    progress.serve(serveMs, 'after all faults ended');
+    await progress.serve(serveMs, 'after all faults ended');
     const changeMs = CHANGE_ELECTIONS_MAX * electionMs;
-    if (!progress.until(() => this.#operator.isDone, changeMs)) {
+    if (!(await progress.until(() => this.#operator.isDone, changeMs))) {
       const what = `a change of members has not ended within ${changeMs} ms`;
       progress.broken('CHANGE', `${what}: ${progress.picture()}`);
     }
     this.#workload.isOver = true;
     const limitMs = CONVERGE_ELECTIONS_MAX * electionMs;
-    if (progress.until(() => this.#unfinished() === undefined, limitMs)) this.#compare();
+    if (await progress.until(() => this.#unfinished() === undefined, limitMs)) this.#compare();
     else progress.broken('CONVERGE', `${limitMs} ms after all faults ended, ${this.#unfinished()}`);
-    this.#walkers.settle(progress, 'after all faults ended');
-    this.#foragers?.settle(progress, 'after all faults ended');
+    await this.#walkers.settle(progress, 'after all faults ended');
+    await this.#foragers?.settle(progress, 'after all faults ended');
   }
 
   /** What is not over; `undefined` once all who vote have applied all that is there, and so have all copies of regions. */
@@ -328,10 +328,10 @@ class Run {
   }
 
   /** What drills have left behind of features without one order: nothing may be missing. */
-  #spreadAll(): void {
+  async #spreadAll(): Promise<void> {
     const store = this.#store;
     if (store === undefined || this.#progress.isOver) return;
-    if (this.#progress.until(() => store.invariants.areLevel, SPREAD_MS_MAX)) store.compare();
+    if (await this.#progress.until(() => store.invariants.areLevel, SPREAD_MS_MAX)) store.compare();
     else {
       const what = `copies of the store are not the same within ${SPREAD_MS_MAX} ms`;
       this.#progress.broken('CONVERGE', `${what}: ${store.invariants.picture()}`);

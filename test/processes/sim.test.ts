@@ -117,7 +117,7 @@ test('a story ends with what broke: of the parts of a run behind it nothing is t
   const world = await loadWorld({ worldFile: fileURLToPath(FORGETFUL), beforeFile: undefined });
   const plan = drawPlan({ seed: 3, topology: world.topology });
   const marks: string[] = [];
-  const { virtualMs } = runPlan(plan, world, (_atMs, _lane, what) => marks.push(what));
+  const { virtualMs } = await runPlan(plan, world, (_atMs, _lane, what) => marks.push(what));
   assert.ok(virtualMs < plan.chaosMs, 'it breaks while faults last');
   assert.ok(!marks.includes('all faults end'));
   assert.match(marks.at(-1) ?? '', /^SMS: /);
@@ -228,11 +228,11 @@ test('Ctrl-C ends with exit code 130 once the seeds that were begun are judged',
   assert.fail('it says how far it came');
 });
 
-test('one seed is told in full, and wrong words are refused with exit code 2', () => {
+test('one seed is told in full, and wrong words are refused with exit code 2', async () => {
   const reported = sim('--seed', '2', '--chaos', '3s');
   assert.equal(reported.code, 0, reported.err);
   assert.match(reported.err, /node \d {2}leads economy in term/);
-  const { digest } = runPlan(drawPlan({ seed: 2, topology: stockWorld.topology, chaosMs: 3_000 }), stockWorld);
+  const { digest } = await runPlan(drawPlan({ seed: 2, topology: stockWorld.topology, chaosMs: 3_000 }), stockWorld);
   assert.ok(reported.err.includes(`digest ${digest}`), 'another process comes to the same');
   assert.equal(sim('--seeds', 'many').code, 2);
   const noWorld = sim('--world', 'no-such-file.ts');

@@ -20,10 +20,10 @@ test('each failed seed has a stored plan, and each plan has a line in seeds.txt'
 });
 
 for (const seed of seeds) {
-  test(`the plan of seed ${seed} breaks no guarantee`, () => {
+  test(`the plan of seed ${seed} breaks no guarantee`, async () => {
     const plan: Plan = JSON.parse(readFileSync(join(PLANS, fileOf(seed)), 'utf8'));
     const marks: Mark[] = [];
-    const verdict = runPlan(plan, stockWorld, (atMs, lane, what) => marks.push({ atMs, lane, what }));
+    const verdict = await runPlan(plan, stockWorld, (atMs, lane, what) => marks.push({ atMs, lane, what }));
     if (verdict.result !== 'ok') assert.fail(drawText(plan, verdict, marks));
     assert.ok(verdict.decided > 0, 'players got answers');
   });

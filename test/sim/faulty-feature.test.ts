@@ -16,10 +16,10 @@ const drawDeed: DrawDeed = (random) => {
   return { call, args: { key: random.integer(0, 20), how } };
 };
 
-test('copies agree on what threw, whoever of them crashes, is cut off or begins anew', () => {
+test('copies agree on what threw, whoever of them crashes, is cut off or begins anew', async () => {
   const world = worldOf(features, drawDeed);
   // A seed whose world has regions, too.
-  const verdict = runPlan(drawPlan({ seed: 12, topology: world.topology, chaosMs: 1_500 }), world);
+  const verdict = await runPlan(drawPlan({ seed: 12, topology: world.topology, chaosMs: 1_500 }), world);
   assert.equal(verdict.result, 'ok', `${verdict.invariant} ${verdict.what}`);
   assert.ok((verdict.decidedOf['fragile'] ?? 0) > 20);
 });

@@ -26,7 +26,7 @@ const TOKYO = { lat: 356_800_000, lon: 1_397_700_000 };
 
 async function simulated(worldFile: string, seed: number): Promise<Verdict> {
   const world = await loadWorld({ worldFile, beforeFile: undefined });
-  return runPlan(planOf({ seed, chaosMs: undefined }, world), world);
+  return await runPlan(planOf({ seed, chaosMs: undefined }, world), world);
 }
 
 test('a flask is bought once and heals once, though the economy loses its leader', async () => {

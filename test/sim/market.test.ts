@@ -24,10 +24,11 @@ function planFor(seed: number, hasMarkets: boolean): Plan {
   return { ...plan, homeCalmMs: undefined, drill: { ...NO_DRILL, rejoin, rejoinMs, putsBack: false } };
 }
 
-test('players buy by sagas and fight by a lock, and all comes out whole', () => {
-  const verdict = runPlan({ ...planFor(SEED, false), hasMarket: true }, stockWorld);
+test('players buy by sagas and fight by a lock, and all comes out whole', async () => {
+  const verdict = await runPlan({ ...planFor(SEED, false), hasMarket: true }, stockWorld);
   assert.equal(verdict.result, 'ok', verdict.what);
-  for (const feature of ['shop', 'locks', 'boss']) assert.ok((verdict.decidedOf[feature] ?? 0) > 0, `${feature} is asked`);
+  for (const feature of ['shop', 'locks', 'boss'])
+    assert.ok((verdict.decidedOf[feature] ?? 0) > 0, `${feature} is asked`);
 });
 
 test('some runs with regions have a market, some an economy of several logs, some things and beasts, and all others are what they were', () => {
@@ -41,7 +42,7 @@ test('some runs with regions have a market, some an economy of several logs, som
   for (const plan of plans) if (!changed.includes(plan)) assert.deepEqual(plan, planFor(plan.seed, false));
 });
 
-test("a studio's sagas go through, and its functions outside are never called", () => {
+test("a studio's sagas go through, and its functions outside are never called", async () => {
   let calls = 0;
   const pay = (): ReturnType<typeof done<string>> => {
     calls += 1;
@@ -53,7 +54,7 @@ test("a studio's sagas go through, and its functions outside are never called", 
   const world = worldOf([till as Feature], (random) => {
     return { call: random.chance(1, 5) ? 'till.buy' : 'holdings.mine', args: null };
   });
-  const verdict = runPlan(planFor(SEED, false), world);
+  const verdict = await runPlan(planFor(SEED, false), world);
   assert.equal(verdict.result, 'ok', verdict.what);
   assert.ok((verdict.decidedOf['till'] ?? 0) > 0);
   assert.equal(calls, 0);
@@ -63,25 +64,38 @@ test("the manual's first saga goes through in every world, also where no regions
   const shop = await listedFeatures(t, 'reference/sagas.md', 'shop.ts');
   const world = worldOf(shop, (random, player, { items }) => {
     const isNew = !items.has(player);
-    return isNew ? { call: 'holdings.open', args: null } : { call: 'shop.buySword', args: { cents: random.integer(1, 99) } };
+    return isNew
+      ? { call: 'holdings.open', args: null }
+      : { call: 'shop.buySword', args: { cents: random.integer(1, 99) } };
   });
   const plans = [SEED, ALONE].map((seed) => planFor(seed, false));
-  assert.deepEqual(plans.map(({ regions }) => regions === undefined), [false, true]);
+  assert.deepEqual(
+    plans.map(({ regions }) => regions === undefined),
+    [false, true],
+  );
   for (const plan of plans) {
-    const verdict = runPlan(plan, world);
+    const verdict = await runPlan(plan, world);
     assert.equal(verdict.result, 'ok', verdict.what);
     assert.ok((verdict.decidedOf['shop'] ?? 0) > 0);
   }
 });
 
-test('a saga that does not come to its end is named, with the step that it waits for', () => {
+test('a saga that does not come to its end is named, with the step that it waits for', async () => {
   const never = command('service', { args: nothing, value: nothing, refusals: ['not-yet'] }, () => rejected('not-yet'));
   const give = command('service', { args: nothing, value: nothing, refusals: [] }, () => done(null));
   const shelf = { ...(swords as Feature), name: 'shelf', commands: { give, never } };
   const named = (name: string) => ({ name: `shelf.${name}`, args: nothing, value: nothing });
-  const buy = saga('buy', 1, nothing).step('sword', named('give'), () => null, { undo: named('never') }).step('title', named('never'), () => null);
+  const buy = saga('buy', 1, nothing)
+    .step('sword', named('give'), () => null, { undo: named('never') })
+    .step('title', named('never'), () => null);
   const till = sagaFeature({ name: 'till', version: 1, sagas: [buy] });
-  const verdict = runPlan(planFor(ALONE, false), worldOf([shelf, till as Feature], () => ({ call: 'till.buy', args: null })));
+  const verdict = await runPlan(
+    planFor(ALONE, false),
+    worldOf([shelf, till as Feature], () => ({ call: 'till.buy', args: null })),
+  );
   assert.equal(verdict.invariant, 'CONVERGE');
-  assert.match(verdict.what, /the saga till\/\d+ \(buy\) is undoing at its step "sword", which is done after \d+ tries: not-yet/);
+  assert.match(
+    verdict.what,
+    /the saga till\/\d+ \(buy\) is undoing at its step "sword", which is done after \d+ tries: not-yet/,
+  );
 });

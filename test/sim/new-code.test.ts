@@ -31,10 +31,10 @@ test('the code changes in some runs, and what else happens in the others is as e
   for (const plan of plans) if (!hasNewCode(plan)) assert.deepEqual(plan, drawPlan({ seed: plan.seed, topology }));
 });
 
-test('features that come in, are raised, renamed and corrected are asked, before and after', () => {
+test('features that come in, are raised, renamed and corrected are asked, before and after', async () => {
   const decidedOf = new Map<string, number>();
   for (const seed of [5, 7, 11]) {
-    const verdict = runPlan(planOf(seed), stockWorld);
+    const verdict = await runPlan(planOf(seed), stockWorld);
     assert.equal(verdict.result, 'ok', `seed ${seed}: ${verdict.invariant} ${verdict.what}`);
     for (const [name, count] of Object.entries(verdict.decidedOf)) {
       decidedOf.set(name, (decidedOf.get(name) ?? 0) + count);
@@ -43,27 +43,34 @@ test('features that come in, are raised, renamed and corrected are asked, before
   for (const name of ['vault', 'chest', 'coffer', 'attic']) assert.ok((decidedOf.get(`world-${name}`) ?? 0) > 0, name);
 });
 
-test('a migration that keeps everything keeps every promise, and one that loses something is caught', () => {
-  const sound = runPlan(planOf(5), migrating());
+test('a migration that keeps everything keeps every promise, and one that loses something is caught', async () => {
+  const sound = await runPlan(planOf(5), migrating());
   assert.equal(sound.result, 'ok', `${sound.invariant} ${sound.what}`);
-  const losing = runPlan(planOf(5), migrating(() => new Map()));
+  const losing = await runPlan(
+    planOf(5),
+    migrating(() => new Map()),
+  );
   assert.deepEqual([losing.result, losing.invariant], ['safety', 'KEEP'], losing.what);
 });
 
-test('tables whose columns change keep every row on every copy, whatever fails meanwhile', () => {
+test('tables whose columns change keep every row on every copy, whatever fails meanwhile', async () => {
   const put = { call: 'shop.put', args: null };
   const first = authored({
-    shop: feature('linearizable', { lots: table({ lot: t.id, gold: t.int }) }).commands({ put: ({ lots }) => lots.insert({ gold: 1 }) }),
+    shop: feature('linearizable', { lots: table({ lot: t.id, gold: t.int }) }).commands({
+      put: ({ lots }) => lots.insert({ gold: 1 }),
+    }),
   });
   const columns = { lot: t.id, price: t.int.was('gold').index, level: t.int.default(3) };
   const second = authored({
-    shop: feature('linearizable', { offers: table(columns).was('lots') }).commands({ put: ({ offers }) => offers.insert({ price: 2 }) }),
+    shop: feature('linearizable', { offers: table(columns).was('lots') }).commands({
+      put: ({ offers }) => offers.insert({ price: 2 }),
+    }),
   });
   const codes = [first, second].map((features, at) => ({ digest: `code-${at}`, world: worldOf(features, () => put) }));
   const [before, today] = codes;
   assert.ok(before !== undefined && today !== undefined);
   for (const seed of [3, 5]) {
-    const verdict = runPlan(planOf(seed), changingWorld([before, today]));
+    const verdict = await runPlan(planOf(seed), changingWorld([before, today]));
     assert.equal(verdict.result, 'ok', `seed ${seed}: ${verdict.invariant} ${verdict.what}`);
     assert.ok((verdict.decidedOf['shop'] ?? 0) > 0);
   }

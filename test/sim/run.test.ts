@@ -22,51 +22,53 @@ test('the same seed draws the same plan on every machine', () => {
   assert.equal(sum, '550d7120');
 });
 
-test('the same seed gives the same run, event by event', () => {
+test('the same seed gives the same run, event by event', async () => {
   for (const seed of sampleOf([1, 2, 3])) {
-    const first = runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
-    const again = runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
+    const first = await runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
+    const again = await runPlan(plan(seed, 2_000), stockWorld, undefined, 3_000);
     assert.deepEqual(again, first);
     assert.equal(first.result, 'ok', `seed ${seed}: ${first.what}`);
   }
 });
 
-test('a run is the same on every machine, whoever lives in it', () => {
+test('a run is the same on every machine, whoever lives in it', async () => {
   // Where they differ between machines or versions of Node, something reads what no seed gives. They change
   // with whatever changes what is sent, written or drawn in a run: then put the new ones here.
-  const digests = [2, 12, 4].map((seed) => {
+  const digests = [2, 12, 4].map(async (seed) => {
     const { regions, motion } = plan(seed, 2_000);
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
-    return `${lives} ${runPlan(plan(seed, 2_000), stockWorld).digest}`;
+    return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(digests, ['groups 3be8c3a9', 'regions 72ec6597', 'walkers afbbbeaf']);
+  assert.deepEqual(await Promise.all(digests), ['groups 3be8c3a9', 'regions 72ec6597', 'walkers afbbbeaf']);
 });
 
-test('another seed gives another run', () => {
-  const digests = [4, 5, 6].map((seed) => runPlan(plan(seed, 1_000), stockWorld, undefined, 1_000).digest);
+test('another seed gives another run', async () => {
+  const digests = await Promise.all(
+    [4, 5, 6].map(async (seed) => (await runPlan(plan(seed, 1_000), stockWorld, undefined, 1_000)).digest),
+  );
   assert.equal(new Set(digests).size, 3);
   assert.notEqual(digestOf(digests), digestOf([...digests].reverse()));
 });
 
-test('one group of five can be simulated as well as the whole topology', () => {
+test('one group of five can be simulated as well as the whole topology', async () => {
   const { topology } = fiveReplicas;
-  const verdict = runPlan(drawPlan({ seed: 1, topology, chaosMs: 1_500 }), fiveReplicas);
+  const verdict = await runPlan(drawPlan({ seed: 1, topology, chaosMs: 1_500 }), fiveReplicas);
   assert.equal(verdict.result, 'ok', verdict.what);
   assert.ok(verdict.decided > 20);
 });
 
-test('a feature that keeps state outside of its state is caught, and its plan made smaller', () => {
+test('a feature that keeps state outside of its state is caught, and its plan made smaller', async () => {
   const world = worldOf(forgetful, drawDeed);
   const failing = plan(3, 2_000);
-  const verdict = runPlan(failing, world);
+  const verdict = await runPlan(failing, world);
   assert.equal(verdict.result, 'safety');
   assert.equal(verdict.invariant, 'SMS');
   assert.ok((verdict.decidedOf['counter'] ?? 0) > 0, 'it was asked');
-  const smaller = minimise(failing, verdict, world);
+  const smaller = await minimise(failing, verdict, world);
   assert.equal(smaller.verdict.invariant, 'SMS');
   assert.equal(smaller.plan.faults.length, 0);
   const marks: Mark[] = [];
-  runPlan(smaller.plan, world, (atMs, lane, what) => marks.push({ atMs, lane, what }));
+  await runPlan(smaller.plan, world, (atMs, lane, what) => marks.push({ atMs, lane, what }));
   const text = drawText(smaller.plan, smaller.verdict, marks);
   assert.match(text, /leads economy in term 1/);
   assert.match(text, /SMS: economy: \d gives another reply/);

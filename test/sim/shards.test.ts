@@ -8,9 +8,9 @@ import { runPlan } from '../../src/sim/run.ts';
 /** Regions live in this one. */
 const SEED = 12;
 
-test('in an economy of several logs every command has one answer, and gold and items stay whole', () => {
+test('in an economy of several logs every command has one answer, and gold and items stay whole', async () => {
   const plan = drawPlan({ seed: SEED, topology: stockWorld.topology, chaosMs: 1_500 });
-  const verdict = runPlan({ ...plan, shards: 3 }, stockWorld);
+  const verdict = await runPlan({ ...plan, shards: 3 }, stockWorld);
   assert.equal(verdict.result, 'ok', verdict.what);
   for (const feature of ['trade', 'holdings']) assert.ok((verdict.decidedOf[feature] ?? 0) > 0, `${feature} is asked`);
 });

@@ -14,15 +14,15 @@ function planFor(stores: 'some' | 'always' | 'never', seed: number = SEED): Plan
   return drawPlan({ seed, topology: stockWorld.topology, chaosMs: 2_000, stores });
 }
 
-test('players share notes and friendships while copies lose their disks, and no promise is broken', () => {
+test('players share notes and friendships while copies lose their disks, and no promise is broken', async () => {
   const plan = planFor('always');
   assert.ok(plan.faults.some(({ kind }) => kind === 'lose-store'));
-  const verdict = runPlan(plan, stockWorld);
+  const verdict = await runPlan(plan, stockWorld);
   assert.equal(verdict.result, 'ok', verdict.what);
   for (const feature of ['notes', 'friends']) assert.ok((verdict.decidedOf[feature] ?? 0) > 0, `${feature} is asked`);
 });
 
-test("a studio's convergent feature is asked in every run in which regions live", () => {
+test("a studio's convergent feature is asked in every run in which regions live", async () => {
   const world = worldOf([bondsFeature()], (random, player, known) => {
     const to = random.pick(known.players) ?? player;
     return random.chance(1, 2)
@@ -30,7 +30,7 @@ test("a studio's convergent feature is asked in every run in which regions live"
       : { call: 'bonds.of', args: { player: to } };
   });
   assert.equal(world.stores, 'always');
-  const verdict = runPlan(planFor(world.stores), world);
+  const verdict = await runPlan(planFor(world.stores), world);
   assert.equal(verdict.result, 'ok', verdict.what);
   assert.ok((verdict.decidedOf['bonds'] ?? 0) > 0);
 });

@@ -11,9 +11,9 @@ import { sampleOf } from '../support/sample.ts';
 const SEEDS = [15, 77];
 
 for (const seed of sampleOf(SEEDS)) {
-  test(`players gather and are hunted while servers fail, and each sees what is around them: seed ${seed}`, () => {
+  test(`players gather and are hunted while servers fail, and each sees what is around them: seed ${seed}`, async () => {
     const { topology } = stockWorld;
-    const verdict = runPlan(inWilds(drawPlan({ seed, topology, chaosMs: 4_000 }), topology), stockWorld);
+    const verdict = await runPlan(inWilds(drawPlan({ seed, topology, chaosMs: 4_000 }), topology), stockWorld);
     assert.equal(verdict.result, 'ok', verdict.what);
     assert.ok((verdict.decidedOf['wilds'] ?? 0) > 0, 'things are picked up');
   });

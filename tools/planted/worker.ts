@@ -54,12 +54,12 @@ async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
   let runs = 0;
   let steps = 0;
   for (const plan of plansOf(draw, { ...o, worlds: fault.worlds })) {
-    const verdict = runPlan(plan, stockWorld);
+    const verdict = await runPlan(plan, stockWorld);
     runs += 1;
     steps += verdict.steps;
     const { invariant, virtualMs } = verdict;
     if (invariant === undefined) continue;
-    if (shipped.runPlan(plan, shippedWorld, undefined, virtualMs + 1).result !== 'ok') continue;
+    if ((await shipped.runPlan(plan, shippedWorld, undefined, virtualMs + 1)).result !== 'ok') continue;
     return { by: { seed: plan.seed, invariant }, runs, steps };
   }
   return { by: undefined, runs, steps };

@@ -61,6 +61,7 @@ export interface TopologyLogOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
+  fail(cause: unknown): void;
   route(): AskingRoute;
   topology(): Topology;
   /** Switches the node to a later topology. Returns false if the node refuses it. */
@@ -181,7 +182,9 @@ export class TopologyLog {
   #follow(): void {
     if (this.#isFollowing) return;
     this.#isFollowing = true;
-    void this.#followOnce().finally(() => (this.#isFollowing = false));
+    void this.#followOnce()
+      .catch((cause: unknown) => this.#o.fail(cause))
+      .finally(() => (this.#isFollowing = false));
   }
 
   async #followOnce(): Promise<void> {

@@ -52,7 +52,7 @@ export interface BooksOptions {
 export class Books {
   readonly #verdicts: Verdicts;
   readonly #hasOwnMint: boolean;
-  readonly #hasShards: boolean;
+  #hasShards: boolean;
   readonly #newPlayers: BooksOptions['newPlayers'];
   /** Counts the gold and items that players got when they opened their holdings. */
   readonly #started = { gold: 0, items: 0 };
@@ -67,6 +67,11 @@ export class Books {
     this.#hasOwnMint = o.hasOwnMint;
     this.#hasShards = o.hasShards;
     this.#newPlayers = o.newPlayers;
+  }
+
+  /** The economy has got its second shard. */
+  addShard(): void {
+    this.#hasShards = true;
   }
 
   /** Counts the items that players got when they opened their holdings. */

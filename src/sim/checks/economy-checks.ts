@@ -17,12 +17,12 @@ const REPLY_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 250;
 
 /** Waits until each request has its reply, and returns what has happened so far. Players must have stopped. */
-export function checkEconomy(progress: RunProgress, scope: EconomyScope): EconomyActivity {
+export async function checkEconomy(progress: RunProgress, scope: EconomyScope): Promise<EconomyActivity> {
   const replay = new EconomyReplay(scope);
   const endMs = progress.nowMs + REPLY_MS_MAX;
   let findings = replayAll(replay, progress);
   while (findings.openRequests.length > 0 && progress.nowMs < endMs && !progress.isOver) {
-    progress.for(LOOK_EVERY_MS);
+    await progress.for(LOOK_EVERY_MS);
     findings = replayAll(replay, progress);
   }
   const { verdicts } = progress.parts;

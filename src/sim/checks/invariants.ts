@@ -9,6 +9,7 @@ import type { Voters } from '../../base/quorum.ts';
 import type { Membership, Recovered } from '../../protocols/raft/messages.ts';
 import type { StateMachine } from '../../protocols/state-machine.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
 import type { GroupPlan, Topology } from '../../services/topology/topology.ts';
 import { Configurations, haveMajorities } from './configurations.ts';
 import type { LogPosition } from './epoch-chain.ts';
@@ -76,15 +77,32 @@ export class Invariants {
   readonly #members = new Map<number, Map<number, Member>>();
   /** The same, by node: there is a look at them after every step. */
   readonly #lists: Member[][] = [];
+  /** The open groups of each living process, by node. The process changes its map. */
+  readonly #open: (ReadonlyMap<number, RaftGroup> | undefined)[] = [];
   readonly #firstApplied: FirstApplied;
+  readonly #verdicts: Verdicts;
 
   constructor(topology: Topology, verdicts: Verdicts, firstApplied: FirstApplied) {
     this.#firstApplied = firstApplied;
+    this.#verdicts = verdicts;
+    this.follow(topology);
+  }
+
+  /** Begins to watch the groups that are new in this topology. */
+  follow(topology: Topology): void {
+    const verdicts = this.#verdicts;
     for (const { number, name, members, founders = members } of topology.groups) {
+      if (this.#histories.has(number)) continue;
       const history = new LogHistory(name, verdicts);
       this.#histories.set(number, history);
       this.#configurations.set(number, new Configurations(founders, history, verdicts));
       for (const node of members) this.hosts(node, number);
+    }
+    for (const plan of topology.groups) {
+      for (const [node, members] of this.#members) {
+        const disk = members.get(plan.number)?.history.diskOf(node);
+        if (disk !== undefined) disk.hasLeft ||= holdersOf(plan).every((id) => id !== node);
+      }
     }
   }
 
@@ -120,7 +138,7 @@ export class Invariants {
       const isHealing = (recovered?.healUntil ?? 0) > 0;
       history.recovered(node, recovered, {
         machineDied,
-        mayLack: isOlder || (isDamaged && isHealing),
+        mayLack: isOlder || (isHealing && (isDamaged || history.diskOf(node).hasLeft)),
         mayForget: isOlder,
       });
     }
@@ -128,18 +146,14 @@ export class Invariants {
 
   /** The groups of a process that starts. */
   lives(node: number, groups: ReadonlyMap<number, RaftGroup>): void {
-    for (const [number, member] of this.#of(node)) {
-      member.group = groups.get(number);
-      member.seen = { ...UNSEEN, commit: member.group?.node.commit ?? 0 };
-    }
+    this.#open[node] = groups;
+    for (const member of this.#of(node).values()) watchGroup(member, groups.get(member.number));
   }
 
   died(node: number): void {
-    for (const member of this.#of(node).values()) {
-      // It may have committed something, and told others, in the very step in which it died.
-      this.#look(member);
-      member.group = undefined;
-    }
+    // It may have committed something, and told others, in the very step in which it died.
+    this.stepped(node);
+    this.#open[node] = undefined;
   }
 
   /** The machine of one member, watched. */
@@ -212,8 +226,9 @@ export class Invariants {
   }
 
   #look(member: Member): void {
-    const { group, seen } = member;
-    if (group !== undefined && !isAsBefore(seen, group)) this.#moved(member, group);
+    const group = this.#open[member.node]?.get(member.number);
+    if (group !== member.group) watchGroup(member, group);
+    if (group !== undefined && !isAsBefore(member.seen, group)) this.#moved(member, group);
   }
 
   /** Something that there is to see of a member is not as it was. */
@@ -271,6 +286,11 @@ export class Invariants {
     if (hardState.term > term || (hardState.term === term && hardState.votedFor === candidate)) return;
     history.broken('MV', `${node} sends its vote for ${candidate} in term ${term} before its disk has it`);
   }
+}
+
+function watchGroup(member: Member, group: RaftGroup | undefined): void {
+  member.group = group;
+  member.seen = { ...UNSEEN, commit: group?.node.commit ?? 0 };
 }
 
 /** There is nothing to judge: what a look would see is what the last one saw. */

@@ -27,6 +27,8 @@ export interface CopyDisk {
   hardState: HardState;
   /** It misses what it once had, or had nothing yet. */
   isBlank: boolean;
+  /** A topology has taken the log away from the node, which may delete its entries since then. */
+  hasLeft: boolean;
   last: LogPosition;
   /** Ends of logs that were lost with a disk: they were there when they were counted. */
   readonly destroyed: LogPosition[];
@@ -125,7 +127,10 @@ export class LogHistory {
       disk.hardState = hardState;
     }
     if (healUntil !== undefined) disk.isBlank = healUntil > 0;
-    if (reset !== undefined) {
+    if (reset?.index === 0 && disk.hasLeft) {
+      disk.destroyed.push(disk.last);
+      disk.last = NOWHERE;
+    } else if (reset !== undefined) {
       disk.last = { epoch: reset.term, sequence: reset.index };
       if (!disk.checkpoints.has(textOf(disk.last))) {
         this.broken('CQ', `${node} begins its log anew at ${textOf(disk.last)}, which is in no checkpoint`);
@@ -349,7 +354,7 @@ export function writesIn(bytes: Uint8Array): readonly { readonly group: number; 
 
 function newDisk(): CopyDisk {
   const { hardState } = emptyRecovered();
-  return { hardState, isBlank: true, last: NOWHERE, destroyed: [], tails: [], checkpoints: new Set() };
+  return { hardState, isBlank: true, hasLeft: false, last: NOWHERE, destroyed: [], tails: [], checkpoints: new Set() };
 }
 
 /** It lacks a term or a vote that the disk had. */

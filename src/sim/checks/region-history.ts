@@ -30,7 +30,8 @@ interface Acknowledged {
 }
 
 export class RegionHistory extends LogHistory {
-  readonly copies: readonly number[];
+  /** Every list of copies that placement has named, oldest first. A replacement changes the list within an epoch. */
+  readonly #placed: { readonly epoch: number; readonly copies: readonly number[] }[];
   /** The highest epoch in which anything was answered. */
   #servedEpoch = 0;
   readonly #quorum: Acknowledged[] = [];
@@ -39,7 +40,25 @@ export class RegionHistory extends LogHistory {
 
   constructor({ name, copies }: { readonly name: string; readonly copies: readonly number[] }, verdicts: Verdicts) {
     super(name, verdicts);
-    this.copies = copies;
+    this.#placed = [{ epoch: 0, copies }];
+  }
+
+  /** The copies that placement counts now. */
+  get copies(): readonly number[] {
+    return this.#placed.at(-1)?.copies ?? [];
+  }
+
+  /** A placement group has committed this. */
+  placed(epoch: number, copies: readonly number[]): void {
+    const newest = this.#placed.at(-1)?.epoch ?? 0;
+    if (epoch > newest || (epoch === newest && copies.join() !== this.copies.join()))
+      this.#placed.push({ epoch, copies });
+  }
+
+  /** Returns the lists of copies by which the primary of an epoch may count. */
+  copiesIn(epoch: number): readonly (readonly number[])[] {
+    const named = this.#placed.findLast((each) => each.epoch <= epoch)?.epoch;
+    return this.#placed.filter((each) => each.epoch === named).map(({ copies }) => copies);
   }
 
   /** Every copy has what it ever had. */
@@ -81,9 +100,15 @@ export class RegionHistory extends LogHistory {
     const { at, nowUs: atUs } = o;
     const { committed, chain, copies } = this;
     const missing = copies.filter((node) => !this.hadOnDisk(node, at));
-    const isEverywhere = level !== 'all' || missing.length === 0;
+    // A later primary may answer a repeated command, and counts its own copies.
+    const lists = [
+      ...this.copiesIn(at.epoch),
+      ...this.#placed.flatMap((each) => (each.epoch > at.epoch ? [each.copies] : [])),
+    ];
+    const has = (node: number): boolean => this.hadOnDisk(node, at);
+    const isOnDisks = lists.some((list) => (level === 'all' ? list.every(has) : list.some(has)));
     const isCommitted = level === 'one' || chain.holds(committed, at);
-    if (!isEverywhere || !isCommitted || missing.length === copies.length) {
+    if (!isOnDisks || !isCommitted) {
       const where = `a majority has ${textOf(committed)}, and it is not on ${missing.join(', ')}`;
       this.broken('CQ', `${name} was acknowledged at ${level} as ${textOf(at)}; ${where}`);
     }

@@ -52,7 +52,7 @@ export interface FoundOn {
 }
 
 export class RegionInvariants {
-  readonly histories: ReadonlyMap<number, RegionHistory>;
+  readonly histories: Map<number, RegionHistory> = new Map();
   /** For a timeline. */
   note: ((lane: number, what: string) => void) | undefined;
   /** Copies compare smaller states after each entry. */
@@ -60,6 +60,8 @@ export class RegionInvariants {
   readonly #verdicts: Verdicts;
   readonly #hasStockChat: () => boolean;
   readonly #living = new Map<number, readonly LivingCopy[]>();
+  /** The open copies of each living process. The process changes its map. */
+  readonly #open = new Map<number, ReadonlyMap<number, ReplicaSet>>();
   /** Asks that were sent to a node by their askers. */
   readonly #asked = new Set<number>();
 
@@ -67,7 +69,14 @@ export class RegionInvariants {
   constructor(topology: Topology, verdicts: Verdicts, hasStockChat: () => boolean) {
     this.#hasStockChat = hasStockChat;
     this.#verdicts = verdicts;
-    this.histories = new Map(topology.regions.map((region) => [region.number, new RegionHistory(region, verdicts)]));
+    this.follow(topology);
+  }
+
+  /** Begins to watch the regions and zones that are new in this topology. */
+  follow({ regions }: Topology): void {
+    for (const plan of regions) {
+      if (!this.histories.has(plan.number)) this.histories.set(plan.number, new RegionHistory(plan, this.#verdicts));
+    }
   }
 
   /** How often a primary was appointed, in all regions. */
@@ -106,21 +115,28 @@ export class RegionInvariants {
     const living: LivingCopy[] = [];
     for (const [number, set] of sets) {
       const history = this.histories.get(number);
-      if (history !== undefined) living.push({ set, history, epoch: 0, committed: 0, wasPrimary: false });
+      const known = this.#living.get(node)?.find((copy) => copy.set === set);
+      if (history !== undefined) living.push(known ?? { set, history, epoch: 0, committed: 0, wasPrimary: false });
     }
+    this.#open.set(node, sets);
     if (living.length > 0) this.#living.set(node, living);
+    else this.#living.delete(node);
   }
 
   died(node: number): void {
     // It may have done something, and told others, in the very step in which it died.
     this.stepped(node);
+    this.#open.delete(node);
     this.#living.delete(node);
   }
 
   /** A step of a process is done. */
   stepped(node: number): void {
-    const living = this.#living.get(node);
-    if (living !== undefined) for (const copy of living) this.#look(node, copy);
+    const sets = this.#open.get(node);
+    if (sets === undefined) return;
+    const known = this.#living.get(node) ?? [];
+    if (known.length !== sets.size || known.some(({ set }) => sets.get(set.number) !== set)) this.lives(node, sets);
+    for (const copy of this.#living.get(node) ?? []) this.#look(node, copy);
   }
 
   /** The machine of one copy, watched. */
@@ -159,11 +175,11 @@ export class RegionInvariants {
     copy.wasPrimary = isPrimary;
     if (!isPrimary) return;
     if (history.leads(node, epoch)) this.note?.(node, `is primary of ${history.name} in epoch ${epoch}`);
-    const { chain, copies: incoming } = history;
+    const { chain } = history;
     const place = { epoch: chain.epochAt(history.diskOf(node).last, committed) ?? epoch, sequence: committed };
     history.commits(node, place, {
       leading: epoch,
-      quorum: (isSo) => haveMajorities({ incoming, outgoing: [] }, isSo),
+      quorum: (isSo) => history.copiesIn(epoch).some((incoming) => haveMajorities({ incoming, outgoing: [] }, isSo)),
     });
   }
 

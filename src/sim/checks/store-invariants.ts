@@ -49,7 +49,10 @@ interface Living {
 }
 
 export class StoreInvariants {
-  readonly copies: readonly NodeId[];
+  /** The copies of the latest topology. */
+  copies: readonly NodeId[];
+  /** The fewest copies that the store ever had. A node may still count by that topology. */
+  fewest: number;
   /** How often a disk was lost, of each copy. */
   readonly losses: Map<number, number> = new Map();
   /** How often a copy began to be misled, or was no more: what was asked before may miss something. */
@@ -59,7 +62,9 @@ export class StoreInvariants {
   readonly #features: () => readonly Feature[];
   /** Of all codes that it had. */
   readonly #ever = new Map<string, ConvergentFeature>();
-  readonly #disks: ReadonlyMap<number, Disk>;
+  readonly #disks = new Map<number, Disk>();
+  /** What the folders held that were set aside after their copies had left. */
+  readonly #setAside = new Map<number, Seen>();
   readonly #living = new Map<number, Living>();
   readonly #opening = new Map<number, ConvergentStates>();
   readonly #decided = new Map<string, Decided[]>();
@@ -72,11 +77,31 @@ export class StoreInvariants {
     this.copies = copies;
     this.#verdicts = verdicts;
     this.#features = features;
-    this.#disks = new Map(copies.map((node) => [node, { seen: new Seen(), lost: undefined, isOlder: false }]));
+    this.fewest = copies.length;
+  }
+
+  follow(copies: readonly NodeId[]): void {
+    this.copies = copies;
+    this.fewest = Math.min(this.fewest, copies.length);
+  }
+
+  /** A copy has left the store, and its folder is set aside. */
+  leaves(node: number): void {
+    const had = this.#setAside.get(node) ?? new Seen();
+    had.join(this.#diskOf(node).seen);
+    this.#setAside.set(node, had);
+    this.#disks.set(node, newDisk());
+    this.losses.set(node, (this.losses.get(node) ?? 0) + 1);
+    this.died(node);
   }
 
   needed(level: AckLevel): number {
-    return level === 'one' ? 1 : level === 'all' ? this.copies.length : majority(this.copies.length);
+    return level === 'one' ? 1 : level === 'all' ? this.fewest : majority(this.fewest);
+  }
+
+  /** Whether every copy of the latest topology has all of this, or had it until its disk was lost. */
+  isEverywhere(made: Seen): boolean {
+    return this.copies.every((node) => isOn(this.#diskOf(node), made));
   }
 
   /** Bytes of a file of a copy became durable. */
@@ -164,8 +189,8 @@ export class StoreInvariants {
   /** How many disks have all of this, or had it until they were lost. */
   holding(made: Seen): number {
     let count = 0;
-    for (const { seen, lost } of this.#disks.values()) {
-      if (seen.covers(made) || lost?.covers(made) === true) count += 1;
+    for (const [node, disk] of this.#disks) {
+      if (isOn(disk, made) || this.#setAside.get(node)?.covers(made) === true) count += 1;
     }
     return count;
   }
@@ -184,9 +209,9 @@ export class StoreInvariants {
   /** Every copy answers, and has seen and written down what the others have. */
   get areLevel(): boolean {
     const living = [...this.#living.values()];
-    if (living.length < this.copies.length || !living.every(({ copy }) => copy.isOpen)) return false;
+    if (living.length !== this.copies.length || !living.every(({ copy }) => copy.isOpen)) return false;
     const seen = living.map(({ states }) => Seen.read(states.seen()));
-    return seen.every((one) => this.holding(one) === this.copies.length && seen.every((other) => other.covers(one)));
+    return seen.every((one) => this.isEverywhere(one) && seen.every((other) => other.covers(one)));
   }
 
   /** Who has seen the same holds the same, and that is what all changes come to. */
@@ -255,8 +280,18 @@ export class StoreInvariants {
   }
 
   #diskOf(node: number): Disk {
-    return this.#disks.get(node) as Disk;
+    const disk = this.#disks.get(node) ?? newDisk();
+    this.#disks.set(node, disk);
+    return disk;
   }
+}
+
+function newDisk(): Disk {
+  return { seen: new Seen(), lost: undefined, isOlder: false };
+}
+
+function isOn({ seen, lost }: Disk, made: Seen): boolean {
+  return seen.covers(made) || lost?.covers(made) === true;
 }
 
 /** Whether a copy that starts has read nothing from its journal beyond its checkpoint. */

@@ -35,8 +35,8 @@ export interface StoreAsking {
 export class StoreLevels {
   readonly #stores: StoreInvariants;
   readonly #verdicts: Verdicts;
-  /** What was known to be held by so many copies; what one held may be lost with its disk. */
-  readonly #held = new Map<number, Seen>();
+  /** What was known to be held at each level; what one held may be lost with its disk. */
+  readonly #held = new Map<AckLevel, Seen>();
   #turn = 0;
   /** What each client knows of each copy, until that loses its disk. */
   readonly #known = new Map<string, Seen>();
@@ -47,11 +47,11 @@ export class StoreLevels {
   }
 
   asks({ level }: StoredPart): StoreAsking {
-    const { copies, isMisled, turns } = this.#stores;
+    const { isMisled, turns } = this.#stores;
     this.#forget(turns);
     const owed = new Seen();
     const asked = this.#stores.needed(level);
-    for (const [count, seen] of this.#held) if (count + asked > copies.length) owed.join(seen);
+    for (const [held, seen] of this.#held) if (this.#stores.needed(held) + asked > this.#stores.fewest) owed.join(seen);
     return { owed, turn: isMisled ? undefined : turns };
   }
 
@@ -69,9 +69,9 @@ export class StoreLevels {
   /** All copies are the same: nothing may be missing. */
   compare(): void {
     this.#forget(this.#stores.turns);
-    for (const [count, seen] of this.#held) {
-      if (this.#stores.holding(this.#stores.awake(seen)) === this.#stores.copies.length) continue;
-      this.#verdicts.broken('KEEP', `store: what ${count} copies had when it was acknowledged is not on all disks`);
+    for (const [level, seen] of this.#held) {
+      if (this.#stores.isEverywhere(this.#stores.awake(seen))) continue;
+      this.#verdicts.broken('KEEP', `store: a change that was acknowledged at ${level} is not on all disks`);
     }
   }
 
@@ -87,7 +87,7 @@ export class StoreLevels {
       const what = `${name} (${session}.${number}) was acknowledged at ${level}`;
       this.#verdicts.broken('CQ', `store: ${what}, and ${holding} disks have what it changed`);
     }
-    this.#holds(needed, made);
+    this.#holds(level, made);
     this.#knows(client, node, made);
   }
 
@@ -112,14 +112,14 @@ export class StoreLevels {
     if (isSound && this.#stores.holding(seen) < needed) {
       this.#verdicts.broken('CQ', `store at ${node}: what ${name} shows at ${level} is not on ${needed} disks`);
     }
-    this.#holds(needed, seen);
+    this.#holds(level, seen);
     this.#knows(client, node, seen);
   }
 
-  #holds(copies: number, seen: Seen): void {
-    const held = this.#held.get(copies) ?? new Seen();
+  #holds(level: AckLevel, seen: Seen): void {
+    const held = this.#held.get(level) ?? new Seen();
     held.join(seen);
-    this.#held.set(copies, held);
+    this.#held.set(level, held);
   }
 
   #knows(client: number, node: number, seen: Seen): void {
@@ -134,7 +134,7 @@ export class StoreLevels {
   }
 
   #forget(turn: number): void {
-    if (turn !== this.#turn) this.#held.delete(1);
+    if (turn !== this.#turn) this.#held.delete('one');
     this.#turn = turn;
   }
 }

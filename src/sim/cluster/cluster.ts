@@ -6,7 +6,10 @@ import { CorruptionError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { Random } from '../../base/random.ts';
-import type { Topology } from '../../services/topology/topology.ts';
+import { isDrained } from '../../services/changes/unfinished-changes.ts';
+import type { WorldNode } from '../../services/node.ts';
+import { withHistory } from '../../services/topology/lineage.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
 import { MachineClock } from '../machine/queue.ts';
 import type { Drive } from '../machine/drive.ts';
@@ -14,6 +17,7 @@ import { GlobalHost } from './global-host.ts';
 import { Network } from '../machine/network.ts';
 import { Killed, type StepKind, VirtualProcess } from '../machine/process.ts';
 import { Outside } from '../play/outside.ts';
+import { NodeFolders } from './node-folders.ts';
 import { RegionHost } from './region-host.ts';
 import type { ClusterSetting, World } from './setting.ts';
 
@@ -49,6 +53,8 @@ export class Cluster {
   readonly #setting: ClusterSetting;
   readonly #machines = new Map<number, MachineClock>();
   readonly #globals = new Map<number, GlobalHost>();
+  readonly #regions = new Map<number, RegionHost>();
+  readonly #watchers: ((topology: Topology) => void)[] = [];
   readonly #random: Random;
   /** The new identity of each node that was replaced. */
   readonly #successors = new Map<number, number>();
@@ -63,16 +69,24 @@ export class Cluster {
     const random = new Random(`world ${plan.seed}`);
     const network = this.#network(random.split('network'));
     const outside = new Outside({ queue: setting.queue, network, random: random.split('outside') });
-    this.world = { ...setting, random, network, outside };
+    const adopted = (node: number, later: Topology): void => this.#adopted(node, later);
+    this.world = { ...setting, random, network, outside, folders: new NodeFolders(), adopted };
+    this.world.folders.found(topology);
     this.#random = random;
-    const regions = new Map<number, RegionHost>();
-    for (const { id, kind } of topology.nodes) {
-      this.#newMachine(id);
-      if (kind === 'global') this.#globals.set(id, new GlobalHost(this.world, id));
-      else regions.set(id, new RegionHost(this.world, id));
-    }
+    for (const node of topology.nodes) this.#addHost(node);
     this.globals = this.#globals;
-    this.regions = regions;
+    this.regions = this.#regions;
+  }
+
+  /** Calls `changed` with each later topology, before any node acts on it. */
+  watch(changed: (topology: Topology) => void): void {
+    this.#watchers.push(changed);
+  }
+
+  /** Returns the shipped nodes whose processes live, by ID. */
+  running(): ReadonlyMap<number, WorldNode> {
+    const hosts = [...this.globals.values(), ...this.regions.values()];
+    return new Map(hosts.flatMap(({ node, running }) => (running === undefined ? [] : [[node, running]])));
   }
 
   /** A checksum of everything that happened so far: equal for equal seeds, on every machine. */
@@ -131,8 +145,8 @@ export class Cluster {
     this.#globals.delete(node);
     this.#successors.set(node, id);
     this.world.topology = topology;
-    this.#newMachine(id);
-    this.#globals.set(id, new GlobalHost(this.world, id));
+    this.world.folders.found(topology);
+    this.#addHost({ id: nodeId(id), kind: 'global' });
     this.start(id);
   }
 
@@ -203,7 +217,47 @@ export class Cluster {
     return [...(drives?.values() ?? []), ...(store === undefined ? [] : [store.drive])];
   }
 
-  /** None for a node that was replaced. */
+  #adopted(node: number, later: Topology): void {
+    const before = this.world.topology;
+    this.world.folders.keep(node, later);
+    if ((later.revision ?? 0) > (before.revision ?? 0)) {
+      // Nodes that are only gateways know no regions.
+      const regions = this.world.plan.regions === undefined ? before.regions : later.regions;
+      this.world.topology = withHistory({ ...later, regions }, before);
+      for (const changed of this.#watchers) changed(this.world.topology);
+      this.#supervise(before);
+    }
+    this.regions.get(node)?.adopt(later);
+  }
+
+  /** Does what supervisors do: starts the new nodes of the topology, and stops those that have left it. */
+  #supervise(before: Topology): void {
+    const { folders, queue, topology } = this.world;
+    const soon = (act: () => void): unknown => queue.after(this.#random.integer(RESTART_US_MIN, RESTART_US_MAX), act);
+    for (const plan of topology.nodes.filter(({ id }) => !this.#machines.has(id))) {
+      const replaced = before.nodes.find(({ name }) => name === plan.name);
+      if (replaced !== undefined) this.#successors.set(replaced.id, plan.id);
+      folders.keep(plan.id, topology);
+      this.#addHost(plan);
+      soon(() => this.start(plan.id));
+    }
+    const staying = new Set(topology.nodes.filter((plan) => !isDrained(topology, plan)).map(({ id }) => id));
+    for (const { id } of before.nodes) if (!staying.has(id)) soon(() => this.#removeHost(id));
+  }
+
+  #addHost({ id, kind }: Pick<NodePlan, 'id' | 'kind'>): void {
+    this.#newMachine(id);
+    if (kind === 'global') this.#globals.set(id, new GlobalHost(this.world, id));
+    else this.#regions.set(id, new RegionHost(this.world, id));
+  }
+
+  #removeHost(node: number): void {
+    this.kill(node, false);
+    this.#globals.delete(node);
+    this.#regions.delete(node);
+  }
+
+  /** None for a node that has left the world. */
   #host(node: number): GlobalHost | RegionHost | undefined {
     return this.globals.get(node) ?? this.regions.get(node);
   }
@@ -213,6 +267,9 @@ export class Cluster {
     const driftPpm = this.#random.integer(-plan.driftPpmMax, plan.driftPpmMax);
     const skewMs = this.#random.integer(-plan.skewMsMax, plan.skewMsMax);
     const machine = new MachineClock(queue, { driftPpm, skewMs });
+    // A test may have moved all clocks since the world began.
+    const [first] = this.#machines.values();
+    if (plan.hasOneClock === true && first !== undefined) machine.jumpWall(first.wallMs - machine.wallMs);
     this.#machines.set(id, machine);
     this.#setting.logClocks.adds(machine);
   }
@@ -240,6 +297,7 @@ export class Cluster {
 
   #stepping(node: number, kind: StepKind): void {
     this.#steps += 1;
+    this.#regions.get(node)?.store?.checkOpened();
     this.#setting.logClocks.look();
     this.#mix(this.#setting.queue.nowUs);
     this.#mix(node * 16 + STEP_NUMBERS[kind]);
@@ -284,9 +342,8 @@ export class Cluster {
   }
 
   #network(random: Random): Network {
-    const { invariants, regionInvariants, spaceInvariants, plan, queue, topology } = this.#setting;
+    const { invariants, regionInvariants, spaceInvariants, plan, queue } = this.#setting;
     const { network } = plan;
-    const gateways = new Set(topology.nodes.filter(({ kind }) => kind === 'region').map(({ id }) => id));
     return new Network({
       queue,
       random,
@@ -294,7 +351,7 @@ export class Cluster {
       jitterUsMax: network.jitterUsMax,
       lost: network.lost,
       doubled: network.doubled,
-      isDatagram: (a, b) => network.isDatagram && !gateways.has(a) && !gateways.has(b),
+      isDatagram: (a, b) => network.isDatagram && !this.#regions.has(a) && !this.#regions.has(b),
       sent: (from, to, frame) => {
         invariants.sent(from, to, frame);
         regionInvariants.sent(from, to, frame);

@@ -6,9 +6,10 @@ import type { StateMachine } from '../../protocols/state-machine.ts';
 import { Checkpoints } from '../../runtime/checkpoints.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import { Journal } from '../../runtime/journal.ts';
-import { RaftGroup } from '../../runtime/raft-group.ts';
+import type { RaftGroup } from '../../runtime/raft-group.ts';
 import type { GlobalProbe } from '../../services/node-probe.ts';
 import type { Storage } from '../../services/node-role.ts';
+import type { WorldNode } from '../../services/node.ts';
 import type { GroupPlan } from '../../services/topology/topology.ts';
 import type { GroupAnswer } from '../../wire/peers/peer.ts';
 import { Drive } from '../machine/drive.ts';
@@ -16,7 +17,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import { rottenMemory, SIM_HASH_EVERY } from '../machine/rotten-memory.ts';
 import { goingOn } from './copied-state.ts';
 import type { World } from './setting.ts';
-import { joinNetwork, startShippedNode } from './shipped-node.ts';
+import { startShippedNode } from './shipped-node.ts';
 
 const SIM_HASHES = { stateHashEvery: SIM_HASH_EVERY, hashedBytesPerEntry: Number.MAX_SAFE_INTEGER };
 
@@ -32,6 +33,8 @@ export class GlobalHost {
   /** The states of its groups, by number, as its last process had them. */
   readonly machines: Map<number, StateMachine> = new Map();
   groupLoop: GroupLoop | undefined;
+  /** The node that its process runs. */
+  running: WorldNode | undefined;
   readonly drive: Drive;
   readonly #world: World;
 
@@ -46,11 +49,11 @@ export class GlobalHost {
   }
 
   run(life: VirtualProcess): void {
-    startShippedNode(this.#world, life, {
-      peers: joinNetwork(this.#world, life),
+    const running = startShippedNode(this.#world, life, {
       disks: { openStorage: () => this.#openStorage(life) },
-      probe: { global: this.#probe(life) },
+      probe: () => ({ global: this.#probe(life) }),
     });
+    if (life.alive) this.running = running;
   }
 
   /** Asks this copy itself for a linearizable read, as a caller beside it would. */
@@ -64,6 +67,7 @@ export class GlobalHost {
   ended(power: boolean, cause: unknown): void {
     this.groups = new Map();
     this.groupLoop = undefined;
+    this.running = undefined;
     this.drive.ended(power, cause);
   }
 
@@ -78,9 +82,8 @@ export class GlobalHost {
       outside: outside.askedBy(life),
       watched: (group, machine) => this.#watched(group, machine),
       opened: ({ groups, groupLoop }) => {
-        this.groups = new Map(
-          [...groups].flatMap(([number, group]) => (group instanceof RaftGroup ? [[number, group]] : [])),
-        );
+        // The node changes this map when it opens or closes a group. No simulated log lives in an external service.
+        this.groups = groups as ReadonlyMap<number, RaftGroup>;
         this.groupLoop = groupLoop;
         invariants.lives(this.node, this.groups);
       },

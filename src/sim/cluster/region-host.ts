@@ -16,7 +16,8 @@ import type { ProbedRegionParts, RegionProbe } from '../../services/node-probe.t
 import type { WorldNode } from '../../services/node.ts';
 import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { Spaces } from '../../services/space/spaces.ts';
-import type { RegionPlan } from '../../services/topology/topology.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
+import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { StoreStatus } from '../../wire/status/status.ts';
@@ -27,7 +28,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import { goingOn } from './copied-state.ts';
 import { looseSpaces } from './loose-spaces.ts';
 import type { World } from './setting.ts';
-import { joinNetwork, startShippedNode, topologyOfNodes } from './shipped-node.ts';
+import { startShippedNode, topologyOfNodes } from './shipped-node.ts';
 import { StoreHost } from './store-host.ts';
 
 /** A call of a region, as the gateway takes it from a player. */
@@ -41,7 +42,7 @@ export class RegionHost {
   losesPower = false;
   isRefused = false;
   /** By the number of the region; none where regions do not live. */
-  readonly drives: ReadonlyMap<number, Drive>;
+  readonly drives: Map<number, Drive> = new Map();
   /** Where features without one order live. */
   readonly store: StoreHost | undefined;
   /** The states of its copies, by region, as its last process had them. */
@@ -51,6 +52,10 @@ export class RegionHost {
   /** The node that its process runs. */
   running: WorldNode | undefined;
   readonly #world: World;
+  /** The number of each region that has a drive here, by name. */
+  readonly #numbers = new Map<string, number>();
+  /** The regions that the topology has taken away from this node. It may set their folders aside. */
+  readonly #left = new Set<number>();
   #parts: ProbedRegionParts | undefined;
   /** The latest answer to one of the gateway's calls, in bytes. */
   #heard: RouteAnswer | undefined;
@@ -58,17 +63,17 @@ export class RegionHost {
   constructor(world: World, node: number) {
     this.#world = world;
     this.node = node;
-    const random = world.random.split(`host ${node}`);
-    const held = topologyOfNodes(world).regions.filter(({ copies }) => copies.some((id) => id === node));
-    const drives = held.map(({ number }): [number, Drive] => {
-      const durable = (name: string, bytes: Uint8Array): void =>
-        world.regionInvariants.durable(node, number, { name, bytes });
-      return [number, new Drive({ ...world, random: random.split(`drive ${number}`), durable })];
-    });
-    this.drives = new Map(drives);
+    this.adopt(topologyOfNodes(world));
     const { storeInvariants } = world;
-    const hasStore = storeInvariants?.copies.some((id) => id === node) ?? false;
-    this.store = storeInvariants && hasStore ? new StoreHost(world, node, storeInvariants) : undefined;
+    this.store = storeInvariants && new StoreHost(world, node, storeInvariants);
+  }
+
+  /** The node has a later topology, and is about to open and close copies. */
+  adopt(topology: Topology): void {
+    const held = topology.regions.filter((plan) => holdersOf(plan).some((id) => id === this.node));
+    for (const number of this.drives.keys()) if (held.every((plan) => plan.number !== number)) this.#left.add(number);
+    for (const plan of held) if (!this.drives.has(plan.number)) this.#addDrive(plan);
+    this.store?.adopt(topology);
   }
 
   /** `undefined` in runs where nobody walks. */
@@ -106,15 +111,16 @@ export class RegionHost {
   }
 
   run(life: VirtualProcess): void {
-    const peers = joinNetwork(this.#world, life);
     const running = startShippedNode(this.#world, life, {
-      peers,
       disks: {
         openCopy: (name) => this.#openCopy(life, name),
         setCopyAside: (name) => this.#setCopyAside(name),
         ...this.store?.doors(life),
       },
-      probe: { region: this.#probe(life, peers), received: (from, message) => this.#received(from, message) },
+      probe: (peers) => ({
+        region: this.#probe(life, peers),
+        received: (from, message) => this.#received(from, message),
+      }),
     });
     if (life.alive) this.running = running;
   }
@@ -222,6 +228,7 @@ export class RegionHost {
   #openCopy(life: VirtualProcess, name: string): CopyStorage {
     const { plan, regionInvariants } = this.#world;
     const [number, drive] = this.#driveOf(name);
+    this.#left.delete(number);
     const disk = drive.attach(life);
     const { journal, recovered } = Journal.open(disk, { segmentBytes: plan.segmentBytes });
     const { machineDied, isDamaged } = drive;
@@ -234,17 +241,28 @@ export class RegionHost {
 
   #setCopyAside(name: string): void {
     const { note, regionInvariants, verdicts } = this.#world;
+    if (!this.#numbers.has(name)) return;
     const [number, drive] = this.#driveOf(name);
-    note?.(this.node, `sets its copy of ${name} aside as damaged`);
-    if (!drive.isDamaged) {
-      verdicts.broken('FORGET', `${name} at ${this.node}: an undamaged copy is set aside`);
+    if (!this.#left.has(number)) {
+      note?.(this.node, `sets its copy of ${name} aside as damaged`);
+      if (!drive.isDamaged) verdicts.broken('FORGET', `${name} at ${this.node}: an undamaged copy is set aside`);
     }
+    this.machines.delete(number);
     drive.wipe();
     regionInvariants.histories.get(number)?.loses(this.node);
   }
 
+  #addDrive({ name: region, number }: RegionPlan): void {
+    const world = this.#world;
+    const random = world.random.split(`host ${this.node}`).split(`drive ${number}`);
+    const durable = (name: string, bytes: Uint8Array): void =>
+      world.regionInvariants.durable(this.node, number, { name, bytes });
+    this.#numbers.set(region, number);
+    this.drives.set(number, new Drive({ ...world, random, durable }));
+  }
+
   #driveOf(name: string): readonly [number, Drive] {
-    const number = this.#world.topology.regions.find((region) => region.name === name)?.number ?? 0;
+    const number = this.#numbers.get(name) ?? 0;
     return [number, this.drives.get(number) as Drive];
   }
 }

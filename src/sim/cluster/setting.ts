@@ -21,6 +21,7 @@ import type { Verdicts } from '../checks/violation.ts';
 import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { ThingInvariants } from '../wilds/thing-invariants.ts';
 import type { CopiedStates } from './copied-state.ts';
+import type { NodeFolders } from './node-folders.ts';
 
 /** Callbacks for whoever follows what happens in the world; nothing is made for one that isn't given. */
 export interface Overheard {
@@ -58,15 +59,18 @@ export interface ClusterSetting extends Overheard {
 
 /** What a node's host needs to start a process. */
 export interface World extends Omit<ClusterSetting, 'topology' | 'features' | 'studio' | 'drawDeed'> {
-  /** As it stands by now: a process learns of another one when it starts again. */
+  /** The latest one that any node has. */
   topology: Topology;
-  /** So it learns of other code. */
+  /** The code that processes start with. */
   features: readonly Feature[];
   studio: StudioCode | undefined;
   /** What players do by it. */
   drawDeed: DrawDeed;
   readonly random: Random;
   readonly network: Network;
+  readonly folders: NodeFolders;
+  /** A node has saved a later topology, and is about to act on it. */
+  adopted(node: number, topology: Topology): void;
   /** What sagas ask outside of the world. */
   readonly outside: Outside;
 }

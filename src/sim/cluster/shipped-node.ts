@@ -9,7 +9,6 @@ import { startWorldNode, type WorldNode } from '../../services/node.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { INCARNATION_BYTES, type KnownNode } from '../../wire/peers/incarnation.ts';
 import type { Fault } from '../../world/entry-work.ts';
 import { throwIfStock } from '../../world/faults.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -28,33 +27,29 @@ export type DiskPorts = Partial<
 >;
 
 interface HostedParts {
-  readonly peers: Peers;
   readonly disks: DiskPorts;
-  readonly probe: NodeProbe;
-}
-
-/** Returns the links of a process. It admits only the nodes of the topology that it starts with. */
-export function joinNetwork({ network, topology }: World, life: VirtualProcess): Peers {
-  return network.join(life, (id) => topology.nodes.some((node) => node.id === id));
+  probe(peers: Peers): NodeProbe;
 }
 
 /** Returns the topology that nodes start with. In a run without regions, region nodes are only gateways. */
-export function topologyOfNodes({ plan, topology }: World): Topology {
+export function topologyOfNodes({ plan, topology }: Pick<World, 'plan' | 'topology'>): Topology {
   return plan.regions === undefined ? { ...topology, regions: [] } : topology;
 }
 
-export function startShippedNode(world: World, life: VirtualProcess, { peers, disks, probe }: HostedParts): WorldNode {
+export function startShippedNode(world: World, life: VirtualProcess, { disks, probe }: HostedParts): WorldNode {
   const { features, studio, plan } = world;
-  const topology = topologyOfNodes(world);
   const { node, clock } = life;
+  const topology = topologyOfNodes({ plan, topology: world.folders.topologyOf(node, world.topology) });
   const entropy = entropyOf(world, life);
-  const store = { found: () => settledFolders(world), keep() {} };
+  const incarnations = new Incarnations({ topology, self: node, store: world.folders.incarnationsOf(node), entropy });
+  const { peers, adopted } = joinNetwork(world, life, topology, incarnations);
   const doors: NodePorts = {
     clock,
     entropy,
     logger,
     peers,
-    incarnations: new Incarnations({ topology, self: node, store, entropy }),
+    incarnations,
+    adopted,
     secrets: quickSecrets,
     machine: { pid: node, residentBytes: () => 0 },
     openStorage: missingDisk,
@@ -70,7 +65,11 @@ export function startShippedNode(world: World, life: VirtualProcess, { peers, di
     world.failed?.(fault);
   };
   const trustsOwnClock = plan.hasOneClock === true;
-  return startWorldNode({ topology, features, studio, node, doors }, 'simulated', { ...probe, threw, trustsOwnClock });
+  return startWorldNode({ topology, features, studio, node, doors }, 'simulated', {
+    ...probe(peers),
+    threw,
+    trustsOwnClock,
+  });
 }
 
 function entropyOf({ queue, random }: World, { node }: VirtualProcess): Entropy {
@@ -78,9 +77,27 @@ function entropyOf({ queue, random }: World, { node }: VirtualProcess): Entropy 
   return { bytes: (count) => Uint8Array.from({ length: count }, () => own.integer(0, 255)) };
 }
 
-/** All nodes know each other's folders from the start. Faults begin at once, and could keep a new world from forming. */
-function settledFolders({ topology }: World): readonly KnownNode[] {
-  return topology.nodes.map(({ id }) => ({ node: id, incarnation: hex(id, 2 * INCARNATION_BYTES), isSettled: true }));
+/** Opens the links of a process. Like the real handshake, they admit only known nodes with their known folders. */
+function joinNetwork(
+  world: World,
+  life: VirtualProcess,
+  first: Topology,
+  incarnations: Incarnations,
+): { readonly peers: Peers; readonly adopted: (later: Topology) => void } {
+  const { folders, network } = world;
+  let known = new Set(first.nodes.map(({ id }) => id));
+  const peers = network.join(life, (id) => {
+    const claim = folders.claimOf(id);
+    return known.has(id) && claim !== undefined && incarnations.admits(id, claim);
+  });
+  const adopted = (later: Topology): void => {
+    life.touch();
+    const before = known;
+    known = new Set(later.nodes.map(({ id }) => id));
+    world.adopted(life.node, later);
+    network.readmit(life.node, [...known.symmetricDifference(before)]);
+  };
+  return { peers, adopted };
 }
 
 const logger: Logger = {

@@ -8,6 +8,8 @@ import { ASK_DEADLINE_MS, type Ask, type RouteAnswer } from '../../services/call
 import { Arrival } from '../../services/gateway/arrival.ts';
 import type { NodePorts } from '../../services/node-role.ts';
 import type { Store } from '../../services/store/store.ts';
+import { storeHolders } from '../../services/topology/store-plan.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import type { ConvergentStates } from '../../world/convergent/states.ts';
 import type { FoundOn } from '../checks/region-invariants.ts';
@@ -23,8 +25,10 @@ export class StoreHost {
   readonly #node: number;
   readonly #invariants: StoreInvariants;
   #store: Store | undefined;
-  /** The disk's condition when the process started. */
-  #found: FoundOn = { machineDied: true, isDamaged: false };
+  /** The disk's condition when the process opened it, until the invariants have seen the copy. */
+  #found: FoundOn | undefined;
+  /** The topology has taken the copy away, so the node may set its folder aside. */
+  #hasLeft = false;
   /** Sessions at this process, by client; what they did elsewhere is learnt first. */
   #arrivals = new Map<number, { readonly session: number; readonly arrival: Arrival }>();
 
@@ -34,12 +38,23 @@ export class StoreHost {
     this.#invariants = invariants;
     const durable = (name: string, bytes: Uint8Array): void => invariants.durable(node, { name, bytes });
     this.drive = new Drive({ ...world, random: world.random.split(`store drive ${node}`), durable });
+    this.adopt(world.topology);
+  }
+
+  adopt(topology: Topology): void {
+    this.#hasLeft ||= storeHolders(topology).every((id) => id !== this.#node);
+  }
+
+  /** Shows a copy that the node has just opened to the invariants. */
+  checkOpened(): void {
+    const copy = this.#store?.copy;
+    if (copy === undefined || this.#found === undefined) return;
+    this.#invariants.lives(this.#node, copy, this.#found);
+    this.#found = undefined;
   }
 
   /** Call this when a process starts. */
   doors(life: VirtualProcess): Required<Pick<NodePorts, 'openStore' | 'setStoreAside'>> {
-    const { machineDied, isDamaged, isOlder } = this.drive;
-    this.#found = { machineDied, isDamaged: isDamaged || isOlder };
     return { openStore: () => this.#openStorage(life), setStoreAside: () => this.#setAside() };
   }
 
@@ -49,8 +64,8 @@ export class StoreHost {
   }
 
   opened(store: Store): void {
-    if (store.copy !== undefined) this.#invariants.lives(this.#node, store.copy, this.#found);
     this.#store = store;
+    this.checkOpened();
     this.#arrivals = new Map();
   }
 
@@ -78,10 +93,15 @@ export class StoreHost {
 
   ended(power: boolean, cause: unknown): void {
     this.#store = undefined;
+    this.#found = undefined;
     this.drive.ended(power, cause);
   }
 
   #openStorage(life: VirtualProcess): CopyStorage {
+    const { machineDied, isDamaged, isOlder } = this.drive;
+    // A damaged folder is set aside and opened again, before the copy is checked.
+    this.#found ??= { machineDied, isDamaged: isDamaged || isOlder };
+    this.#hasLeft = false;
     const disk = this.drive.attach(life);
     const { journal, recovered } = Journal.open(disk, { segmentBytes: this.#world.plan.segmentBytes });
     this.drive.wasRead();
@@ -90,8 +110,11 @@ export class StoreHost {
 
   #setAside(): void {
     const { note, verdicts } = this.#world;
-    note?.(this.#node, 'sets its copy of the store aside as damaged');
-    if (!this.drive.isDamaged) verdicts.broken('FORGET', `store at ${this.#node}: an undamaged copy is set aside`);
+    if (this.#hasLeft) this.#invariants.leaves(this.#node);
+    else {
+      note?.(this.#node, 'sets its copy of the store aside as damaged');
+      if (!this.drive.isDamaged) verdicts.broken('FORGET', `store at ${this.#node}: an undamaged copy is set aside`);
+    }
     this.drive.wipe();
   }
 }

@@ -15,11 +15,11 @@ const CROSSING_MS_MAX = 3_000;
 /** A silent node fails after 4.5 seconds; a successor is appointed, and doubted copies trusted again. */
 const REGIONS_MS_MAX = 14_000;
 
-export function crossTheEdge(
+export async function crossTheEdge(
   progress: RunProgress,
   nemesis: Nemesis,
   { drill, walkers }: { readonly drill: CrossingDrill; readonly walkers: Walkers },
-): void {
+): Promise<void> {
   const walker = walkers.all.find(({ nearSinceUs }) => nearSinceUs < Infinity);
   if (walker === undefined || progress.isOver) return;
   const victims = victimsOf(progress, walker);
@@ -39,12 +39,12 @@ export function crossTheEdge(
     mark(`node ${victim} is struck at frame ${frames} of the hand-over: ${drill.by}`);
     undo = strike(progress, nemesis, { drill, victim });
   };
-  progress.until(() => undo !== undefined, CROSSING_MS_MAX);
+  await progress.until(() => undo !== undefined, CROSSING_MS_MAX);
   spaceInvariants.onFrame = () => {};
   walker.isCrossing = false;
-  progress.for(drill.forMs);
+  await progress.for(drill.forMs);
   undo?.();
-  if (progress.until(() => progress.areRegionsLevel, REGIONS_MS_MAX)) return;
+  if (await progress.until(() => progress.areRegionsLevel, REGIONS_MS_MAX)) return;
   progress.broken('CONVERGE', `regions are not level after a hand-over was struck: ${progress.picture()}`);
 }
 
@@ -66,11 +66,7 @@ function victimsOf({ parts: { cluster } }: RunProgress, { place, beyond, gateway
 }
 
 /** He has reported himself beyond the edge. */
-function hasCrossed(
-  { parts: { cluster } }: RunProgress,
-  { place }: Walker,
-  victims: Victims | undefined,
-): boolean {
+function hasCrossed({ parts: { cluster } }: RunProgress, { place }: Walker, victims: Victims | undefined): boolean {
   return regionAt(cluster.world.topology.regions, place)?.number !== victims?.region;
 }
 

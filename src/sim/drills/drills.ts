@@ -23,102 +23,106 @@ const LEARNING_MS_MAX = 150;
 const NOBODY = 60_000;
 
 /** Every region goes home, unless an operator moved it: afterwards nothing is left to change by itself. */
-export function goHome(progress: RunProgress, calmMs: number): void {
+export async function goHome(progress: RunProgress, calmMs: number): Promise<void> {
   const { cluster, mark } = progress.parts;
   const { regions } = cluster.world.topology;
   const isHome = ({ number, copies: [home] }: RegionPlan): boolean =>
     cluster.primaryOf(number) === home || cluster.lastAppointment(number)?.cause === 'moved';
   mark(`regions go home after ${calmMs} ms of calm`);
   const limitMs = calmMs + HOME_MS_MAX;
-  if (progress.until(() => regions.every(isHome), limitMs)) return;
+  if (await progress.until(() => regions.every(isHome), limitMs)) return;
   progress.broken('LEAD', `not every region has gone home within ${limitMs} ms: ${progress.picture()}`);
 }
 
 /** Players play and nothing is wrong: no leader changes. */
-export function keepCalm(progress: RunProgress): void {
+export async function keepCalm(progress: RunProgress): Promise<void> {
   const { workload } = progress.parts;
   workload.isOver = false;
   workload.begin();
   const before = progress.elections;
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
   progress.sameLeaders(before, `in ${CALM_MS} ms without any fault`);
 }
 
 /** A node that leads nothing is cut off and comes back: no leader changes by that. */
-export function rejoin(progress: RunProgress, nemesis: Nemesis, { rejoin: shape, rejoinMs }: Drill): void {
+export async function rejoin(
+  progress: RunProgress,
+  nemesis: Nemesis,
+  { rejoin: shape, rejoinMs }: Drill,
+): Promise<void> {
   const idle = idleNode(progress);
   if (idle === undefined || !progress.isWhole) return;
   const before = progress.elections;
   progress.parts.mark(`node ${idle} is ${shape} for ${rejoinMs} ms`);
   const heal = nemesis.cut(idle, shape);
-  progress.for(rejoinMs);
+  await progress.for(rejoinMs);
   heal();
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
   progress.sameLeaders(before, `while node ${idle}, which leads nothing, was ${shape} and came back`);
 }
 
 /** A leader that hears no other node can't serve: it is replaced while that lasts. */
-export function deafenLeader(progress: RunProgress, nemesis: Nemesis, group: number): void {
+export async function deafenLeader(progress: RunProgress, nemesis: Nemesis, group: number): Promise<void> {
   const { cluster, electionMs, mark } = progress.parts;
   const leader = cluster.leaderOf(group);
   if (leader === undefined || !progress.isWhole) return;
   mark(`node ${leader}, leader of group ${group}, hears no other global node`);
   const heal = nemesis.cut(leader, 'deaf-to-peers');
-  progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'while a leader hears nobody');
+  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'while a leader hears nobody');
   heal();
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
 }
 
 /** Leadership goes to a member that is well and back, and stays where it is when that can't be. */
-export function transfer(progress: RunProgress, { group, to }: TransferDrill): void {
+export async function transfer(progress: RunProgress, { group, to }: TransferDrill): Promise<void> {
   const { cluster, electionMs, mark, operator } = progress.parts;
   const leader = cluster.leaderOf(group);
   if (leader === undefined || !progress.isWhole) return;
   const voters = cluster.votersOf(group).incoming;
   const target = to === 'stranger' ? strangerTo(progress, voters) : successorOf(progress, leader, voters);
-  if (to === 'voter') awaitSnapshot(progress, { group, leader, target });
+  if (to === 'voter') await awaitSnapshot(progress, { group, leader, target });
   mark(`group ${group}: leadership is to go from ${leader} to ${target}, a ${to}`);
   if (to === 'dead') cluster.kill(target, false);
   operator.transfer(group, target);
   const limitMs = TRANSFER_ELECTIONS_MAX * electionMs;
   if (to !== 'voter') {
-    progress.serve(limitMs, `after a transfer to a ${to}`);
+    await progress.serve(limitMs, `after a transfer to a ${to}`);
     if (cluster.leaderOf(group) !== leader && !progress.isOver) {
       progress.broken('CALM', `a transfer to a ${to} has cost node ${leader} its place`);
     }
   } else {
-    goesTo(progress, { group, target, limitMs });
-    progress.for(CALM_MS);
+    await goesTo(progress, { group, target, limitMs });
+    await progress.for(CALM_MS);
     operator.transfer(group, leader);
-    goesTo(progress, { group, target: leader, limitMs });
-    progress.serve(limitMs, 'after leadership went there and back');
+    await goesTo(progress, { group, target: leader, limitMs });
+    await progress.serve(limitMs, 'after leadership went there and back');
   }
   cluster.start(target);
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
 }
 
 /** A member that was just cut off may wait for a snapshot. It can't take over until it has one. */
-function awaitSnapshot(
+async function awaitSnapshot(
   progress: RunProgress,
   { group, leader, target }: { readonly group: number; readonly leader: number; readonly target: number },
-): void {
+): Promise<void> {
   const { cluster, electionMs } = progress.parts;
   const raftOf = (node: number): RaftNode | undefined => cluster.globals.get(node)?.groups.get(group)?.node;
   const needsNone = (): boolean => (raftOf(target)?.last ?? 0) >= (raftOf(leader)?.base ?? 0);
-  progress.until(needsNone, CHANGE_ELECTIONS_MAX * electionMs);
+  await progress.until(needsNone, CHANGE_ELECTIONS_MAX * electionMs);
 }
 
-function goesTo(
+async function goesTo(
   progress: RunProgress,
   o: { readonly group: number; readonly target: number; readonly limitMs: number },
-): void {
+): Promise<void> {
   const { cluster } = progress.parts;
-  if (progress.until(() => cluster.leaderOf(o.group) === o.target, o.limitMs)) return;
+  if (await progress.until(() => cluster.leaderOf(o.group) === o.target, o.limitMs)) return;
   progress.broken('CHANGE', `leadership did not go to ${o.target}: ${progress.picture()}`);
 }
 
 /** A change of members ends although the leader dies at one moment of it. */
-export function exchange(progress: RunProgress, drill: ExchangeDrill, random: Random): void {
+export async function exchange(progress: RunProgress, drill: ExchangeDrill, random: Random): Promise<void> {
   const { cluster, electionMs, mark, operator } = progress.parts;
   const { group, strike, leaderGoes } = drill;
   const leader = cluster.leaderOf(group);
@@ -130,21 +134,21 @@ export function exchange(progress: RunProgress, drill: ExchangeDrill, random: Ra
   if (fresh !== undefined) target.push(nodeId(fresh));
   mark(`group ${group}: ${fresh ?? 'nobody'} comes for ${goes}, and ${strike} strikes ${leader}`);
   const desist = operator.insist(group, target);
-  if (strike !== 'none') strikeLeader(progress, { leader, fresh, drill, random });
+  if (strike !== 'none') await strikeLeader(progress, { leader, fresh, drill, random });
   const isDone = (): boolean => areSameNodes(cluster.votersOf(group).incoming, target) && operator.isDone;
   const limitMs = CHANGE_ELECTIONS_MAX * electionMs;
-  if (!progress.until(isDone, limitMs)) {
+  if (!(await progress.until(isDone, limitMs))) {
     const wanted = target.join(', ');
     const what = `the voters of group ${group} are not ${wanted} within ${limitMs} ms`;
     progress.broken('CHANGE', `${what}: ${progress.picture()}`);
   }
   desist();
-  progress.serve(CHANGE_ELECTIONS_MAX * electionMs, 'after a change of members');
+  await progress.serve(CHANGE_ELECTIONS_MAX * electionMs, 'after a change of members');
   cluster.start(leader);
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
 }
 
-function strikeLeader(
+async function strikeLeader(
   progress: RunProgress,
   o: {
     readonly leader: number;
@@ -152,7 +156,7 @@ function strikeLeader(
     readonly drill: ExchangeDrill;
     readonly random: Random;
   },
-): void {
+): Promise<void> {
   const { cluster } = progress.parts;
   const { leader, fresh, random } = o;
   const { group, strike } = o.drill;
@@ -163,24 +167,24 @@ function strikeLeader(
   };
   const waitMs = CHANGE_ELECTIONS_MAX * progress.parts.electionMs;
   if (strike === 'learning' && fresh !== undefined) {
-    progress.untilSeen(() => sees().learns, waitMs);
-    progress.for(random.integer(0, LEARNING_MS_MAX));
+    await progress.untilSeen(() => sees().learns, waitMs);
+    await progress.for(random.integer(0, LEARNING_MS_MAX));
   } else {
-    progress.untilSeen(() => sees().isJoint, waitMs);
+    await progress.untilSeen(() => sees().isJoint, waitMs);
   }
   if (strike === 'unaware' && fresh !== undefined) {
     const { network } = cluster.world;
     // What told it of the joint phase has left already: the link must lose that as well.
     network.block(nodeId(leader), nodeId(fresh), Infinity);
     network.break(nodeId(leader), nodeId(fresh));
-    progress.untilSeen(() => !sees().isJoint, waitMs);
-    progress.until(() => false, random.integer(10, 60));
+    await progress.untilSeen(() => !sees().isJoint, waitMs);
+    await progress.until(() => false, random.integer(10, 60));
     cluster.kill(leader, false);
     network.unblock(nodeId(leader), nodeId(fresh));
     return;
   }
   cluster.kill(leader, random.chance(1, 2), random.integer(0, 3));
-  progress.until(() => cluster.life(leader) === undefined, LEARNING_MS_MAX);
+  await progress.until(() => cluster.life(leader) === undefined, LEARNING_MS_MAX);
   cluster.kill(leader, false);
 }
 

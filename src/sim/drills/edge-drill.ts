@@ -31,11 +31,11 @@ const READS_OPEN_MAX = 300;
 const BREAKS_MS_MAX = 5;
 
 /** No read on the side of a leader that is cut off misses a write that was done elsewhere. */
-export function bearTheEdge(
+export async function bearTheEdge(
   progress: RunProgress,
   nemesis: Nemesis,
   o: { readonly drill: EdgeDrill; readonly random: Random },
-): void {
+): Promise<void> {
   const { cluster, electionMs, mark, operator, workload } = progress.parts;
   const group = workload.calls.get(WRITE)?.group;
   if (group === undefined || !progress.isWhole) return;
@@ -55,17 +55,17 @@ export function bearTheEdge(
   const reader = new DrillPlayer(workload, WRITER_ID);
   const ask = workload.askHere.bind(workload, beside);
   reader.read({ everyMs: 1, openMax: READS_OPEN_MAX, next: () => ({ name: READ, args: null }), ask });
-  progress.for(o.random.integer(20, SETTLED_MS_MAX));
+  await progress.for(o.random.integer(20, SETTLED_MS_MAX));
   mark(`node ${holder}, leader of group ${group}, is cut off, and asked nonetheless: ${o.drill}`);
-  const heal = cutOff(progress, nemesis, { ...o, holder, group });
-  progress.for(CUT_OFF_ELECTIONS * electionMs);
+  const heal = await cutOff(progress, nemesis, { ...o, holder, group });
+  await progress.for(CUT_OFF_ELECTIONS * electionMs);
   for (const player of [...writers, reader]) player.isOver = true;
   heal();
-  progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a leader that is asked was cut off');
-  progress.for(CALM_MS);
+  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a leader that is asked was cut off');
+  await progress.for(CALM_MS);
 }
 
-function cutOff(
+async function cutOff(
   progress: RunProgress,
   nemesis: Nemesis,
   o: {
@@ -74,7 +74,7 @@ function cutOff(
     readonly holder: number;
     readonly group: number;
   },
-): () => void {
+): Promise<() => void> {
   const { cluster, electionMs, operator } = progress.parts;
   const { drill, random, holder, group } = o;
   switch (drill) {
@@ -86,7 +86,7 @@ function cutOff(
       return nemesis.cut(holder, 'isolated', BREAKS_MS_MAX);
     case 'late-answers': {
       const quicken = nemesis.slow(holder, 'deaf-to-peers', random.integer(LATE_MS_MIN, LATE_MS_MAX));
-      progress.for(random.integer(1, STILL_HEARD_MS_MAX));
+      await progress.for(random.integer(1, STILL_HEARD_MS_MAX));
       const heal = nemesis.cut(holder, 'mute');
       return () => {
         heal();
@@ -100,7 +100,7 @@ function cutOff(
         const role = cluster.globals.get(target)?.groups.get(group)?.node.role;
         return role === 'candidate' || role === 'leader';
       };
-      progress.untilSeen(takesOver, electionMs);
+      await progress.untilSeen(takesOver, electionMs);
       return nemesis.cut(holder, 'isolated');
     }
   }

@@ -40,11 +40,11 @@ const PLAYER = 910_000_000;
  * A primary that no majority of witnesses hears, or no majority of its copies, is replaced, and serves nobody
  * after that, though its own gateway goes on asking it.
  */
-export function deposePrimary(
+export async function deposePrimary(
   progress: RunProgress,
   nemesis: Nemesis,
   { drill: { region, shape }, random }: { readonly drill: DeposeDrill; readonly random: Random },
-): void {
+): Promise<void> {
   const { cluster, mark, verdicts, workload } = progress.parts;
   const plan = workload.regions.find(({ number }) => number === region);
   const primary = cluster.primaryOf(region);
@@ -54,24 +54,24 @@ export function deposePrimary(
   // Where no other region node reaches the primary, its own gateway still does.
   const gateway = shape === 'no-copies' ? primary : beside;
   const player = playInRegion(workload, { region: plan, gateway, number: PLAYER, ack: 'one' });
-  progress.for(random.integer(0, PLAYS_MS_MAX));
+  await progress.for(random.integer(0, PLAYS_MS_MAX));
   mark(`node ${primary}, primary of region ${region}, is cut off (${shape})`);
   const heals: (() => void)[] = [];
   if (shape === 'with-gateway') {
     heals.push(nemesis.block(unansweredOf(plan, primary)));
-    progress.for(random.integer(0, UNANSWERED_MS_MAX));
+    await progress.for(random.integer(0, UNANSWERED_MS_MAX));
     heals.push(nemesis.block(allButOf(cluster, primary, beside)));
   } else heals.push(nemesis.cut(primary, shape));
   const isReplaced = (): boolean => ![undefined, primary].includes(cluster.primaryOf(region));
-  if (!progress.until(isReplaced, DEPOSE_MS_MAX)) {
+  if (!(await progress.until(isReplaced, DEPOSE_MS_MAX))) {
     const what = `region ${region} has no other primary after ${DEPOSE_MS_MAX} ms: ${progress.picture()}`;
     progress.broken('LEAD', what);
   }
-  progress.for(BOTH_SIDES_MS);
+  await progress.for(BOTH_SIDES_MS);
   player.isOver = true;
   for (const heal of heals) heal();
   quicken();
-  progress.for(CALM_MS);
+  await progress.for(CALM_MS);
   if (workload.hasStock('chat')) orderChat(cluster, verdicts);
 }
 
@@ -105,7 +105,7 @@ function slowDisks({ regions }: Cluster, region: number, random: Random): () => 
 // last.
 
 /** No node leads that lacks what was committed, however much else it has. */
-export function comeBack(progress: RunProgress, nemesis: Nemesis): void {
+export async function comeBack(progress: RunProgress, nemesis: Nemesis): Promise<void> {
   const { cluster, electionMs, mark, workload } = progress.parts;
   const write = workload.calls.get(WRITE);
   if (write?.group === undefined || !progress.isWhole) return;
@@ -125,7 +125,7 @@ export function comeBack(progress: RunProgress, nemesis: Nemesis): void {
     const raft = cluster.globals.get(successor)?.groups.get(group)?.node;
     return successor !== leader && raft?.entryAt(raft.commit)?.term === raft?.term;
   };
-  progress.untilSeen(hasBegun, SUCCESSOR_ELECTIONS_MAX * electionMs);
+  await progress.untilSeen(hasBegun, SUCCESSOR_ELECTIONS_MAX * electionMs);
   const successor = cluster.leaderOf(group) ?? leader;
   mark(`node ${successor}, which leads by now, is cut off, and ${leader} alone reaches the others`);
   const others = [...cluster.globals.keys()].filter((node) => node !== leader);
@@ -139,9 +139,9 @@ export function comeBack(progress: RunProgress, nemesis: Nemesis): void {
   );
   heals.push(nemesis.block(acrossOf([leader], [successor])));
   release();
-  progress.for(ALONE_ELECTIONS * electionMs);
+  await progress.for(ALONE_ELECTIONS * electionMs);
   mark('everybody reaches everybody again');
   for (const heal of heals) heal();
-  progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a leader had come back');
-  progress.for(CALM_MS);
+  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a leader had come back');
+  await progress.for(CALM_MS);
 }

@@ -20,11 +20,11 @@ const SOUGHT_MS_MIN = 600;
 const SOUGHT_MS_MAX = 2_000;
 
 /** Nobody leads by the word of a copy that has lost its log, and once the primary is back, it leads again. */
-export function forgetCopy(
+export async function forgetCopy(
   progress: RunProgress,
   nemesis: Nemesis,
   o: { readonly region: number; readonly random: Random; readonly serveMs: number },
-): void {
+): Promise<void> {
   const { cluster, mark, workload } = progress.parts;
   const { region, random } = o;
   const plan = workload.regions.find(({ number }) => number === region);
@@ -36,14 +36,14 @@ export function forgetCopy(
   mark(`node ${trails} hears no more of region ${region}`);
   const heal = nemesis.block(acrossOf([primary], [trails]));
   const player = playInRegion(workload, { region: plan, gateway, number: PLAYER, ack: 'quorum' });
-  progress.for(random.integer(PLAYS_MS_MIN, PLAYS_MS_MAX));
+  await progress.for(random.integer(PLAYS_MS_MIN, PLAYS_MS_MAX));
   mark(`node ${primary}, its primary, dies, and ${forgets} comes back without its log`);
   cluster.kill(primary, false);
   loseCopy(cluster, region, forgets)?.();
-  progress.for(random.integer(SOUGHT_MS_MIN, SOUGHT_MS_MAX));
+  await progress.for(random.integer(SOUGHT_MS_MIN, SOUGHT_MS_MAX));
   player.isOver = true;
   heal();
   cluster.start(primary);
-  progress.serve(o.serveMs, `after node ${primary} came back`);
-  progress.for(CALM_MS);
+  await progress.serve(o.serveMs, `after node ${primary} came back`);
+  await progress.for(CALM_MS);
 }

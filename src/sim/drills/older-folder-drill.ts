@@ -18,11 +18,11 @@ const LEVEL_ELECTIONS_MAX = 27;
 const LEADERLESS_ELECTIONS = 4;
 
 /** The leader that counted it brings it level; when that one is gone nobody leads who lacks anything. */
-export function putFolderBack(
+export async function putFolderBack(
   progress: RunProgress,
   nemesis: Nemesis,
   { group, random }: { readonly group: number; readonly random: Random },
-): void {
+): Promise<void> {
   const { cluster, electionMs, mark, workload } = progress.parts;
   const leader = cluster.leaderOf(group);
   // With a disk that rots unseen two of a small group's members would have forgotten something.
@@ -42,10 +42,10 @@ export function putFolderBack(
     workload.begin();
   };
   play();
-  progress.for(random.integer(PLAYS_MS_MIN, PLAYS_MS_MAX));
+  await progress.for(random.integer(PLAYS_MS_MIN, PLAYS_MS_MAX));
   // The node may lead other groups: what it has decided there it has told by then.
   workload.isOver = true;
-  progress.for(TOLD_MS);
+  await progress.for(TOLD_MS);
   play();
   mark(`the folder of node ${node} goes back in time`);
   cluster.kill(node, true);
@@ -60,16 +60,16 @@ export function putFolderBack(
   // Lost messages can cost the leader its bare majority. A healing member gives no vote, so all wait for those who trail.
   const lacksVoters = (): boolean =>
     trailing.length > 0 && cluster.leaderOf(group) === undefined && memberAt(node)?.isHealing === true;
-  if (!progress.until(mayLeaderDie, LEVEL_ELECTIONS_MAX * electionMs) && !lacksVoters()) {
+  if (!(await progress.until(mayLeaderDie, LEVEL_ELECTIONS_MAX * electionMs)) && !lacksVoters()) {
     progress.broken('CONVERGE', `node ${node} was not brought level: ${progress.picture()}`);
   }
   mark(`node ${leader}, which led, dies, and those who trail are back`);
   cluster.kill(leader, true);
   heal();
-  progress.for(LEADERLESS_ELECTIONS * electionMs);
+  await progress.for(LEADERLESS_ELECTIONS * electionMs);
   cluster.start(leader);
-  progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a folder had gone back in time');
-  progress.for(CALM_MS);
+  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'after a folder had gone back in time');
+  await progress.for(CALM_MS);
 }
 
 /**

@@ -18,7 +18,10 @@ const PAUSE_MS = 700;
 const SERVE_ELECTIONS_MAX = 20;
 
 /** A follower of the group becomes something else, and ends before much is decided; the others serve. */
-export function rotMemory(progress: RunProgress, { group, random }: { group: number; random: Random }): void {
+export async function rotMemory(
+  progress: RunProgress,
+  { group, random }: { group: number; random: Random },
+): Promise<void> {
   const { cluster, electionMs, mark, workload } = progress.parts;
   const leader = cluster.leaderOf(group);
   if (leader === undefined || !progress.isWhole) return;
@@ -34,21 +37,21 @@ export function rotMemory(progress: RunProgress, { group, random }: { group: num
   workload.begin();
   const hasStopped = (): boolean => host.isRefused;
   const isDecided = (): boolean => copy.applied >= before + ENTRIES_MAX;
-  const isAsked = progress.until(() => hasStopped() || isDecided(), PLAYS_MS_MAX);
+  const isAsked = await progress.until(() => hasStopped() || isDecided(), PLAYS_MS_MAX);
   // A world that hardly plays comes by no place at which it would be compared.
   if (!isAsked) host.isRotten = false;
-  else if (!hasStoppedInTime(progress, hasStopped)) {
+  else if (!(await hasStoppedInTime(progress, hasStopped))) {
     progress.broken('ROT', `node ${node} goes on with a state that no other member has: ${progress.picture()}`);
   }
-  progress.serve(SERVE_ELECTIONS_MAX * electionMs, `after node ${node} had to stop`);
+  await progress.serve(SERVE_ELECTIONS_MAX * electionMs, `after node ${node} had to stop`);
 }
 
-function hasStoppedInTime(progress: RunProgress, hasStopped: () => boolean): boolean {
+async function hasStoppedInTime(progress: RunProgress, hasStopped: () => boolean): Promise<boolean> {
   const { workload } = progress.parts;
   for (let ms = 0; ms < COMPARED_MS_MAX; ms += ROUND_MS) {
-    if (progress.until(hasStopped, ROUND_MS - PAUSE_MS)) return true;
+    if (await progress.until(hasStopped, ROUND_MS - PAUSE_MS)) return true;
     workload.isOver = true;
-    if (progress.until(hasStopped, PAUSE_MS)) return true;
+    if (await progress.until(hasStopped, PAUSE_MS)) return true;
     workload.isOver = false;
     workload.begin();
   }

@@ -4,6 +4,7 @@
 // what must happen in time, and what must not happen at all where nothing is wrong.
 import { areRegionsLevel } from '../cluster/levels.ts';
 import type { Drive } from '../machine/drive.ts';
+import { takeSteps } from '../machine/take-steps.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Invariant } from '../checks/violation.ts';
@@ -72,37 +73,37 @@ export class RunProgress {
     return areRegionsLevel(this.parts.cluster);
   }
 
-  for(ms: number): void {
-    this.until(() => false, ms);
+  async for(ms: number): Promise<void> {
+    await this.until(() => false, ms);
   }
 
   /** Goes on until the condition holds; false when that is not within `limitMs`. */
-  until(condition: () => boolean, limitMs: number): boolean {
+  async until(condition: () => boolean, limitMs: number): Promise<boolean> {
     const { queue } = this.parts;
     const endUs = queue.nowUs + limitMs * 1_000;
     while (!this.isOver && queue.nowUs < endUs) {
       if (condition()) return true;
       const untilUs = Math.min(endUs, queue.nowUs + POLL_MS * 1_000);
-      while (!this.isOver && queue.step(untilUs));
+      await takeSteps(() => !this.isOver && queue.step(untilUs));
       this.#bounded();
     }
     return this.isOver || condition();
   }
 
   /** The same, and looks after every single event: for what lasts no longer than that. */
-  untilSeen(condition: () => boolean, limitMs: number): boolean {
+  async untilSeen(condition: () => boolean, limitMs: number): Promise<boolean> {
     const { queue } = this.parts;
     const endUs = queue.nowUs + limitMs * 1_000;
-    while (!this.isOver && !condition()) if (!queue.step(endUs)) return condition();
-    return true;
+    await takeSteps(() => !this.isOver && !condition() && queue.step(endUs));
+    return this.isOver || condition();
   }
 
   /** Demands fresh commands at every gateway. */
-  serve(limitMs: number, when: string): void {
+  async serve(limitMs: number, when: string): Promise<void> {
     const { cluster, workload } = this.parts;
     const probes = workload.probe();
     const isServed = (): boolean => probes.every(({ isDone }) => isDone);
-    if (this.until(isServed, limitMs)) return;
+    if (await this.until(isServed, limitMs)) return;
     const { groups } = cluster.world.topology;
     const first = groups.find(({ number }) => cluster.leaderOf(number) === undefined);
     const within = `within ${limitMs} ms ${when}: ${this.picture()}`;

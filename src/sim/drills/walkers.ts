@@ -92,17 +92,17 @@ export class Walkers {
    * Demands that everyone stands where he is and is seen there, and leaves them walking and watched.
    * `oneGoes`: one of them is far off by then, and must be seen no more.
    */
-  settle(progress: RunProgress, when: string, oneGoes: boolean = false): void {
+  async settle(progress: RunProgress, when: string, oneGoes: boolean = false): Promise<void> {
     const last = this.all.at(-1);
     if (last === undefined) return;
     for (const walker of this.all) walker.isResting = true;
     last.restsFar = oneGoes;
-    if (!progress.until(() => this.#misplaced() === undefined, SETTLE_MS_MAX)) {
+    if (!(await progress.until(() => this.#misplaced() === undefined, SETTLE_MS_MAX))) {
       progress.broken('PLACE', `${this.#misplaced()} ${SETTLE_MS_MAX} ms ${when}: ${progress.picture()}`);
     }
     const { queue } = this.#cluster.world;
     this.#placedUs = queue.nowUs;
-    if (!progress.until(() => this.#unseen() === undefined, SETTLE_MS_MAX)) {
+    if (!(await progress.until(() => this.#unseen() === undefined, SETTLE_MS_MAX))) {
       progress.broken('GHOST', `${this.#unseen()} ${SETTLE_MS_MAX} ms ${when}`);
     }
     for (const walker of this.all) walker.isResting = false;

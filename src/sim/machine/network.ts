@@ -130,6 +130,14 @@ export class Network {
     };
   }
 
+  /** The node has a later topology. It hangs up on the nodes that have left, and lets the new ones in. */
+  readmit(node: NodeId, changed: readonly NodeId[]): void {
+    for (const other of changed) {
+      this.break(node, other);
+      this.#connectSoon(node, other);
+    }
+  }
+
   /** A process ended. `silent`: its machine died, so that nobody is told; else its links are reset. */
   leave(node: NodeId, silent: boolean): void {
     this.#ends.delete(node);
@@ -211,6 +219,7 @@ export class Network {
         return true;
       },
       hangUp: (to) => {
+        if (end.life.isGone) return;
         end.wanted?.delete(to);
         this.#direction(to, node).standing = false;
         this.break(node, to);
@@ -232,6 +241,7 @@ export class Network {
   }
 
   #send(end: End, to: NodeId, frame: Uint8Array): void {
+    if (end.life.isGone) return;
     end.life.touch();
     const { node } = end.life;
     if (!this.#direction(to, node).standing) return;
@@ -243,7 +253,7 @@ export class Network {
 
   #flush(end: End): void {
     const { life, queued } = end;
-    if (queued.length === 0) return;
+    if (queued.length === 0 || life.isGone) return;
     life.touch();
     for (const { to, frames } of queued) {
       const { link, direction } = this.#way(life.node, to);
@@ -316,10 +326,10 @@ export class Network {
     const one = this.#ends.get(there.from);
     const other = this.#ends.get(there.to);
     if (link.joined || one?.listener === undefined || other?.listener === undefined) return;
-    if (!one.admits(there.to) || !other.admits(there.from)) return;
     if (one.wanted?.has(there.to) === false && other.wanted?.has(there.from) === false) return;
     // A cut that ends tries again.
     if (there.blocks > 0 || back.blocks > 0) return;
+    if (!one.admits(there.to) || !other.admits(there.from)) return;
     link.joined = true;
     link.generation += 1;
     const { generation } = link;

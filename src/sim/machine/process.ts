@@ -3,13 +3,13 @@
 // `cluster.ts` starts one for every life of a node. The loop takes in frames, timers and completions one
 // after the other, as Node does: while the process stands still they gather, and when it goes on due
 // timers come first, then what was received, then what was deferred.
-// Invariant: once it has ended, none of its doors lets anything through.
+// Invariant: once it has ended, none of its ports lets anything through.
 import type { NodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { EventQueue, MachineClock } from './queue.ts';
 
-/** Unwinds the code of a process that was killed within a call of one of its doors. */
+/** Unwinds the code of a process that was killed within a call of one of its ports. */
 export class Killed extends Error {
   override readonly name = 'Killed';
 }
@@ -48,6 +48,7 @@ export class VirtualProcess {
   alive = true;
   readonly #options: ProcessOptions;
   readonly #originUs: number;
+  readonly #end = Promise.withResolvers<void>();
   #deferred: (() => void)[] = [];
   #backlog: Step[] = [];
   /** The same for every run of the loop: one is made for each step otherwise. */
@@ -73,16 +74,23 @@ export class VirtualProcess {
     };
   }
 
-  /** Every door calls this first: here a process dies between two effects. */
+  /** Resolves when the process has ended. */
+  get ended(): Promise<void> {
+    return this.#end.promise;
+  }
+
+  /** Every port calls this first: here a process dies between two effects. */
   touch(): void {
     if (!this.alive) throw new Killed();
+    // Promises run between steps, where nothing would catch `Killed`.
+    if (!this.#isStepping) return;
     this.#callsLeft -= 1;
     if (this.#callsLeft > 0) return;
     this.end(KILLED);
     throw KILLED;
   }
 
-  /** Kills it at so many calls of its doors from now; 0 is now. */
+  /** Kills it at so many calls of its ports from now; 0 is now. */
   killAfter(calls: number): void {
     if (calls === 0) this.end(KILLED);
     else this.#callsLeft = Math.min(this.#callsLeft, calls);
@@ -96,6 +104,7 @@ export class VirtualProcess {
   end(cause: unknown): void {
     if (!this.alive) return;
     this.alive = false;
+    this.#end.resolve();
     this.#backlog = [];
     this.#deferred = [];
     this.#options.watcher.ended(this, cause);
@@ -153,12 +162,12 @@ export class VirtualProcess {
   }
 
   /** A promise or a listener of a dead process may still run between steps. Nothing would catch `Killed` there. */
-  get #isGone(): boolean {
+  get isGone(): boolean {
     return !this.alive && !this.#isStepping;
   }
 
   #wakeAt(atMs: number, wake: () => void): () => void {
-    if (this.#isGone) return () => {};
+    if (this.isGone) return () => {};
     this.touch();
     const { machine, queue, random, timerLateUsMax } = this.#options;
     let cancelled = false;
@@ -181,7 +190,7 @@ export class VirtualProcess {
   }
 
   #defer(run: () => void): void {
-    if (this.#isGone) return;
+    if (this.isGone) return;
     this.touch();
     this.#deferred.push(run);
     if (this.#deferred.length > 1) return;

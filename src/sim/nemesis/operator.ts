@@ -6,6 +6,9 @@
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
+import type { ChangeFacts } from '../../services/changes/change-kind.ts';
+import { type TopologyChange, withChange } from '../../services/changes/changes.ts';
+import type { EditResult, TopologyEdit } from '../../services/changes/topology-log.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
@@ -25,6 +28,35 @@ export class Operator {
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
+  }
+
+  /**
+   * Sends a change to a running node, as a supervisor does. Resolves once the log has the goal, and the nodes finish it
+   * by themselves. The result is `unavailable` if the node dies first.
+   */
+  request(change: TopologyChange, at?: number): Promise<EditResult> {
+    const cluster = this.#cluster;
+    const nodes = cluster.running();
+    const [id = 0] = at === undefined ? nodes.keys() : [at];
+    const [node, life] = [nodes.get(id), cluster.life(id)];
+    if (node === undefined || life === undefined) return Promise.resolve({ kind: 'unavailable' });
+    const { facts } = this;
+    return new Promise((resolve) => {
+      void life.ended.then(() => resolve({ kind: 'unavailable' }));
+      life.take('order', () => {
+        const edit: TopologyEdit = (now) => withChange(now, change, facts);
+        node
+          .changeMap(edit, { by: 'operator', change: change.kind })
+          .then(resolve, (cause: unknown) => life.end(cause));
+      });
+    });
+  }
+
+  /** What a supervisor knows besides the topology. */
+  get facts(): ChangeFacts {
+    const { topology, features, studio } = this.#cluster.world;
+    const running = topology.nodes.filter(({ id }) => this.#cluster.life(id) !== undefined).map(({ name }) => name);
+    return { running, code: { features, studio }, isRevised: true };
   }
 
   /** Asks the group's leader, if it has one, to make these nodes the voters. */

@@ -161,6 +161,8 @@ export interface Plan {
   readonly readsHere: number;
   /** The topology says that any member answers queries, so that the route spreads them. */
   readonly readsAnywhere: boolean;
+  /** The changes that the operator asks for. Without this list the topology stays in files, as during an upgrade from 0.2.0. */
+  readonly growth?: readonly never[];
   readonly faults: readonly Fault[];
   /** What is demanded afterwards, besides being whole again. */
   readonly drill: Drill;
@@ -283,6 +285,7 @@ export function calmPlan(seed: number, o: { readonly hasRegions: boolean; readon
     isMobile: false,
     readsHere: 0,
     readsAnywhere: false,
+    growth: [],
     faults: [],
     drill: { ...NO_DRILL, rejoin: 'isolated', rejoinMs: 0, putsBack: false },
   };

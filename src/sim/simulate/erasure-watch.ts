@@ -33,9 +33,7 @@ export class ErasureWatch {
   /** The same, but also for erasures that a fault has held up. */
   async finishAll(): Promise<void> {
     if (!this.#isFinished()) {
-      this.#time.needsPromises(this, true);
       await this.#time.untilTrue(() => this.#isFinished(), ERASE_MS_MAX, LOOK_MS);
-      this.#time.needsPromises(this, false);
     }
     this.#upTo = this.#standing()?.last ?? this.#upTo;
   }

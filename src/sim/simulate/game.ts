@@ -398,9 +398,7 @@ export class SimulatedGame {
       holding.add(life);
       life.take('order', () => void running?.hold?.(next)?.then(() => holding.delete(life)));
     }
-    this.#time.needsPromises(holding, true);
     await this.#time.untilTrue(() => [...holding].every(({ alive }) => !alive), SERVE_MS_MAX);
-    this.#time.needsPromises(holding, false);
   }
 
   async #untilServed(what: string): Promise<void> {

@@ -69,7 +69,7 @@ export class TestPlayer implements Carrier {
       random: random.split(name),
       region,
       pushed: (push, value) => this.#pushed(push, value),
-      changed: (state) => this.#changed(state),
+      changed: (state) => this.#watchState(state),
       moved: (from, to) => story.happens(name, `loses the link to node ${from}, and has one to node ${to}`),
     });
     this.#watches = new Watches({
@@ -125,11 +125,7 @@ export class TestPlayer implements Carrier {
     const nonce = (): string => `${this.#nonces.integer(0, 2 ** 30)} ${this.#nonces.integer(0, 2 ** 30)}`;
     const sent = call === LIST_CHARACTERS ? null : call === CREATE_CHARACTER ? { nonce: nonce() } : { player };
     const note = story.calls(this.name, call, args);
-    const waiting = {};
-    // A gateway answers these calls with promises.
-    time.needsPromises(waiting, true);
     const outcome = await time.until<Outcome<unknown>>((settle) => this.#callAccount(call, sent, settle));
-    time.needsPromises(waiting, false);
     note(describeOutcome(outcome, undefined));
     return outcome;
   }
@@ -227,11 +223,5 @@ export class TestPlayer implements Carrier {
       listener(value);
       this.#o.time.notify();
     }
-  }
-
-  #changed(state: ClientState): void {
-    // A gateway logs a player in with promises.
-    this.#o.time.needsPromises(this, state === 'connecting');
-    this.#watchState(state);
   }
 }

@@ -4,6 +4,7 @@
 // long as the test waits for the game alone.
 // Invariant: where nobody waits nothing is scheduled, so a game never keeps its process alive.
 import type { JudgedWorld } from '../judged-world.ts';
+import { takeSteps } from '../machine/take-steps.ts';
 import { onceIdle } from './this-process.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type ReachedLimit, takeReachedLimits } from '../../base/reached-limits.ts';
@@ -28,8 +29,6 @@ export class VirtualTime {
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
   readonly #waiting = new Set<Ended>();
-  /** While anybody is in here, each step is a turn of its own. */
-  readonly #needingPromises = new Set<object>();
   #lingersUntilUs = 0;
   #failsOverUntilUs = 0;
   #isTurning = false;
@@ -106,23 +105,22 @@ export class VirtualTime {
     this.#isNews = true;
   }
 
-  /**
-   * Promises run only between turns, and a turn may take seconds of virtual time. While `who` waits for a part of a node
-   * that uses promises, they run after each step.
-   */
-  needsPromises(who: object, isNeeded: boolean): void {
-    if (isNeeded) this.#needingPromises.add(who);
-    else this.#needingPromises.delete(who);
-  }
-
   #turn(): void {
     if (this.#isTurning) return;
     this.#isTurning = true;
-    onceIdle(() => {
-      this.#isTurning = false;
-      this.#isNews = false;
-      if (this.#withLimits(() => this.#goOn())) this.#turn();
+    onceIdle(() => void this.#takeTurn());
+  }
+
+  async #takeTurn(): Promise<void> {
+    this.#isTurning = false;
+    this.#isNews = false;
+    let steps = 0;
+    const isTurnOver = (): boolean => this.#isNews || steps >= STEPS_PER_TURN;
+    await takeSteps(() => {
+      steps += 1;
+      return !isTurnOver() && this.#withLimits(() => this.#step());
     });
+    if (isTurnOver()) this.#turn();
   }
 
   /** Only this world runs during `steps`, so the limits that the process reaches meanwhile are its own. */
@@ -134,19 +132,15 @@ export class VirtualTime {
   }
 
   /** False once nobody waits any more. */
-  #goOn(): boolean {
+  #step(): boolean {
     const { queue, verdicts } = this.#judged;
-    for (let steps = 0; steps < STEPS_PER_TURN && !this.#isNews; steps++) {
-      if (verdicts.isOver) {
-        for (const ended of [...this.#waiting]) ended(this.#whyEnded());
-        return false;
-      }
-      const isAwaited = this.#waiting.size > 0;
-      if (!isAwaited && (this.listeners === 0 || queue.nowUs >= this.#lingersUntilUs)) return false;
-      queue.step(isAwaited ? Number.POSITIVE_INFINITY : this.#lingersUntilUs);
-      if (this.#needingPromises.size > 0) break;
+    if (verdicts.isOver) {
+      for (const ended of [...this.#waiting]) ended(this.#whyEnded());
+      return false;
     }
-    return true;
+    const isAwaited = this.#waiting.size > 0;
+    if (!isAwaited && (this.listeners === 0 || queue.nowUs >= this.#lingersUntilUs)) return false;
+    return queue.step(isAwaited ? Number.POSITIVE_INFINITY : this.#lingersUntilUs);
   }
 }
 

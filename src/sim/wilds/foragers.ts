@@ -91,16 +91,16 @@ export class Foragers {
   }
 
   /** Demands that each player sees exactly what is around them. */
-  settle(progress: RunProgress, when: string): void {
+  async settle(progress: RunProgress, when: string): Promise<void> {
     this.#rest(true);
-    if (!progress.until(() => this.#unseen() === undefined, SEE_MS_MAX)) {
+    if (!(await progress.until(() => this.#unseen() === undefined, SEE_MS_MAX))) {
       progress.broken('SEEN', `${this.#unseen()} ${SEE_MS_MAX} ms ${when}`);
     }
     this.#rest(false);
   }
 
   /** The primary of a region dies while its beasts hunt. */
-  bearPromotion(progress: RunProgress): void {
+  async bearPromotion(progress: RunProgress): Promise<void> {
     const [region] = this.#regions;
     const primary = this.#cluster.primaryOf(region?.number ?? 0);
     const watched = this.#things.regions.get(region?.number ?? 0);
@@ -112,7 +112,7 @@ export class Foragers {
       this.#things.catchUp();
       return committed.waiting.size > 0;
     };
-    if (!progress.until(isHunting, WAKE_MS_MAX)) return this.#rest(false);
+    if (!(await progress.until(isHunting, WAKE_MS_MAX))) return this.#rest(false);
     progress.parts.mark(`node ${primary}, primary of ${region.name}, dies while beasts hunt`);
     const steady = [...this.#all.values()].filter(
       ({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary,
@@ -124,16 +124,16 @@ export class Foragers {
       return here.map(({ walker: { player, place } }) => ({ player, place }));
     };
     const isReplaced = (): boolean => ![undefined, primary].includes(this.#cluster.primaryOf(region.number));
-    progress.until(isReplaced, PROMOTE_MS_MAX);
+    await progress.until(isReplaced, PROMOTE_MS_MAX);
     const before = checks.done.turns;
     const isOn = (): boolean => !isHunting() || checks.done.turns > before;
-    if (!progress.until(isOn, HUNT_MS_MAX)) {
+    if (!(await progress.until(isOn, HUNT_MS_MAX))) {
       progress.broken(
         'TURN',
         `${committed.waiting.size} beasts of ${region.name} stand still ${HUNT_MS_MAX} ms after another node has it`,
       );
     }
-    progress.for(HUNT_MS_MAX);
+    await progress.for(HUNT_MS_MAX);
     this.#things.catchUp();
     this.#things.steady = () => [];
     this.#cluster.start(primary);

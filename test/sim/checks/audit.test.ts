@@ -19,20 +19,20 @@ import quests from '../worlds/quests.ts';
 
 const SEEDS = [4, 5];
 
-function run(features: Parameters<typeof worldOf>[0], seed: number): Verdict {
+async function run(features: Parameters<typeof worldOf>[0], seed: number): Promise<Verdict> {
   const world = worldOf(features, drawDeed);
-  return runPlan(drawPlan({ seed, topology: world.topology, chaosMs: 3_000 }), world);
+  return await runPlan(drawPlan({ seed, topology: world.topology, chaosMs: 3_000 }), world);
 }
 
-test('a feature that pays for quests out of the mint and burns swords keeps every promise', () => {
+test('a feature that pays for quests out of the mint and burns swords keeps every promise', async () => {
   for (const seed of sampleOf(SEEDS)) {
-    const { result, what, decidedOf } = run(quests, seed);
+    const { result, what, decidedOf } = await run(quests, seed);
     assert.equal(result, 'ok', `seed ${seed}: ${what}`);
     assert.ok((decidedOf['quests'] ?? 0) > 0);
   }
 });
 
-test('a feature that changes a balance past the ledger fails, and no gold is made or lost', () => {
+test('a feature that changes a balance past the ledger fails, and no gold is made or lost', async () => {
   const past =
     (amount: number): Pay =>
     (_ledger, { gold }) => {
@@ -40,7 +40,7 @@ test('a feature that changes a balance past the ledger fails, and no gold is mad
       changed.balance += amount;
     };
   for (const amount of sampleOf([100, -1])) {
-    const { result, what, decidedOf } = run([questsPaying(past(amount))], 5);
+    const { result, what, decidedOf } = await run([questsPaying(past(amount))], 5);
     assert.equal(result, 'ok', what);
     assert.ok((decidedOf['quests'] ?? 0) > 0);
   }

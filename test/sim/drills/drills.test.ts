@@ -23,17 +23,17 @@ function quiet(seed: number, o: { faults?: readonly Fault[]; drill?: Partial<Dri
 }
 
 /** What the timeline says of a run in which every guarantee was kept. */
-function reported(plan: Plan): string {
+async function reported(plan: Plan): Promise<string> {
   const lines: string[] = [];
-  const verdict = runPlan(plan, stockWorld, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
+  const verdict = await runPlan(plan, stockWorld, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
   assert.equal(verdict.result, 'ok', verdict.what);
   return lines.join('\n');
 }
 
-test('a member is exchanged although the leader dies at the worst moments of it', () => {
+test('a member is exchanged although the leader dies at the worst moments of it', async () => {
   for (const strike of sampleOf(['none', 'learning', 'joint', 'unaware'] as const)) {
     for (const leaderGoes of [false, true]) {
-      const text = reported(quiet(1, { drill: { exchange: { group: 1, strike, leaderGoes } } }));
+      const text = await reported(quiet(1, { drill: { exchange: { group: 1, strike, leaderGoes } } }));
       const [, leader] = new RegExp(`group 1: .* and ${strike} strikes (\\d)`).exec(text) ?? [];
       assert.ok(leader !== undefined, text);
       const after = text.slice(text.indexOf(`${strike} strikes`));
@@ -42,18 +42,18 @@ test('a member is exchanged although the leader dies at the worst moments of it'
   }
 });
 
-test('leadership goes to a member that is well, and stays when it is to go to one that is not', () => {
+test('leadership goes to a member that is well, and stays when it is to go to one that is not', async () => {
   for (const to of ['voter', 'dead', 'stranger'] as const) {
-    const text = reported(quiet(2, { drill: { transfer: { group: 1, to } } }));
+    const text = await reported(quiet(2, { drill: { transfer: { group: 1, to } } }));
     const [, after = ''] = text.split(/leadership is to go from \d to \d+/);
     assert.equal(/leads auth/.test(after), to === 'voter', text);
   }
 });
 
-test('a machine that is lost with its disk is replaced, and its identity never leads again', () => {
+test('a machine that is lost with its disk is replaced, and its identity never leads again', async () => {
   const faults: readonly Fault[] = [{ kind: 'replace', node: 3, atMs: 900, forMs: 10 }];
   const exchange = { group: 1, strike: 'none', leaderGoes: false } as const;
-  const text = reported(quiet(3, { faults, drill: { exchange } }));
+  const text = await reported(quiet(3, { faults, drill: { exchange } }));
   const [before = '', after = ''] = text.split('the disk of node 3 is lost: ');
   assert.match(before, /^3 starts/m);
   const [, fresh] = /^(\d+) takes its place/.exec(after) ?? [];
@@ -62,13 +62,13 @@ test('a machine that is lost with its disk is replaced, and its identity never l
   assert.doesNotMatch(after, /^3 (starts|leads)/m);
 });
 
-test('a leader is cut off in five ways, and another one leads while that lasts', () => {
+test('a leader is cut off in five ways, and another one leads while that lasts', async () => {
   const ways = ['with-follower', 'silence', 'lost-links', 'late-answers', 'handover'] as const;
   for (const edge of ways) {
     const plan = quiet(4, { drill: { edge } });
     const { leaseDriftPerMille: _, ...raft } = plan.raft;
     const leases = edge === 'with-follower' ? {} : { leaseDriftPerMille: 100 };
-    const text = reported({ ...plan, raft: { ...raft, ...leases } });
+    const text = await reported({ ...plan, raft: { ...raft, ...leases } });
     const [, old, after = ''] = text.split(/node (\d), leader of group 2, is cut off, and asked/);
     assert.ok(old !== undefined, text);
     const [, leader] = /^(\d+) leads economy/m.exec(after) ?? [];
@@ -76,8 +76,8 @@ test('a leader is cut off in five ways, and another one leads while that lasts',
   }
 });
 
-test('a leader that comes back with a longer log than those who know more does not lead them', () => {
-  const text = reported(quiet(5, { drill: { comesBack: true } }));
+test('a leader that comes back with a longer log than those who know more does not lead them', async () => {
+  const text = await reported(quiet(5, { drill: { comesBack: true } }));
   const [, old, after = ''] = text.split(/node (\d), leader of group 2, is cut off with what it alone has/);
   const [, successor, later = ''] = after.split(/node (\d), which leads by now, is cut off, and/);
   assert.ok(old !== undefined && successor !== undefined && successor !== old, text);
@@ -86,9 +86,9 @@ test('a leader that comes back with a longer log than those who know more does n
   assert.match(healed, /leads economy/);
 });
 
-test('a primary is cut off in three ways, and another one is appointed while that lasts', () => {
+test('a primary is cut off in three ways, and another one is appointed while that lasts', async () => {
   for (const shape of sampleOf(['isolated', 'no-witnesses', 'with-gateway'] as const)) {
-    const text = reported(quiet(15, { drill: { depose: { region: 101, shape } } }));
+    const text = await reported(quiet(15, { drill: { depose: { region: 101, shape } } }));
     const [, old, after = ''] = text.split(/node (\d), primary of region 101, is cut off/);
     assert.ok(old !== undefined, text);
     const [, primary] = /^(\d) is primary of na-west/m.exec(after) ?? [];
@@ -96,24 +96,24 @@ test('a primary is cut off in three ways, and another one is appointed while tha
   }
 });
 
-test('a copy that comes back without its log decides nothing, and the dead primary leads again', () => {
-  const text = reported(quiet(15, { drill: { losesCopyOf: 101 } }));
+test('a copy that comes back without its log decides nothing, and the dead primary leads again', async () => {
+  const text = await reported(quiet(15, { drill: { losesCopyOf: 101 } }));
   const [, old, after = ''] = text.split(/node (\d), its primary, dies, and \d comes back without its log/);
   assert.ok(old !== undefined, text);
   const [, primary] = /^(\d) is primary of na-west/m.exec(after) ?? [];
   assert.equal(primary, old, text);
 });
 
-test('a member whose folder went back in time is level before its leader dies, and nobody leads wrongly', () => {
-  const text = reported(quiet(5, { drill: { putsBack: true } }));
+test('a member whose folder went back in time is level before its leader dies, and nobody leads wrongly', async () => {
+  const text = await reported(quiet(5, { drill: { putsBack: true } }));
   const [, old, after = ''] = text.split(/the folder of node (\d) goes back in time/);
   assert.ok(old !== undefined, text);
   assert.match(after, new RegExp(`^${old} starts`, 'm'));
   assert.match(after, /which led, dies/);
 });
 
-test('a member whose memory rots stops by itself, and the others go on', () => {
-  const text = reported(quiet(5, { drill: { rotsMemory: true } }));
+test('a member whose memory rots stops by itself, and the others go on', async () => {
+  const text = await reported(quiet(5, { drill: { rotsMemory: true } }));
   const [, rotten, after = ''] = text.split(/the memory of node (\d) rots/);
   assert.ok(rotten !== undefined, text);
   const [, node] = /^(\d) ends: CorruptionError: group \w+ has become something else/m.exec(after) ?? [];

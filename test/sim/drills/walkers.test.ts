@@ -18,10 +18,10 @@ function walking(crossing: CrossingDrill): Plan {
 }
 
 for (const victim of ['left', 'entered', 'gateway'] as const) {
-  test(`a hand-over is struck (${victim}), and everyone is once in the world in the end`, () => {
+  test(`a hand-over is struck (${victim}), and everyone is once in the world in the end`, async () => {
     const lines: string[] = [];
     const plan = walking({ victim, frame: 2, by: 'kill', forMs: 300 });
-    const verdict = runPlan(plan, stockWorld, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
+    const verdict = await runPlan(plan, stockWorld, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
     assert.equal(verdict.result, 'ok', verdict.what);
     const [, node, after = ''] = lines.join('\n').split(new RegExp(`and ${victim} \\(node (\\d)\\)`));
     assert.match(after, new RegExp(`^${node} killed`, 'm'));

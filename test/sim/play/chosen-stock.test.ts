@@ -24,36 +24,36 @@ function clicking(stock: readonly ListedFeature[], newPlayers: NewPlayers): Worl
 }
 
 /** Runs the first seed that has regions, and demands that every guarantee is kept. Without new code, a primary is deposed. */
-function runInRegions(tested: WorldUnderTest): Verdict {
+async function runInRegions(tested: WorldUnderTest): Promise<Verdict> {
   const plans = Array.from({ length: SEEDS_MAX }, (_, seed) => planOf({ seed: seed + 1, chaosMs: CHAOS_MS }, tested));
   const plan = plans.find(({ regions, drill }) => (tested.later.length > 0 ? regions : drill.depose) !== undefined);
   assert.ok(plan !== undefined);
-  const verdict = runPlan(plan, tested);
+  const verdict = await runPlan(plan, tested);
   assert.equal(verdict.result, 'ok', `seed ${plan.seed}: ${verdict.what}`);
   return verdict;
 }
 
-test('a world without stock features is tested in its groups, regions and CRDT store through its own features', () => {
-  const { decidedOf, exercised } = runInRegions(played(bare));
+test('a world without stock features is tested in its groups, regions and CRDT store through its own features', async () => {
+  const { decidedOf, exercised } = await runInRegions(played(bare));
   assert.deepEqual(exercised, ['regions', 'store']);
   assert.deepEqual(Object.keys(decidedOf).toSorted(), ['accounts', 'clicks', 'holdings', 'likes', 'names', 'steps']);
 });
 
-test('a studio’s features with the names of stock ones get only their own calls', () => {
-  const { decidedOf } = runInRegions(played(ownChat));
+test('a studio’s features with the names of stock ones get only their own calls', async () => {
+  const { decidedOf } = await runInRegions(played(ownChat));
   for (const name of ['chat', 'crafting', 'guilds', 'reports']) assert.ok((decidedOf[name] ?? 0) > 0, name);
 });
 
-test('regions without any feature that players call still fail over and recover', () => {
-  assert.ok((runInRegions(clicking([], { gold: 0, items: [] })).decidedOf['clicks'] ?? 0) > 0);
+test('regions without any feature that players call still fail over and recover', async () => {
+  assert.ok(((await runInRegions(clicking([], { gold: 0, items: [] }))).decidedOf['clicks'] ?? 0) > 0);
 });
 
-test('the books balance while new code changes what new players get', () => {
+test('the books balance while new code changes what new players get', async () => {
   const changing = changingWorld([
     { digest: 'before', world: clicking([crafting], { gold: 5, items: ['rope'] }) },
     { digest: 'after', world: clicking([crafting], { gold: 9, items: [] }) },
   ]);
-  assert.ok((runInRegions(changing).decidedOf['crafting'] ?? 0) > 0);
+  assert.ok(((await runInRegions(changing)).decidedOf['crafting'] ?? 0) > 0);
 });
 
 test('the verdict says which checks a world lacks the features for', () => {
@@ -71,9 +71,9 @@ test('the verdict says which checks a world lacks the features for', () => {
   assert.deepEqual(uncheckedIn(stockWorld, new Set(['chat', 'rare-items', 'guilds', 'regions', 'store', 'goods'])), []);
 });
 
-test('a check that no player exercised is not checked, although the world has its feature', () => {
+test('a check that no player exercised is not checked, although the world has its feature', async () => {
   const idle = clicking([chat, crafting, guilds], { gold: 5, items: [] });
-  assert.deepEqual(uncheckedIn(idle, new Set(runInRegions(idle).exercised)), [
+  assert.deepEqual(uncheckedIn(idle, new Set((await runInRegions(idle)).exercised)), [
     'workshops and rare items, because no player crafted with a rare item',
     'guild membership, because no player founded a guild',
     'the CRDT store, because none of your features is convergent or tunable',
@@ -81,11 +81,11 @@ test('a check that no player exercised is not checked, although the world has it
   ]);
 });
 
-test('gold that only goes from player to player counts as moved', () => {
+test('gold that only goes from player to player counts as moved', async () => {
   const features = world({ clicks }, { stock: [], newPlayers: { gold: 500, items: [] } });
   const giving = worldOf(features, (random, _player, { players }) => ({
     call: 'trade.give',
     args: { to: random.pick(players) ?? 1, gold: random.integer(1, 9), items: [] },
   }));
-  assert.deepEqual(runInRegions(giving).exercised, ['goods']);
+  assert.deepEqual((await runInRegions(giving)).exercised, ['goods']);
 });

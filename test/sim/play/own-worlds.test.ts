@@ -43,11 +43,11 @@ const WITHOUT_REGIONS = 5;
 /** Long enough for hundreds of calls. */
 const BRIEF_MS = 3_000;
 
-function run(features: readonly Feature[], draw: DrawDeed, seed: number, untilMs?: number): Verdict {
+async function run(features: readonly Feature[], draw: DrawDeed, seed: number, untilMs?: number): Promise<Verdict> {
   const world = worldOf(features, draw);
   const plan = drawPlan({ seed, topology: world.topology, chaosMs: 3_000 });
   assert.equal(plan.regions !== undefined, seed === WITH_REGIONS);
-  return runPlan(plan, world, undefined, untilMs);
+  return await runPlan(plan, world, undefined, untilMs);
 }
 
 function promising(promise: PromiseKind): Feature<null> {
@@ -56,15 +56,15 @@ function promising(promise: PromiseKind): Feature<null> {
   return { ...(feature as Feature<null>), promise };
 }
 
-test('a regional feature lives in the regions, is asked there and keeps its promise', () => {
-  const { result, what, decidedOf } = run([tally], countTally, WITH_REGIONS);
+test('a regional feature lives in the regions, is asked there and keeps its promise', async () => {
+  const { result, what, decidedOf } = await run([tally], countTally, WITH_REGIONS);
   assert.equal(result, 'ok', what);
   assert.ok((decidedOf['tally'] ?? 0) > 0);
-  assert.equal(run([tally], countTally, WITHOUT_REGIONS, BRIEF_MS).decidedOf['tally'], undefined);
+  assert.equal((await run([tally], countTally, WITHOUT_REGIONS, BRIEF_MS)).decidedOf['tally'], undefined);
 });
 
-test('a regional feature that keeps state outside of its state is caught', () => {
-  const { invariant, what } = run([promising('regional')], drawDeed, WITH_REGIONS);
+test('a regional feature that keeps state outside of its state is caught', async () => {
+  const { invariant, what } = await run([promising('regional')], drawDeed, WITH_REGIONS);
   assert.equal(invariant, 'SMS', what);
 });
 
@@ -95,27 +95,27 @@ for (const [what, features, sentence] of unsound) {
   });
 }
 
-test('what the log refuses before a feature sees it is not decided by the feature', () => {
+test('what the log refuses before a feature sees it is not decided by the feature', async () => {
   const few = { args: integer(0, 5), value: nothing, refusals: [] };
   const strict: Feature<Tally> = {
     ...tally,
     promise: 'linearizable',
     commands: { add: command('player', few, () => done(null)) },
   };
-  const decided = (args: number): number | undefined =>
-    run([strict], () => ({ call: 'tally.add', args }), WITHOUT_REGIONS, BRIEF_MS).decidedOf['tally'];
-  assert.ok((decided(5) ?? 0) > 0);
-  assert.equal(decided(6), undefined);
+  const decided = async (args: number): Promise<number | undefined> =>
+    (await run([strict], () => ({ call: 'tally.add', args }), WITHOUT_REGIONS, BRIEF_MS)).decidedOf['tally'];
+  assert.ok(((await decided(5)) ?? 0) > 0);
+  assert.equal(await decided(6), undefined);
 });
 
-test('a deed that nobody can do ends the run with what is wrong with it', () => {
+test('a deed that nobody can do ends the run with what is wrong with it', async () => {
   for (const [deed, sentence] of [
     [{ call: 'tally.cuont', args: null }, /drew "tally.cuont", which no feature has/],
     [{ call: 'accounts.register', args: null }, /drew "accounts.register", which players can't ask/],
     [{ call: 'trade.give', args: { to: 1 } }, /drew "trade.give" with arguments/],
   ] as const) {
-    assert.throws(
-      () => run([tally], () => deed, WITHOUT_REGIONS),
+    await assert.rejects(
+      async () => await run([tally], () => deed, WITHOUT_REGIONS),
       (error) => {
         assert.ok(error instanceof InvalidInputError, String(error));
         assert.match(error.message, sentence);

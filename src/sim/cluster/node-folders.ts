@@ -1,0 +1,48 @@
+// The small files in the folders of simulated nodes: the topology that each node has saved, and the folder IDs it knows.
+//
+// `cluster.ts` has one, and `shipped-node.ts` starts nodes from it. Real nodes replace both files in one synced step,
+// so no fault tears them.
+import type { NodeId } from '../../base/id.ts';
+import type { IncarnationStore } from '../../services/topology/incarnations.ts';
+import { withHistory } from '../../services/topology/lineage.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { type Claim, INCARNATION_BYTES, type KnownNode } from '../../wire/peers/incarnation.ts';
+
+export class NodeFolders {
+  readonly #topologies = new Map<number, Topology>();
+  readonly #known = new Map<number, readonly KnownNode[]>();
+
+  /** These nodes know each other's folders from the start. Faults begin at once, and could keep a world from forming. */
+  found(topology: Topology): void {
+    const known = topology.nodes.map(({ id }) => ({
+      node: id,
+      incarnation: id.toString(16).padStart(2 * INCARNATION_BYTES, '0'),
+      isSettled: true,
+    }));
+    for (const { id } of topology.nodes) {
+      this.#known.set(id, known);
+      this.keep(id, topology);
+    }
+  }
+
+  keep(node: number, topology: Topology): void {
+    this.#topologies.set(node, topology);
+  }
+
+  /** Returns the node's saved topology, with the features that its logs have in `latest`. */
+  topologyOf(node: number, latest: Topology): Topology {
+    const kept = this.#topologies.get(node) ?? latest;
+    if (kept.revision === latest.revision) return latest;
+    const { revision: _, ...published } = latest;
+    return withHistory(kept, published);
+  }
+
+  incarnationsOf(node: NodeId): IncarnationStore {
+    return { found: () => this.#known.get(node), keep: (known) => void this.#known.set(node, known) };
+  }
+
+  /** Returns what the node says about its folder in a handshake. */
+  claimOf(node: NodeId): Claim | undefined {
+    return this.#known.get(node)?.find((known) => known.node === node);
+  }
+}
