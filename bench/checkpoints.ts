@@ -59,7 +59,7 @@ export async function benchCheckpoints(rounds: number): Promise<void> {
     row('from its beginning to durable, ms', ({ durableMs }) => durableMs),
     row('restore and replay at start, ms', ({ restoreMs }) => restoreMs),
     row('longest pause while a state is sent and taken over, ms', ({ movePauseMs }) => movePauseMs),
-    row('from its wish to level with its sender, ms', ({ moveMs }) => moveMs),
+    row('from its request until it has caught up, ms', ({ moveMs }) => moveMs),
   ];
   process.stdout.write(table(rows));
 }

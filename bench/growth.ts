@@ -1,6 +1,6 @@
 // `npm run bench -- growth`: what idle nodes send while a world grows, counted on shipped nodes in one process.
 //
-// The world grows from 9 nodes through its map and shrinks again, with no restart, while players give each other gold.
+// The world grows from 9 nodes and shrinks again, with no restart, while players give each other gold.
 // With `founded`, a world begins at its full size. Time is virtual, so the counts don't depend on the machine.
 import assert from 'node:assert/strict';
 import type { NodeId } from '../src/base/id.ts';
@@ -18,7 +18,7 @@ import {
 import { REGION, SeedWorld } from '../test/support/seed-world.ts';
 
 const FOUNDERS = 9;
-/** Nodes that one change of the map adds or removes. */
+/** Nodes that one change of the topology adds or removes. */
 const STEP = 24;
 const COUNTED_SECONDS = 10;
 
@@ -29,7 +29,7 @@ export async function benchGrowth(nodes: number, words: readonly string[]): Prom
   await world.ready();
   const founded = await report(world, REGION, 'as founded');
   const [idle = REGION] = await addGateways(world, 1);
-  const small = await report(world, idle, 'with a map');
+  const small = await report(world, idle, 'before it grows');
   const large = words.includes('founded') ? await countFounded(nodes) : await growAndShrink(world, idle, nodes);
   for (const name of ['messages', 'bytes', 'links'] as const) {
     const limit = 2 * Math.min(founded[name], small[name]);

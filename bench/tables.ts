@@ -10,7 +10,7 @@ import { decodeReply, encodeCommand, OF_A_SERVICE } from '../src/wire/calls/comm
 import { trimEvents } from '../src/wire/events/events.ts';
 import { STORE } from '../src/wire/calls/levels.ts';
 import { encodeWith, integer, nothing, object } from '../src/wire/schema.ts';
-import * as catalogue from '../src/presets/registry.ts';
+import * as registry from '../src/presets/registry.ts';
 import { onlyThese } from '../src/world/feature-versions.ts';
 import { type Command, command, type CommandContext, type Feature } from '../src/world/feature.ts';
 import type { Ledger } from '../src/world/ledger/ledger.ts';
@@ -34,7 +34,7 @@ const GIFTS_PER_SLICE = 50;
 export async function benchTables(rounds: number, words: readonly string[]): Promise<void> {
   const codes = [
     await formerCode(RELEASE),
-    { stockFeatures: catalogue.stockFeatures, onlyThese, createVersionedMachine },
+    { stockFeatures: registry.stockFeatures, onlyThese, createVersionedMachine },
   ] as const;
   const works: readonly (readonly [string, (code: StockCode) => Work])[] = [
     ['a gift of gold, ns', (code) => gifts(code, 0)],

@@ -1,7 +1,7 @@
 // How long a fight pauses while its tile moves to a zone and back, in a world of real processes.
 //
 // Four players of `examples/boss.ts` stand on both sides of an edge, and strike one boss every 20 ms. A move's pause is
-// the longest time that any strike takes, from the operator's wish until a second after the move has finished.
+// the longest time that any strike takes, from the operator's change until a second after the move has finished.
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type bossWorld from '../examples/boss.ts';
@@ -58,9 +58,9 @@ export async function benchTilePause(rounds: number): Promise<void> {
 
 async function measure(world: Up, fight: Fight, rounds: number): Promise<ReadonlyMap<string, readonly number[]>> {
   const pauses = new Map<string, readonly number[]>();
-  const time = async (move: string, wish?: TopologyChange): Promise<void> => {
+  const time = async (move: string, change?: TopologyChange): Promise<void> => {
     fight.longestMs = 0;
-    if (wish !== undefined) await fulfil(world, wish);
+    if (change !== undefined) await fulfil(world, change);
     await sleep(AFTER_MS);
     process.stderr.write(`${move}: ${Math.round(fight.longestMs)} ms\n`);
     pauses.set(move, [...(pauses.get(move) ?? []), fight.longestMs]);
@@ -99,16 +99,16 @@ async function strikeOn(
 }
 
 /** Asks the supervisor itself, because a command's process would take one of the two cores. */
-async function fulfil({ folder }: Up, wish: TopologyChange): Promise<void> {
+async function fulfil({ folder }: Up, change: TopologyChange): Promise<void> {
   const ask = async (question: ChangeQuestion): Promise<ChangeAnswer | undefined> => {
     const reply = await askControl(folder, question);
     return reply.kind === 'answered' ? (reply.answer as ChangeAnswer) : undefined;
   };
-  const wished = await ask({ kind: 'wish', wish });
-  prove(wished?.kind === 'wished', `the world didn't take ${wish.kind}: ${JSON.stringify(wished)}`);
-  await waitUntil(`${wish.kind} is finished`, async () => {
+  const accepted = await ask({ kind: 'wish', wish: change });
+  prove(accepted?.kind === 'wished', `the world didn't take ${change.kind}: ${JSON.stringify(accepted)}`);
+  await waitUntil(`${change.kind} is finished`, async () => {
     await sleep(POLL_MS);
-    const progress = await ask({ kind: 'wish-progress', wish, revision: wished.revision });
+    const progress = await ask({ kind: 'wish-progress', wish: change, revision: accepted.revision });
     return progress?.kind === 'wish-progress' && progress.awaited.length === 0;
   });
 }

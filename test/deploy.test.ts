@@ -106,7 +106,7 @@ test('a gateway of Kubernetes has a certificate, joins nodes of the world, and g
   const { spec } = documentsIn('kubernetes.yaml').find(
     ({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'gateway',
   );
-  assert.equal(spec.replicas, 0, 'the first gateway gives the world a map, so the operator must ask for it');
+  assert.equal(spec.replicas, 0, 'the first gateway changes the topology, so the operator must ask for it');
   const [{ args, ports }] = spec.template.spec.containers;
   const option = (flag: string): string => args[args.indexOf(flag) + 1];
   const added = wordsAfter('bluemarble certs').at(-1)?.split(',') ?? [];
@@ -121,8 +121,8 @@ test('a gateway of Kubernetes has a certificate, joins nodes of the world, and g
   const [name = '', host = ''] = added[0]?.split('@') ?? [];
   assert.equal(host, `${name}.${spec.serviceName}`);
   const unset = { site: null, httpPort: null, peerPort: null, url: null, playersMax: null };
-  const wish = { kind: 'add-nodes', nodes: [name], role: 'gateway', host, joins: [], ...unset } as const;
-  const grown = withChange(topology, wish, { running: [] });
+  const request = { kind: 'add-nodes', nodes: [name], role: 'gateway', host, joins: [], ...unset } as const;
+  const grown = withChange(topology, request, { running: [] });
   assert.ok(typeof grown !== 'string', String(grown));
   const { httpPort, peerPort } = grown.nodes.at(-1) ?? {};
   assert.deepEqual(ports, [

@@ -137,7 +137,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} has an old map of the world.'
+          summary: '{{ $labels.instance }} has an old topology.'
           runbook: docs/operate/runbook.md#a-machine-is-cut-off
       - alert: Trouble
         expr: bluemarble_troubles > 0

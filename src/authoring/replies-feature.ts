@@ -7,7 +7,7 @@
 // 4. A restore may lose replies. So the requests that were open then no longer count toward the limit, and are
 //    forgotten after some days. No rule runs for them without a reply, because an undo could double goods.
 // 5. With zones, a request stays open in the log that asked, which fetches the player's rows for the reply. If the rules
-//    need a row that has left, the request joins the player's slot, and the reply follows that row.
+//    need a row that has left, the request joins the player's partition, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/calls/command.ts';
@@ -137,7 +137,8 @@ export function repliesFeature(
     if (guard === undefined) return finish(state, open, answer, context);
     guard.touches(open.player);
     if (!runsHere(guard, context, () => finish(state, open, answer, context))) passOn(state, open, answer, context);
-    // The trial has cleared the guard. If the slot is absent, `$zones` undoes all this, and the reply waits for the slot.
+    // The trial has cleared the guard. If the partition is absent, `$zones` undoes all this, and the reply waits for
+    // the partition.
     guard.touches(open.player);
   };
   const takePassed = (state: State, answer: Reply & { readonly player: number }, context: EventContext): void => {

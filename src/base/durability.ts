@@ -2,7 +2,7 @@
 //
 // The cores of both kinds of replication own one for each log. The disk answers for numbered writes, in
 // order. An entry that was overwritten in the meantime must not count because an older write of the same
-// index has ended (catalogue rows 21 and 22: the ABA of asynchronous writes), so a truncation also cuts
+// index has ended (pitfalls 21 and 22: the ABA of asynchronous writes), so a truncation also cuts
 // what pending writes may claim.
 
 export class Durability {

@@ -166,12 +166,12 @@ export class Residents {
       resident.sayFromMs = performance.now() + SAY_EVERY_MS;
       await player.call('chat.say', { channel, text: `${player.number} says ${++resident.said}` }, { region, ack });
     } else if (hasChat && draw <= 65) {
-      const wish = random.pick(['own', 'told', 0, 200, 1_000] as const);
-      const reported = wish === 'told' ? this.#o.book.latest(region, channel) : undefined;
+      const freshness = random.pick(['own', 'told', 0, 200, 1_000] as const);
+      const reported = freshness === 'told' ? this.#o.book.latest(region, channel) : undefined;
       await player.call(
         'chat.history',
         { channel },
-        { region, bound: typeof wish === 'number' ? { msOld: wish } : reported },
+        { region, bound: typeof freshness === 'number' ? { msOld: freshness } : reported },
       );
     } else if (this.#o.hasCrafting) {
       const shop = await player.call('crafting.mine', null, { region });

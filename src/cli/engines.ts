@@ -52,8 +52,8 @@ ${EXIT_HELP}`,
     )
     .action(async (_up: string, names: readonly string[], options: AskOptions) => {
       const { runEngines } = await import('../host/engines.ts');
-      const wish = { names: names.length > 0 ? names : ENGINES, folder: options.data, isJson: options.json };
-      process.exitCode = await runEngines(wish, openTerminal());
+      const settings = { names: names.length > 0 ? names : ENGINES, folder: options.data, isJson: options.json };
+      process.exitCode = await runEngines(settings, openTerminal());
     });
 }
 
@@ -95,8 +95,8 @@ ${EXIT_HELP}`,
     .action(async ({ data, in: address, rebuild, json, trim }: ArchiveOptions) => {
       refuseRemoteFile(address ?? '');
       const { fillArchive } = await import('../host/archive/command.ts');
-      const wish = { folder: data, address, isRebuilt: rebuild, isJson: json, trims: trim };
-      process.exitCode = await fillArchive(wish, openTerminal());
+      const options = { folder: data, address, isRebuilt: rebuild, isJson: json, trims: trim };
+      process.exitCode = await fillArchive(options, openTerminal());
     });
 }
 

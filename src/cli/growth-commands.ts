@@ -1,6 +1,6 @@
 // `bluemarble node add`, `node set`, `node drain`, `members` and `shard add`: a running world gets other nodes and logs.
 //
-// Each command sends one wish (`services/changes/changes.ts`), and waits until the nodes have carried it out.
+// Each command sends one change (`services/changes/changes.ts`), and waits until the nodes have carried it out.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { ChangeOptions } from '../host/growth/change-command.ts';
@@ -11,7 +11,7 @@ import { type AskOptions, duration, host, names, wholeNumber, withData, withJson
 import { PORT_MAX } from './world-commands.ts';
 
 const WAIT_MS = 600_000;
-/** One change of the map must fit into one entry of its log. */
+/** One change of the topology must fit into one entry of its log. */
 const COUNT_MAX = 200;
 const PLAYERS_MAX = 1_000_000;
 
@@ -25,16 +25,16 @@ export interface ChangeCommandOptions extends AskOptions {
   readonly timeout?: number;
 }
 
-/** Adds the options that every command has that changes the map. */
+/** Adds the options that every command has that changes the topology. */
 export function withChangeOptions(command: Command): Command {
   return withJson(withData(command))
     .option('--no-wait', 'return as soon as the change has begun')
     .option('--timeout <span>', 'stop waiting after this time (default: 10m)', duration);
 }
 
-/** Sends the wish, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
+/** Sends the change, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
 export async function sendChange(
-  wish: TopologyChange,
+  change: TopologyChange,
   options: ChangeCommandOptions & { readonly keepKeys?: boolean },
   finished: ChangeOptions['finished'],
 ): Promise<void> {
@@ -43,7 +43,7 @@ export async function sendChange(
   const { data: folder, json: isJson, wait, timeout = WAIT_MS, keepKeys: keepsKeys } = options;
   const waitMs = wait ? timeout : 0;
   process.exitCode = await runChange(
-    wish,
+    change,
     { folder, isJson, waitMs, finished, keepsKeys },
     { terminal: openTerminal(), clock },
   );
@@ -126,10 +126,10 @@ ${CHANGE_HELP}`,
       const { host: at = null, httpPort = null, peerPort = null } = options;
       const nodes = count === undefined ? [name] : Array.from({ length: count }, (_, place) => `${name}-${place + 1}`);
       const who = nodes.length === 1 ? `${nodes[0]} runs` : `${nodes[0]} to ${nodes.at(-1)} run`;
-      const wish = { nodes, role, host: at, site, httpPort, peerPort, joins, url, playersMax };
+      const change = { nodes, role, host: at, site, httpPort, peerPort, joins, url, playersMax };
       const finished = joins.length === 0 ? `${who}.` : `${who}, and joined ${joins.join(', ')}.`;
       const known = `${finished} Nothing was added, because the world had ${nodes.length === 1 ? 'it' : 'them'} already.`;
-      return sendChange({ kind: 'add-nodes', ...wish }, options, ({ isChanged }) => (isChanged ? finished : known));
+      return sendChange({ kind: 'add-nodes', ...change }, options, ({ isChanged }) => (isChanged ? finished : known));
     });
 }
 

@@ -54,7 +54,7 @@ ${EXIT_HELP}`,
 async function act(
   action: 'add' | 'renew' | 'revoke' | 'keep' | undefined,
   name: string | undefined,
-  { data: folder, json: isJson, may = [], ...wish }: KeysOptions,
+  { data: folder, json: isJson, may = [], ...request }: KeysOptions,
 ): Promise<void> {
   const { addKey, listKeys, renewKey, revokeKey } = await import('../host/staff/keys.ts');
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
@@ -66,8 +66,8 @@ async function act(
   else if (name === undefined) throw new StartError(`Name the program: \`bluemarble keys ${action} shop\`.`);
   else if (action === 'keep') process.exitCode = await keepKeys({ names: names(name), programs: true }, options, doors);
   else if (action === 'revoke') process.exitCode = await revokeKey(name, options, doors);
-  else if (action === 'renew') process.exitCode = await renewKey({ name, days: wish.days }, options, doors);
+  else if (action === 'renew') process.exitCode = await renewKey({ name, days: request.days }, options, doors);
   else if (may.length === 0)
     throw new StartError('A key allows the calls that you name, and you named none. Add --may holdings.give.');
-  else process.exitCode = await addKey({ ...wish, name, may }, options, doors);
+  else process.exitCode = await addKey({ ...request, name, may }, options, doors);
 }

@@ -1,11 +1,11 @@
-// `bluemarble maelstrom`: one node of a Maelstrom run, over stdin and stdout, on the machine's doors.
+// `bluemarble maelstrom`: one node of a Maelstrom run, over stdin and stdout, on the machine's ports.
 //
 // Maelstrom starts it, or whoever speaks its protocol; docs/internals/maelstrom.md says how. Standard output
 // carries messages only, standard error the log. It ends in order when its input does, on SIGTERM and
 // on SIGINT.
 import { join } from 'node:path';
 
-import { MaelstromDoor, openTemporaryFolder } from '../adapters/maelstrom/door.ts';
+import { MaelstromHarness, openTemporaryFolder } from '../adapters/maelstrom/door.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import { claimDataFolder } from '../adapters/node/files/data-folder.ts';
 import { openDisk } from '../adapters/node/files/disk.ts';
@@ -51,13 +51,13 @@ export function runMaelstrom({ workload, data }: MaelstromOptions): void {
     clock: systemClock,
     entropy: systemEntropy,
     logger,
-    named: (name) => door.hearOnlyFor(name),
-    openPeers: ({ self, names }) => door.openPeers(self, names),
+    named: (name) => harness.hearOnlyFor(name),
+    openPeers: ({ self, names }) => harness.openPeers(self, names),
     openStorage: (members) => openStorage(workload, data ?? openTemporaryFolder(), members),
     fail: endBroken,
   });
   const end = endOnce(node);
-  const door = new MaelstromDoor({
+  const harness = new MaelstromHarness({
     input: process.stdin,
     output: process.stdout,
     clock: systemClock,

@@ -1,4 +1,4 @@
-// `bluemarble node`: one process of a world, with the machine's doors opened for it.
+// `bluemarble node`: one process of a world, with the machine's ports opened for it.
 //
 // The supervisor starts it, or an operator's own service manager on another machine. It ends in order
 // on SIGTERM and SIGINT, and when whoever started it is gone; docs/reference/monitoring.md lists the exit codes.
@@ -246,7 +246,7 @@ function portsOf(
   };
 }
 
-/** A node that restarts must know every log that its folder may hold, so the map goes to disk first. */
+/** A node that restarts must know every log that its folder may hold, so the topology goes to disk first. */
 function adopted(
   later: Topology,
   o: NodeOptions & { readonly peers: OpenedPeers; readonly isSupervised: boolean },
@@ -416,21 +416,22 @@ function heard(
   if (message.kind === 'load') return void o.loader.load(message as LoadOrder);
   if (message.kind === 'skips') return o.takeSkips();
   if (message.kind === 'topology' && 'topology' in message) return void node.adopt(message.topology);
-  if (message.kind === 'wish') return void changeMap(node, o, message as ChangeMessage & { readonly number: number });
+  if (message.kind === 'wish')
+    return void changeTopology(node, o, message as ChangeMessage & { readonly number: number });
   if (message.kind === 'log-step') return void stepLog(node, parent, message as LogStep & { readonly number: number });
   if (message.kind !== 'world-ends') return node.operate(message);
   node.worldEnds();
   parent.report({ kind: 'forewarned' });
 }
 
-async function changeMap(
+async function changeTopology(
   node: WorldNode,
   { parent, code }: { readonly parent: ParentLink; readonly code: WorldCode },
   asked: ChangeMessage & { readonly number: number },
 ): Promise<void> {
-  const { wish, running, mayReturn, renewal, by = 'operator' } = asked;
+  const { wish: change, running, mayReturn, renewal, by = 'operator' } = asked;
   const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
-  const answer = await node.changeMap((now) => withChange(now, wish, facts), { by: String(by), change: wish.kind });
+  const answer = await node.changeMap((now) => withChange(now, change, facts), { by: String(by), change: change.kind });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

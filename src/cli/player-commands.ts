@@ -3,7 +3,7 @@ import { Argument, type Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { AuditWish } from '../host/staff/audit.ts';
+import type { AuditRequest } from '../host/staff/audit.ts';
 import { type AskOptions, askWorld, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 import { declineCommand } from './staff-commands.ts';
 
@@ -161,9 +161,9 @@ ${EXIT_HELP}`,
     .action((options: AskOptions) => audit({ kind: 'topology', of: undefined }, options));
 }
 
-async function audit(wish: AuditWish, { data, json: isJson }: AskOptions): Promise<void> {
+async function audit(request: AuditRequest, { data, json: isJson }: AskOptions): Promise<void> {
   const { showAudit } = await import('../host/staff/audit.ts');
-  process.exitCode = await showAudit(wish, { folder: data, isJson }, { terminal: openTerminal(), clock });
+  process.exitCode = await showAudit(request, { folder: data, isJson }, { terminal: openTerminal(), clock });
 }
 
 export function sagasCommand(program: Command): void {

@@ -32,7 +32,7 @@ const EXIT_LIVENESS = 3;
 /** As a shell reports a process that Ctrl-C ended. */
 const EXIT_STOPPED = 130;
 
-export interface SeedsWish extends WorldFiles {
+export interface SeedsOptions extends WorldFiles {
   readonly from: number;
   readonly count: number;
   /** Everything that happens is printed. */
@@ -69,26 +69,26 @@ interface Tally {
 }
 
 /** Returns the exit code. */
-export async function runSeeds(wish: SeedsWish, terminal: Terminal): Promise<number> {
-  const world = await loadWorld(wish);
+export async function runSeeds(options: SeedsOptions, terminal: Terminal): Promise<number> {
+  const world = await loadWorld(options);
   // A failing seed has a picture: better refused now than after all seeds have run.
-  mustTakeFiles(wish.out);
+  mustTakeFiles(options.out);
   const none = { seeds: 0, isStopped: false, virtualMs: 0, steps: 0, decided: 0 };
   const decidedOf = new Map(world.asked.map((feature) => [feature, 0]));
   const tally: Tally = { ...none, decidedOf, exercised: new Set(), notChecked: [], failures: [], digests: new Map() };
   const beganMs = performance.now();
-  if (wish.isTold) {
-    count(tally, await reportSeed(wish, world, terminal));
+  if (options.isTold) {
+    count(tally, await reportSeed(options, world, terminal));
   } else {
-    await runAll(wish, terminal, tally);
+    await runAll(options, terminal, tally);
   }
   const seconds = (performance.now() - beganMs) / 1_000;
   tally.notChecked = uncheckedIn(world, tally.exercised);
   tally.failures.sort((a, b) => a.seed - b.seed);
-  for (const failure of tally.failures.slice(0, TOLD_MAX)) await notify(failure, wish, { world, terminal });
-  const print = (text: string): void => (wish.isJson ? terminal.note(text) : terminal.print(text));
-  print(summary(tally, wish, seconds) + economyLines(tally, world));
-  if (wish.isJson) terminal.print(`${JSON.stringify(reportOf(tally, seconds))}\n`);
+  for (const failure of tally.failures.slice(0, TOLD_MAX)) await notify(failure, options, { world, terminal });
+  const print = (text: string): void => (options.isJson ? terminal.note(text) : terminal.print(text));
+  print(summary(tally, options, seconds) + economyLines(tally, world));
+  if (options.isJson) terminal.print(`${JSON.stringify(reportOf(tally, seconds))}\n`);
   return exitCodeOf(tally);
 }
 
@@ -104,10 +104,10 @@ function unasked({ decidedOf }: Tally): readonly string[] {
   return [...decidedOf].filter(([, decided]) => decided === 0).map(([feature]) => feature);
 }
 
-async function runAll(wish: SeedsWish, terminal: Terminal, tally: Tally): Promise<void> {
+async function runAll(options: SeedsOptions, terminal: Terminal, tally: Tally): Promise<void> {
   const beganMs = performance.now();
-  let seed = wish.from;
-  const progress = new SimProgress(terminal, wish.count);
+  let seed = options.from;
+  const progress = new SimProgress(terminal, options.count);
   let isStopping = false;
   const unlisten = terminal.onStop(() => (isStopping = true));
   const take = (result: Result): void => {
@@ -116,10 +116,10 @@ async function runAll(wish: SeedsWish, terminal: Terminal, tally: Tally): Promis
     progress.ended(result.seed, result.verdict, performance.now() - beganMs);
   };
   await seedsOnAllCores(() => {
-    if (seed >= wish.from + wish.count) return undefined;
+    if (seed >= options.from + options.count) return undefined;
     tally.isStopped = isStopping;
-    if (isStopping || performance.now() - beganMs > wish.endsAfterMs) return undefined;
-    const { worldFile, beforeFile, shards, chaosMs } = wish;
+    if (isStopping || performance.now() - beganMs > options.endsAfterMs) return undefined;
+    const { worldFile, beforeFile, shards, chaosMs } = options;
     return { seed: seed++, worldFile, beforeFile, shards, chaosMs };
   }, take);
   unlisten();
@@ -140,7 +140,7 @@ function count(tally: Tally, { seed, verdict }: Failure): void {
   if (verdict.result !== 'ok') tally.failures.push({ seed, verdict });
 }
 
-function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
+function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
   const simulated = tally.virtualMs / 1_000;
   const failed = tally.failures.map(({ seed }) => seed).join(', ');
   const kept = tally.seeds === 0 ? 'nothing was run' : 'every guarantee was kept';
@@ -149,7 +149,7 @@ function summary(tally: Tally, wish: SeedsWish, seconds: number): string {
   const silent = failed === '' ? unasked(tally).join(', ') : '';
   return [
     ...tally.notChecked.map((what) => `not checked: ${what}`),
-    ...(tally.isStopped ? [`STOPPED before all ${wish.count} seeds were run`] : []),
+    ...(tally.isStopped ? [`STOPPED before all ${options.count} seeds were run`] : []),
     `${tally.seeds} seeds in ${seconds.toFixed(1)} s: ${simulated.toFixed(0)} simulated seconds, ` +
       `${tally.steps} steps, ${tally.decided} decided calls; ` +
       `${failed === '' ? kept : `FAILED: ${failed}`}`,
@@ -181,15 +181,15 @@ function reportOf(tally: Tally, seconds: number): object {
 }
 
 /** One seed in full, as it happens. */
-async function reportSeed(wish: SeedsWish, world: WorldUnderTest, terminal: Terminal): Promise<Failure> {
-  const plan = planOf({ ...wish, seed: wish.from }, world);
+async function reportSeed(options: SeedsOptions, world: WorldUnderTest, terminal: Terminal): Promise<Failure> {
+  const plan = planOf({ ...options, seed: options.from }, world);
   terminal.note(`${describePlan(plan)}\n`);
   const verdict = await runTold(plan, world, (atMs, lane, what) => {
     const who = lane === 0 ? 'world ' : `node ${lane}`;
     terminal.note(`${atMs.toFixed(1).padStart(9)} ms  ${who}  ${what}\n`);
   });
   terminal.note(`digest ${verdict.digest}, ${verdict.steps} steps, ${verdict.result}\n`);
-  return { seed: wish.from, verdict };
+  return { seed: options.from, verdict };
 }
 
 async function runTold(plan: Plan, world: WorldUnderTest, note: Note): Promise<Verdict> {
@@ -202,10 +202,10 @@ async function runTold(plan: Plan, world: WorldUnderTest, note: Note): Promise<V
 
 async function notify(
   { seed, verdict }: Failure,
-  wish: SeedsWish,
+  options: SeedsOptions,
   { world, terminal }: { readonly world: WorldUnderTest; readonly terminal: Terminal },
 ): Promise<void> {
-  const whole = planOf({ ...wish, seed }, world);
+  const whole = planOf({ ...options, seed }, world);
   // The search can take minutes, and Ctrl-C must not cost the seed's number.
   terminal.note(`\nlooking for a smaller run of failed seed ${seed}\n`);
   const smaller = await minimise(whole, verdict, world);
@@ -219,20 +219,20 @@ async function notify(
   const [all, faults] = [whole.faults, smaller.plan.faults];
   terminal.note(
     `\nseed ${seed} broke ${verdict.invariant}: ${verdict.what}\n` +
-      `again: ${again(seed, wish)}\npicture: ${join(wish.out, picture)}\n` +
-      `see it: npx bluemarble replay ${shellWord(join(wish.out, story))}\n` +
+      `again: ${again(seed, options)}\npicture: ${join(options.out, picture)}\n` +
+      `see it: npx bluemarble replay ${shellWord(join(options.out, story))}\n` +
       `the smaller run below and in the picture (faults: ${faults.length} of ${all.length}) breaks ` +
       `${smaller.verdict.invariant}: ${smaller.verdict.what}\n` +
       `${drawText(smaller.plan, smaller.verdict, marks)}\n`,
   );
   // Last: what it says is not lost with a disk that is full by now.
-  writeText(wish.out, picture, drawSvg(smaller.plan, smaller.verdict, marks));
-  writeText(wish.out, story, reported.text());
-  writeText(wish.out, `seed-${seed}-plan.json`, `${JSON.stringify(whole)}\n`);
+  writeText(options.out, picture, drawSvg(smaller.plan, smaller.verdict, marks));
+  writeText(options.out, story, reported.text());
+  writeText(options.out, `seed-${seed}-plan.json`, `${JSON.stringify(whole)}\n`);
 }
 
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */
-function again(seed: number, { worldFile, beforeFile, shards, chaosMs }: SeedsWish): string {
+function again(seed: number, { worldFile, beforeFile, shards, chaosMs }: SeedsOptions): string {
   const own = worldFile === undefined ? '' : ` --world ${shellWord(worldFile)}`;
   const before = beforeFile === undefined ? '' : ` --before ${shellWord(beforeFile)}`;
   const split = shards === undefined ? '' : ` --shards ${shards}`;

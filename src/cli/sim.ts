@@ -92,7 +92,7 @@ first, or no simulated player called one of your features; 3 a world didn't reco
 }
 
 /** They change the sources, and no package has them. */
-async function plantedFaults(): Promise<{ runPlanted(wish: PlantedWish, terminal: Terminal): Promise<number> }> {
+async function plantedFaults(): Promise<{ runPlanted(options: PlantedWish, terminal: Terminal): Promise<number> }> {
   if (isClone()) return import(new URL('../../tools/planted/search.ts', import.meta.url).href);
   const { StartError } = await import('../adapters/node/start-error.ts');
   throw new StartError('planted faults change the sources: run this in a clone of the repository');
@@ -114,8 +114,8 @@ async function act(options: SimOptions, command: Command): Promise<void> {
   if (planted !== false) {
     const { runPlanted } = await plantedFaults();
     const names = planted === true ? [] : planted;
-    const wish = { names, seedsMax: seeds ?? PLANTED_SEEDS, records: record, isJson: json };
-    process.exitCode = await runPlanted(wish, terminal);
+    const settings = { names, seedsMax: seeds ?? PLANTED_SEEDS, records: record, isJson: json };
+    process.exitCode = await runPlanted(settings, terminal);
     return;
   }
   const { runSeeds } = await import('./sim-seeds.ts');

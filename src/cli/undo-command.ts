@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import type { PlanWish } from '../host/staff/undo/plan-commands.ts';
+import type { PlanAction } from '../host/staff/undo/plan-commands.ts';
 import { type AskOptions, duration, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
 interface UndoOptions extends AskOptions {
@@ -60,24 +60,24 @@ Examples:
   bluemarble undo 3 --give-back ada --why "ticket 915"
 ${EXIT_HELP}`,
     )
-    .action(async (subject: string | undefined, { data: folder, json: isJson, ...wish }: UndoOptions) => {
+    .action(async (subject: string | undefined, { data: folder, json: isJson, ...request }: UndoOptions) => {
       const doors = { terminal: openTerminal(), clock };
       const options = { folder, isJson };
       const plan = /^\d{1,15}$/.exec(subject ?? '')?.[0];
       if (plan !== undefined) {
         const { workOnPlan } = await import('../host/staff/undo/plan-commands.ts');
-        process.exitCode = await workOnPlan(Number(plan), planWishOf(wish), options, doors);
-      } else if (subject === undefined && wish.item === undefined && wish.entries === undefined) {
+        process.exitCode = await workOnPlan(Number(plan), planActionOf(request), options, doors);
+      } else if (subject === undefined && request.item === undefined && request.entries === undefined) {
         const { listPlans } = await import('../host/staff/undo/plan-commands.ts');
         process.exitCode = await listPlans(options, doors);
       } else {
         const { investigate } = await import('../host/staff/undo/investigation.ts');
-        process.exitCode = await investigate({ ...wish, call: subject }, options, doors);
+        process.exitCode = await investigate({ ...request, call: subject }, options, doors);
       }
     });
 }
 
-function planWishOf({
+function planActionOf({
   judge,
   hold: forMs,
   preview,
@@ -85,7 +85,7 @@ function planWishOf({
   giveBack,
   why,
   text,
-}: Omit<UndoOptions, 'data' | 'json'>): PlanWish {
+}: Omit<UndoOptions, 'data' | 'json'>): PlanAction {
   if (judge !== undefined) return { kind: 'judge', verdicts: judge };
   if (giveBack !== undefined) return { kind: 'give-back', name: giveBack, why };
   if (forMs !== undefined) return { kind: 'hold', forMs, text };

@@ -153,7 +153,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     trustProxy,
     wan: isWan,
   } = options;
-  const wish = {
+  const settings = {
     folder: data,
     topologyFile: options.topology,
     worldFile: options.world,
@@ -172,7 +172,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   proxiesAt(trustProxy ?? []);
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (isDryRun) {
-    process.exitCode = await dryRun(wish, doors);
+    process.exitCode = await dryRun(settings, doors);
     return;
   }
   if (backup !== undefined) {
@@ -181,7 +181,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     if (warning !== undefined) doors.terminal.note(`${warning}\n`);
   }
   const run = {
-    ...wish,
+    ...settings,
     bots,
     players,
     seed,

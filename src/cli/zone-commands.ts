@@ -46,9 +46,9 @@ ${CHANGE_HELP}`,
       const { on = null, map = null, at, km } = options;
       if (at === undefined && km !== undefined) command.error('error: --km needs --at');
       const around = at === undefined ? null : { ...at, metres: (km ?? DEFAULT_KM) * 1_000 };
-      const wish = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
+      const change = { kind: 'split-zone', from, on, around, map, nonce: randomInt(NONCE_MAX) } as const;
       return sendChange(
-        wish,
+        change,
         options,
         ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its tiles.`,
       );

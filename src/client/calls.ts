@@ -17,7 +17,7 @@ import {
   formatPlayerFrame,
   PLAYER_FRAME_BYTES_MAX,
   type StatedBound,
-  wishesOf,
+  routingOf,
 } from '../wire/clients/player.ts';
 
 const RETRY_MS_MIN = 20;
@@ -372,11 +372,11 @@ function unavailable(): Outcome<unknown> {
 export function faultIn({ args, options }: Request): string | undefined {
   let json: string | undefined;
   try {
-    const hasWishes = (options?.region ?? options?.ack ?? options?.bound) !== undefined;
-    if (hasWishes) wishesOf({ region: options?.region, ack: options?.ack, bound: options?.bound });
+    const hasRouting = (options?.region ?? options?.ack ?? options?.bound) !== undefined;
+    if (hasRouting) routingOf({ region: options?.region, ack: options?.ack, bound: options?.bound });
     json = JSON.stringify(args);
   } catch (cause) {
-    // A wish that is none, a BigInt, a circle.
+    // The call has an invalid option, a BigInt or a circular reference.
     return cause instanceof Error ? cause.message : String(cause);
   }
   if (json === undefined) return 'the arguments are not JSON';

@@ -20,14 +20,14 @@ export type CharacterRefusal = 'no-such-character' | 'account-banned' | 'account
 
 /** The type of `me.account.characters`, in a world with the option `characters`. `Played` is the type of a player. */
 export interface Characters<Played> {
-  /** Returns the account's characters, and its free slots. */
+  /** Returns the account's characters, and how many more it may create. */
   list(): Pending<CharacterList, 'not-the-account'>;
   /** Creates a character, and returns its player number. After `uncertain`, look at `list` before you try again. */
   create(): Pending<
     { readonly player: number },
     'too-many-characters' | 'world-full' | Exclude<CharacterRefusal, 'no-such-character'>
   >;
-  /** Deletes a character, and ends its session. Its slot is free after seven days. */
+  /** Deletes a character, and ends its session. It counts against the character limit for seven more days. */
   delete(character: { readonly player: number }): Pending<null, CharacterRefusal | 'first-character'>;
   /**
    * Returns a character as a player with its own connection. It logs in again through the account, so keep the account

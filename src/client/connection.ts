@@ -87,8 +87,8 @@ export class Connection {
   /** Calls of `position.enter` that aren't settled. */
   #entering = 0;
   /** Entries and exits are numbered, so that a late answer can't undo a newer one. */
-  #wishes = 0;
-  #grantedWish = 0;
+  #enterRequests = 0;
+  #grantedRequest = 0;
   /** The player who was logged in last; 0 before the first one. */
   #player = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -231,19 +231,20 @@ export class Connection {
   ): void {
     this.#isOut = false;
     this.#entering += 1;
-    const wish = ++this.#wishes;
+    const request = ++this.#enterRequests;
     this.#askPosition(place === null ? 'position.appear' : 'position.enter', place, (answer) => {
       this.#entering -= 1;
       // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
       const isUnknown = place === null && answer.kind === 'rejected' && answer.reason === 'unknown-call';
       const outcome = isUnknown ? rejected('no-maps') : answer;
-      const entered = outcome.kind === 'done' && wish > this.#grantedWish ? (outcome.value as Entered) : undefined;
+      const entered =
+        outcome.kind === 'done' && request > this.#grantedRequest ? (outcome.value as Entered) : undefined;
       if (entered !== undefined) {
-        this.#grantedWish = wish;
+        this.#grantedRequest = request;
         this.session.stands(entered.region);
         granted(entered);
       }
-      settle(outcome, wish === this.#wishes);
+      settle(outcome, request === this.#enterRequests);
       if (entered !== undefined) this.#tellMotion({ kind: 'entered', entered });
     });
   }
@@ -278,7 +279,7 @@ export class Connection {
   }
 
   #goesOut(): void {
-    this.#grantedWish = ++this.#wishes;
+    this.#grantedRequest = ++this.#enterRequests;
     this.#lane.left();
     this.#isOut = true;
     this.#tellThings(this.#things.forget());

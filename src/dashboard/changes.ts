@@ -16,7 +16,7 @@ export interface Progress {
   readonly text: string;
 }
 
-/** A question of `host/growth/change-desk.ts`. The supervisor checks the wish. */
+/** A question of `host/growth/change-desk.ts`. The supervisor checks the change. */
 export interface ChangeQuestion {
   readonly kind: 'wish' | 'wish-progress';
   readonly wish: object;
@@ -65,19 +65,19 @@ export class Changes {
     const proposal = this.#proposal;
     if (proposal === undefined || this.#progress?.state === 'unfinished') return;
     if (this.#progress?.state !== 'unknown') this.#nonce = Math.floor(Math.random() * Number.MAX_SAFE_INTEGER);
-    const wish = wishOf(proposal, entered, this.#nonce);
+    const change = changeOf(proposal, entered, this.#nonce);
     const show = (state: Progress['state'], text: string): void => {
       if (this.#proposal !== proposal) return;
       this.#progress = { state, text };
       this.#o.changed();
     };
     show('unfinished', 'Asking the world.');
-    const answer = await this.#o.ask({ kind: 'wish', wish });
+    const answer = await this.#o.ask({ kind: 'wish', wish: change });
     if (answer?.kind === 'refused') return show('refused', answer.sentence);
     if (answer?.kind !== 'wished')
       return show('unknown', `${whyNot(answer)} The change may still take effect. It's safe to send it again.`);
     while (this.#proposal === proposal) {
-      const now = await this.#o.ask({ kind: 'wish-progress', wish, revision: answer.revision });
+      const now = await this.#o.ask({ kind: 'wish-progress', wish: change, revision: answer.revision });
       if (now?.kind === 'refused') return show('refused', now.sentence);
       if (now?.kind === 'wish-progress' && now.awaited.length === 0)
         return show('finished', [endOf(proposal, entered), ...(answer.warnings ?? [])].join(' '));
@@ -87,7 +87,7 @@ export class Changes {
   }
 }
 
-function wishOf(proposal: Proposal, { node = '', role, host = '' }: Entered, nonce: number): object {
+function changeOf(proposal: Proposal, { node = '', role, host = '' }: Entered, nonce: number): object {
   switch (proposal.kind) {
     case 'add':
       return { kind: 'add-nodes', nodes: [node], role, host: host || null, joins: [] };

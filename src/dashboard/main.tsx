@@ -83,7 +83,7 @@ const stage = new Stage(model, {
   nameOf,
 });
 const maps = new MapStage({
-  wishes: (wish) => stream.lookAtMap(wish),
+  requestScene: (request) => stream.lookAtMap(request),
   changed: show,
   nameOf,
   own: () => player.onMap,

@@ -78,7 +78,7 @@ function keyFromAddress(): string | undefined {
   return key;
 }
 
-/** Out of an `Answer` of the supervisor's, or what its door refused. */
+/** Reads the supervisor's `Answer`, or its server's refusal. */
 function sentenceOf(answer: unknown): string {
   if (typeof answer !== 'object' || answer === null) return '';
   const { deeds, text, sentence, error } = answer as Record<string, unknown>;

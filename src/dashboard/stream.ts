@@ -40,10 +40,10 @@ export class Stream {
   }
 
   /** Asks for the scenes of a map from now on, or for none. */
-  lookAtMap(wish: SceneRequest | undefined): void {
-    if ((wish && sceneRequestText(wish)) === (this.#sceneRequest && sceneRequestText(this.#sceneRequest))) return;
-    this.#sceneRequest = wish;
-    this.#say(wish === undefined ? { hidesMap: true } : { map: wish });
+  lookAtMap(request: SceneRequest | undefined): void {
+    if ((request && sceneRequestText(request)) === (this.#sceneRequest && sceneRequestText(this.#sceneRequest))) return;
+    this.#sceneRequest = request;
+    this.#say(request === undefined ? { hidesMap: true } : { map: request });
   }
 
   /** Whose names somebody wants to know, or who has one: the world answers one question at a time. */

@@ -66,7 +66,7 @@ export async function copiedWorld(
   const undivided = { ...topology, regions: namedRegions(topology) };
   const changed = changedLogs({ ...change, topology: undivided, logs: withAllShards(topology, change.logs) });
   for (const log of changed) {
-    // This log holds the real world's map and witnesses, which the simulated nodes must not follow.
+    // This log holds the real world's topology and witnesses, which the simulated nodes must not follow.
     if (isInLog(world.topology) && log.plan.features.includes(placement.name)) continue;
     const zones = ofZones.filter(({ number }) => zonesOf(topology, log.number).some((zone) => zone.number === number));
     logs.set(log.number, await copyOf(log, zones, { code, topology, alive }));

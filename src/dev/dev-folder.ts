@@ -165,7 +165,7 @@ export class DevFolder {
     return incarnationFile(folder);
   }
 
-  doorsOf({
+  portsOf({
     name,
   }: NodePlan): Pick<NodePorts, 'openStorage' | 'openCopy' | 'openStore' | 'setCopyAside' | 'setStoreAside'> {
     const folder = `${this.path}/${name}`;

@@ -162,7 +162,7 @@ export class DevWorld {
     };
     const features = this.#code.featuresOf(file.digest);
     for (const plan of topology.nodes) {
-      const given = { topology, features, studio, node: plan.id, doors: this.#doorsOf(plan, topology) };
+      const given = { topology, features, studio, node: plan.id, doors: this.#portsOf(plan, topology) };
       this.#nodes.set(plan.id, startWorldNode(given, this.#o.version));
     }
   }
@@ -176,11 +176,11 @@ export class DevWorld {
     }
   }
 
-  #doorsOf(plan: NodePlan, topology: Topology): NodePorts {
+  #portsOf(plan: NodePlan, topology: Topology): NodePorts {
     const { entropy, folder } = this.#o;
     return {
       ...this.#o,
-      ...folder.doorsOf(plan),
+      ...folder.portsOf(plan),
       issuers: this.#issuers,
       logger: this.#logger,
       peers: this.#links.join(plan.id),

@@ -107,7 +107,7 @@ export class Development {
     this.#open.push(() => world.stop());
     const isInForce = await world.begin(read);
     if (isInForce) this.#digest = read?.digest ?? '';
-    for (const node of nodes) this.#open.push(await openNodeDoor(world, node, folder.key));
+    for (const node of nodes) this.#open.push(await openNodeServer(world, node, folder.key));
     this.#page = await openDevPage(world, { kept: () => folder.world ?? notBegun(), clock });
     const page = this.#page;
     // Players hear from their nodes that they are to go, before the ports close.
@@ -245,13 +245,13 @@ function notBegun(): never {
 // it. The page and its looks are those of `bluemarble up`.
 
 /** Closes the port. Throws `StartError` where it is taken. */
-async function openNodeDoor(
+async function openNodeServer(
   world: DevWorld,
   { id, host, httpPort }: NodePlan,
   key: Uint8Array,
 ): Promise<() => Promise<void>> {
   const node = world.node(id);
-  const door = await openHttp({
+  const listener = await openHttp({
     host,
     port: httpPort,
     logger: { log: () => undefined },
@@ -261,7 +261,7 @@ async function openNodeDoor(
     outside: node.call,
     logInPages: node.logInPages,
   });
-  return () => door.close();
+  return () => listener.close();
 }
 
 interface DevPage extends Pick<OpenedPage, 'operatorAddress' | 'close'> {

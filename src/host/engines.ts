@@ -13,14 +13,14 @@ import { keepOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
 
 const ENGINES: readonly Engine[] = [postgres, kafka, redis, etcd];
 
-export interface EnginesWish {
+export interface RunEnginesOptions {
   readonly names: readonly string[];
   readonly folder: string;
   readonly isJson: boolean;
 }
 
 /** Throws `StartError` where one is not installed or does not start: none runs then. */
-export async function runEngines({ names, folder, isJson }: EnginesWish, terminal: Terminal): Promise<number> {
+export async function runEngines({ names, folder, isJson }: RunEnginesOptions, terminal: Terminal): Promise<number> {
   const wanted = ENGINES.filter(({ name }) => names.includes(name));
   const missing = wanted.find((engine) => engine.find() === undefined);
   if (missing !== undefined) throw new StartError(`${missing.name} is not installed: on Debian, ${missing.install}.`);
@@ -60,11 +60,11 @@ function lossOf({ name }: Engine, left: number): string {
 type Started = readonly { readonly engine: Engine; readonly address: string }[];
 
 function fragment(started: Started): Readonly<Record<string, string>> {
-  return Object.fromEntries(started.map(({ engine, address }) => [engine.door, address]));
+  return Object.fromEntries(started.map(({ engine, address }) => [engine.purpose, address]));
 }
 
 function usage(started: Started): string {
-  const options = started.map(({ engine, address }) => `--engine '${engine.door}=${address}'`);
+  const options = started.map(({ engine, address }) => `--engine '${engine.purpose}=${address}'`);
   return (
     `A world uses them with\n\n  bluemarble up ${options.join(' ')}\n\n` +
     `or with this in its topology file:\n\n  "engines": ${JSON.stringify(fragment(started))}\n\nCtrl-C ends them.\n`

@@ -1,6 +1,7 @@
-// Works out what a world's map means for this machine: the latest kept map, the local nodes, and edits without the log.
+// Works out what a world's topology means for this machine: the latest kept topology, the local nodes, and edits
+// without the log.
 //
-// `up.ts` and `backup` use it for a world whose nodes may know a later map than `world.json`.
+// `up.ts` and `backup` use it for a world whose nodes may know a later topology than `world.json`.
 import { StartError } from '../adapters/node/start-error.ts';
 import { listed } from '../services/changes/unfinished-changes.ts';
 import { isInLog, highestOf } from '../services/topology/growth.ts';
@@ -16,7 +17,7 @@ interface PlacedWorld {
   readonly here?: readonly string[] | undefined;
 }
 
-/** Returns the world with the latest map that one of its local nodes has kept. */
+/** Returns the world with the latest topology that one of its local nodes has kept. */
 export function withKeptTopologies<Placed extends PlacedWorld>(world: Placed): Placed {
   const { folder, here } = world;
   const names = here ?? world.topology.nodes.map(({ name }) => name);
@@ -24,7 +25,7 @@ export function withKeptTopologies<Placed extends PlacedWorld>(world: Placed): P
   return topology === world.topology ? world : { ...world, topology, here: nodesHere(world, topology) };
 }
 
-/** A node with a damaged map says so when it starts. The other nodes must start all the same. */
+/** A node with a damaged topology says so when it starts. The other nodes must start all the same. */
 function withKeptTopologyIfSound(topology: Topology, nodeFolder: string): Topology {
   try {
     return withKeptTopology(topology, nodeFolder);
@@ -34,7 +35,9 @@ function withKeptTopologyIfSound(topology: Topology, nodeFolder: string): Topolo
   }
 }
 
-/** Returns this machine's nodes in a later map: those that it had and that stay, and new ones at the same hosts. */
+/**
+ * Returns this machine's nodes in a later topology: those that it had and that stay, and new ones at the same hosts.
+ */
 export function nodesHere(
   { here, topology }: Omit<PlacedWorld, 'folder'>,
   later: Topology,
@@ -45,7 +48,10 @@ export function nodesHere(
   return later.nodes.filter(({ id, host }) => hosts.includes(host) && !others.has(id)).map(({ name }) => name);
 }
 
-/** Returns the local nodes before the other machines are asked. In a world with a map, `only` may be years old. */
+/**
+ * Returns the local nodes before the other machines are asked. Once the topology is in the log, `only` may be years
+ * old.
+ */
 export function namedHere(
   found: PlacedWorld | undefined,
   only: readonly string[] | undefined,
@@ -68,13 +74,13 @@ export function hereAtStart(
   return nodesHere({ topology: found.topology, here: named }, latest) ?? named;
 }
 
-/** Returns these nodes, as far as the map has them, with all others at their hosts. */
+/** Returns these nodes, as far as the topology has them, with all others at their hosts. */
 export function withNeighbours({ nodes }: Topology, names: readonly string[]): readonly string[] {
   const hosts = nodes.filter(({ name }) => names.includes(name)).map(({ host }) => host);
   return nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
 }
 
-/** Marks an edit of a stopped world's nodes as its latest map. The nodes then write it into the log. */
+/** Marks an edit of a stopped world's nodes as its latest topology. The nodes then write it into the log. */
 export function editedOffline(before: Topology, edited: Topology): Topology {
   if (!isInLog(before) || JSON.stringify(before.nodes) === JSON.stringify(edited.nodes)) return edited;
   return { ...edited, revision: (before.revision ?? 0) + OFFLINE_REVISIONS, highest: highestOf(edited) };

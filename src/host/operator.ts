@@ -234,9 +234,9 @@ async function locks({ copies, hasStock }: Readable, { name = null }: Asked): Pr
     : { kind: 'locks', locks: found };
 }
 
-/** Nodes only hear a wish: what came of it is read from their copies. */
-async function notifyNodes({ view, nodeControl }: Operated, wish: object): Promise<void> {
-  for (const { name } of (await view()).nodes) nodeControl(name)?.notify(wish);
+/** Nodes don't answer these requests. The caller reads the result from their copies. */
+async function notifyNodes({ view, nodeControl }: Operated, request: object): Promise<void> {
+  for (const { name } of (await view()).nodes) nodeControl(name)?.notify(request);
 }
 
 async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {

@@ -40,7 +40,7 @@ import type { NodeFacts, WorldView } from './status/view.ts';
 import { pauseUntil, repeat, waitFor } from './waits.ts';
 import { wanDelays } from './faults/wan.ts';
 import { type LookOptions, RATE_MS_MIN, Watch } from './status/watch.ts';
-import { isHere, KEY_FILE, nodeCommand, type NodeWishes, type RetiredNode, type World } from './world-folder.ts';
+import { isHere, KEY_FILE, nodeCommand, type NodeStartOptions, type RetiredNode, type World } from './world-folder.ts';
 import type { JoinOptions } from './growth/join-world.ts';
 import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
@@ -68,7 +68,7 @@ const EXIT_BROKEN = 1;
 /** As a shell reports a process that Ctrl-C ended. */
 const EXIT_AT_ONCE = 130;
 
-export interface RunOptions extends ShowOptions, NodeWishes, BotsOptions, Pick<JoinOptions, 'gateway'> {
+export interface RunOptions extends ShowOptions, NodeStartOptions, BotsOptions, Pick<JoinOptions, 'gateway'> {
   /** Test players; 0 for none. */
   readonly players: number;
   readonly seed: number;
@@ -170,7 +170,7 @@ export class Run {
     return this.#local.now;
   }
 
-  /** Resolves at the first wish to stop. */
+  /** Resolves at the first request to stop. */
   get stopped(): Promise<void> {
     return this.#stops.first;
   }
@@ -185,7 +185,7 @@ export class Run {
     this.#backup.start();
     this.#hangs.start();
     try {
-      await this.#apart?.openDoor((question, holder) =>
+      await this.#apart?.openServer((question, holder) =>
         answerHolder(this.#guarded(), question, holder).catch((cause) => this.#failed(cause)),
       );
       const report = await this.#live();
@@ -207,7 +207,7 @@ export class Run {
     }
   }
 
-  /** Answers an operator at the control socket, and whoever comes by the door for other machines. */
+  /** Answers an operator at the control socket, and callers from other machines. */
   async answer(question: unknown): Promise<unknown> {
     const part = await this.#backup.answer(question);
     if (part !== undefined) return part;
@@ -266,7 +266,7 @@ export class Run {
         return this.#announceReplaced(topology, retired);
       },
       learn: (topology) => this.#local.learner.learn(topology),
-      wish: (wish, by) => askOwnNode(this.#changeable(watch), wish, watch.view, { by }),
+      wish: (change, by) => askOwnNode(this.#changeable(watch), change, watch.view, { by }),
       home: this.#local.home,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,

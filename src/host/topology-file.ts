@@ -35,17 +35,20 @@ export function readTopology(file: string, own: NamedFeatures | undefined): Topo
   });
 }
 
-/** Returns the map that the node in this folder has kept, if that is later than `topology`. Otherwise returns `topology`. */
+/**
+ * Returns the topology that the node in this folder has kept, if that is later than `topology`. Otherwise returns
+ * `topology`.
+ */
 export function withKeptTopology(topology: Topology, nodeFolder: string): Topology {
   const json = keptTopologyIn(nodeFolder);
   if (json === undefined) return topology;
   const kept = orRefuse(
     () => parseTopology(json),
-    (why) => `The map in ${nodeFolder} is damaged (${why}). Delete its map.json, and the node fetches the map again.`,
+    (why) => `The topology in ${nodeFolder} is damaged (${why}). Delete its map.json, and the node fetches it again.`,
   );
   const isLater = kept.world === topology.world && (kept.revision ?? 0) > (topology.revision ?? 0);
   if (!isLater || predatesRestore(kept, topology)) return topology;
-  // The map doesn't hold these, so the topology file decides.
+  // The log doesn't hold these, so the topology file decides.
   const { engines = {}, operatorPort = OPERATOR_PORT, lost = [] } = topology;
   const hasMoreLost = lost.length > (kept.lost?.length ?? 0);
   return parseTopology({

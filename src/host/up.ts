@@ -35,7 +35,7 @@ import {
   refuseFewerShards,
 } from './joining/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
-import { defaultFileFor, type DefaultWorldWish } from './code/default-world.ts';
+import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
@@ -60,7 +60,7 @@ import { isLogHere } from './publish/fetched-logs.ts';
  */
 export type ServePage = (basePort: number | undefined) => Promise<string>;
 
-export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpWish, JoinOptions {
+export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpPlanOptions, JoinOptions {
   readonly servePage?: ServePage | undefined;
   /** How long a change of the world may make no headway while it is tried. */
   readonly trialMs: number | undefined;
@@ -150,7 +150,7 @@ function refuseLoss({ here, topology }: World, names: readonly string[] = []): v
   );
 }
 
-export interface DryRunOptions extends UpWish {
+export interface DryRunOptions extends UpPlanOptions {
   readonly isJson: boolean;
   readonly trialMs: number | undefined;
 }
@@ -199,7 +199,7 @@ function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs 
   ];
 }
 
-export interface UpWish extends DefaultWorldWish {
+export interface UpPlanOptions extends DefaultWorldOptions {
   readonly folder: string;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
@@ -207,7 +207,7 @@ export interface UpWish extends DefaultWorldWish {
   readonly worldFile: string | undefined;
   /** `undefined`: where the world was, or the default for a new one. */
   readonly basePort: number | undefined;
-  /** Addresses by door, empty for none: what the world uses from now on. */
+  /** The addresses of the engines that the world uses from now on, by purpose. An empty one means none. */
   readonly engines?: Readonly<Record<string, string>> | undefined;
   /** How many shards the economy is to have; `undefined`: those that it has. */
   readonly shards?: number | undefined;
@@ -235,19 +235,19 @@ export interface PlannedWorld {
 }
 
 /** What a start makes of the world in a folder: it writes nothing. Throws `StartError` for what can't be started. */
-export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
-  const { folder, topologyFile } = wish;
-  const found = foundWorld(wish);
-  const worldFile = wish.worldFile ?? (await defaultFileFor(found, wish));
-  const asking = wish.joined?.here ?? namedHere(found, wish.only);
+export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
+  const { folder, topologyFile } = options;
+  const found = foundWorld(options);
+  const worldFile = options.worldFile ?? (await defaultFileFor(found, options));
+  const asking = options.joined?.here ?? namedHere(found, options.only);
   const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
   const topologyWith = (features: readonly Feature[] = []): OwnTopology | undefined =>
     topologyFile === undefined ? undefined : readOwnTopology(topologyFile, features, asking);
-  const first = found === undefined ? (wish.joined?.topology ?? topologyWith(named?.features)?.topology) : undefined;
-  refuseHere(asking, found?.topology ?? first, wish);
+  const first = found === undefined ? (options.joined?.topology ?? topologyWith(named?.features)?.topology) : undefined;
+  refuseHere(asking, found?.topology ?? first, options);
   const reported: KnownWorld | undefined =
     asking === undefined ? found : await askOthers({ found, given: first, here: asking });
-  if (wish.joined !== undefined && reported === undefined)
+  if (options.joined !== undefined && reported === undefined)
     throw new StartError('The world stopped answering while this machine joined. Start it again.', { mayPass: true });
   const here = asking && reported ? hereAtStart(found, asking, reported.topology) : asking;
   const published =
@@ -262,8 +262,8 @@ export async function planUp(wish: UpWish, entropy: Entropy, askOthers: AskOther
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   const isOld = former !== undefined && given !== undefined && isFounding(given.topology, former, here);
   const notes = isOld ? ignoredFileNotes(given.file, given.topology, former.topology) : [];
-  const engines = isOld && here === undefined ? { ...given.topology.engines, ...wish.engines } : wish.engines;
-  const world = planWorld({ ...wish, here, engines, former, own: isOld ? undefined : given, file, entropy });
+  const engines = isOld && here === undefined ? { ...given.topology.engines, ...options.engines } : options.engines;
+  const world = planWorld({ ...options, here, engines, former, own: isOld ? undefined : given, file, entropy });
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
@@ -286,16 +286,16 @@ function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldF
   checkDuringUpgrade(mapChanges(former, features), catalogueChanges(former, features));
 }
 
-/** Returns the world in the folder, with the latest map that this machine knows. */
-function foundWorld(wish: UpWish): World | undefined {
-  const { folder, only, joined } = wish;
+/** Returns the world in the folder, with the latest topology that this machine knows. */
+function foundWorld(options: UpPlanOptions): World | undefined {
+  const { folder, only, joined } = options;
   const stored = findWorld(folder, only);
   const found = stored && withKeptTopologies(stored);
-  if (found === undefined || joined === undefined) return spread(found, wish);
+  if (found === undefined || joined === undefined) return spread(found, options);
   return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
 }
 
-/** On several machines, and once a world has a map, the same words start it for years. */
+/** On several machines, and once the topology is in the log, the start command stays the same for years. */
 function isFounding(given: Topology, former: World, here: World['here']): boolean {
   if (isInLog(former.topology)) return given.world === former.topology.world;
   return here !== undefined && isKnown(given, former);
@@ -310,12 +310,12 @@ function keptInstead(reported: World | undefined, found: World | undefined): Wor
 }
 
 /** A world that has run on one machine so far is taken apart by the first start that names the nodes of this one. */
-function spread(found: World | undefined, { only, topologyFile }: UpWish): World | undefined {
+function spread(found: World | undefined, { only, topologyFile }: UpPlanOptions): World | undefined {
   if (found === undefined || found.here !== undefined || only === undefined || topologyFile === undefined) return found;
   return { ...found, topology: editedOffline(found.topology, spreadBy(readPlaces(topologyFile), found.topology)) };
 }
 
-/** Whether a start goes by what was published: it names no file, or an old one. A new one is a wish for a change. */
+/** Whether a start goes by what was published: it names no file, or an old one. A new file asks for a change. */
 function isSaidBefore({ folder, own, published }: World, named: WorldFile | undefined): boolean {
   if (named === undefined) return own?.digest === published?.own.digest;
   const isNamed = (digest: string): boolean => isSameFiles(folder, named, digest);
@@ -335,7 +335,11 @@ function mayChange(world: World, file: WorldFile | undefined): boolean {
 }
 
 /** Throws `StartError` for nodes of this machine that the world does not have. */
-function refuseHere(here: readonly string[] | undefined, topology: Topology | undefined, { basePort }: UpWish): void {
+function refuseHere(
+  here: readonly string[] | undefined,
+  topology: Topology | undefined,
+  { basePort }: UpPlanOptions,
+): void {
   if (here === undefined) return;
   if (topology === undefined) {
     throw new StartError('A world on several machines is made of a topology file: name it with --topology.');

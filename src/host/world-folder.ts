@@ -84,7 +84,7 @@ export interface World {
   readonly next?: Topology | undefined;
 }
 
-export interface WorldWish {
+export interface WorldPlanOptions {
   readonly folder: string;
   readonly own?: OwnTopology | undefined;
   readonly file?: WorldFile | undefined;
@@ -101,8 +101,8 @@ export interface WorldWish {
 }
 
 /** As `planWorld`, with its folder made and nothing in it: that is `publishWorld`'s, once it is claimed. */
-export function openWorld(wish: WorldWish): World {
-  return withFolder(planWorld(wish));
+export function openWorld(options: WorldPlanOptions): World {
+  return withFolder(planWorld(options));
 }
 
 /** Throws `StartError` where the folder can't be made or written to. */
@@ -116,7 +116,7 @@ export function withFolder(world: World): World {
  * `StartError` for a folder that can't be used, for a topology that can't be kept and for features that
  * the world can't take.
  */
-export function planWorld(o: WorldWish): World {
+export function planWorld(o: WorldPlanOptions): World {
   const there = findWorld(o.folder, o.here);
   if (there !== undefined) refuseEdited(there);
   const former = o.former ?? there;
@@ -163,8 +163,8 @@ export function publishWorld({
   publishJson(folder, WORLD_FILE, { format, basePort, own, stock, here, published, inForce, topology });
 }
 
-/** What an operator may wish of the nodes of a machine at each start. */
-export interface NodeWishes {
+/** The options for a machine's nodes, which an operator may set at each start. */
+export interface NodeStartOptions {
   /** Nodes without certificates may link with those of this machine. */
   readonly letsOpenLinks?: boolean;
   /** Region nodes serve players alone at ports of their own, from this one on. */
@@ -177,7 +177,7 @@ export interface NodeWishes {
 export function nodeCommand(
   world: World,
   name: string,
-  { letsOpenLinks, playersPort, trustProxy = [] }: NodeWishes = {},
+  { letsOpenLinks, playersPort, trustProxy = [] }: NodeStartOptions = {},
   place: number = gatewaysHere(world).indexOf(name),
 ): readonly string[] {
   const { folder, own, here } = world;
@@ -294,7 +294,7 @@ function ofFile(fault: string, file: WorldFile | undefined): string {
   return file === undefined ? fault : `${file.file} can't be run: ${fault}`;
 }
 
-function newWorld({ folder, own, file, entropy }: WorldWish): World {
+function newWorld({ folder, own, file, entropy }: WorldPlanOptions): World {
   if (own !== undefined) return { folder, basePort: own.basePort, topology: asNew(own) };
   const id = Array.from(entropy.bytes(WORLD_ID_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
   const seed = seedTopology({ world: `world-${id.join('')}`, basePort: BASE_PORT });
@@ -358,7 +358,7 @@ function sharded(world: World, count: number | undefined): World {
   };
 }
 
-function refuseMissingSpends(former: World, next: World, { file, acceptsMissingSpends }: WorldWish): void {
+function refuseMissingSpends(former: World, next: World, { file, acceptsMissingSpends }: WorldPlanOptions): void {
   const isAdding = shardsOf(next.topology).length > Math.max(1, shardsOf(former.topology).length);
   const refusal = isAdding && acceptsMissingSpends !== true ? missingSpendsRefusal(file?.features ?? []) : undefined;
   if (refusal !== undefined) throw new StartError(refusal);
@@ -373,7 +373,7 @@ function moved(world: World, basePort: number): World {
 }
 
 /** Throws `StartError` for an address that is none. */
-function withEngines(world: World, wanted: WorldWish['engines']): World {
+function withEngines(world: World, wanted: WorldPlanOptions['engines']): World {
   if (wanted === undefined) return world;
   const engines = { ...world.topology.engines, ...wanted };
   return {

@@ -285,7 +285,7 @@ function faultOf(bytes: Uint8Array): string | undefined {
 
 // Where a group begins after a start: the newest good checkpoint, and the journal after it. The journal keeps everything
 // since the checkpoint before the newest one, so one damaged checkpoint costs only replay. A checkpoint may also be ahead
-// of the journal: the process died between receiving a snapshot and noting it. Source: catalogue rows 40 to 45.
+// of the journal: the process died between receiving a snapshot and noting it. Source: pitfalls 40 to 45.
 
 export interface StartingPoint {
   readonly recovered: Recovered;

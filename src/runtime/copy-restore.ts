@@ -32,7 +32,7 @@ export type RestoreTarget =
   | { readonly kind: 'sequence'; readonly sequence: number }
   | { readonly kind: 'time'; readonly ms: number };
 
-export interface RestoreWish {
+export interface FindStateOptions {
   readonly copies: readonly ReadDisk[];
   readonly target: RestoreTarget;
   readonly machine: StateMachine;
@@ -64,16 +64,16 @@ export type Restorable =
   | { readonly kind: 'refused'; readonly sentence: string; readonly isBinding?: true };
 
 /** `machine` is new, of the region's own features; afterwards it holds what was found. */
-export function findState(region: RegionName, wish: RestoreWish): Restorable {
+export function findState(region: RegionName, options: FindStateOptions): Restorable {
   try {
-    return findInLog(region, wish);
+    return findInLog(region, options);
   } catch (cause) {
     if (!(cause instanceof ForeignDataError)) throw cause;
     return refused(`${cause.message}: move it out of the folder.`);
   }
 }
 
-function findInLog(region: RegionName, { target, machine, ...o }: RestoreWish): Restorable {
+function findInLog(region: RegionName, { target, machine, ...o }: FindStateOptions): Restorable {
   const copies = o.copies.map((disk) => storedCopy(disk, region));
   const log = storedLog(copies, region);
   if (log === undefined) return refused(`The copies of ${region.name} hold nothing.`);
@@ -108,7 +108,7 @@ export type ReplayStep =
 /** Takes a new machine to a position that `findState` has found, and from there step by step to the log's end. */
 export function* replayFrom(
   region: RegionName,
-  { copies, machine }: Pick<RestoreWish, 'copies' | 'machine'>,
+  { copies, machine }: Pick<FindStateOptions, 'copies' | 'machine'>,
   sequence: number,
 ): Generator<ReplayStep> {
   const stored = copies.map((disk) => storedCopy(disk, region));

@@ -6,7 +6,7 @@
 // write begins, so that the followers' disks work at the same time as its own.
 // Invariants: a message that depends on the disk leaves after the write it depends on; nothing is
 // answered before it is applied, nor applied before it is committed.
-// Source: Raft (thesis), section 10.2.1; catalogue rows 1, 27, 28.
+// Source: Raft (thesis), section 10.2.1; pitfalls 1, 27, 28.
 import type { NodeId } from '../base/id.ts';
 import type { Random } from '../base/random.ts';
 import { decodeMessage, MessageEncoder } from '../protocols/raft/codec.ts';

@@ -1,4 +1,4 @@
-// All the doors through which the cores meet the outside. Adapters implement them; the simulator too.
+// The ports through which the cores reach the outside. Adapters and the simulator implement them.
 //
 // Nothing below `adapters` and `cli` reaches the machine in any other way. Callbacks, not promises:
 // the loop in `group-loop.ts` decides when things happen.

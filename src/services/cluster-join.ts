@@ -23,7 +23,7 @@ export interface AwaitedGroups {
 export class ClusterJoin {
   readonly #setting: NodeSetting;
   readonly #groups: AwaitedGroups;
-  /** The nodes that this one has shared a group with, as of the last map. */
+  /** The nodes that this one has shared a group with, as of the last topology. */
   #others: readonly NodeId[];
   #isAsking = false;
   readonly #doors: NodePorts;

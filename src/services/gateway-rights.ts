@@ -1,7 +1,7 @@
 // Lists what a gateway may send to other nodes: it reads, logs players in, and acts for them.
 //
-// `peer-listener.ts` drops all else, such as staff calls, changes of the map and replication.
-// With a key from before 0.3.0, gateways still make staff calls themselves, so only the map is closed to them.
+// `peer-listener.ts` drops all else, such as staff calls, changes of the topology and replication.
+// With a key from before 0.3.0, gateways still make staff calls themselves, so only the topology is closed to them.
 import type { NodeId } from '../base/id.ts';
 import { JUMP_NUMBERS } from '../system/accounts.ts';
 import { REPORT_PLAYERS } from '../wire/accounts/attendance-calls.ts';

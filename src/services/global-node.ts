@@ -137,7 +137,7 @@ function statusOf(
   return { ...group.status(), membership: { incoming, outgoing, learners } };
 }
 
-/** A group counts once the map has confirmed this node as a member. Until then nobody relies on its copy. */
+/** A group counts once the topology has confirmed this node as a member. Until then nobody relies on its copy. */
 function isReady({ topology, node }: NodeSetting, { groups }: HeldGroups, readiness: Readiness): boolean {
   const own = topology.groups.filter(({ members }) => members.includes(node));
   const statuses = own.flatMap(({ number }) => groups.get(number)?.status() ?? []);

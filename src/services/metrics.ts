@@ -97,7 +97,7 @@ const NODE_GAUGES: readonly Row<NodeStatus>[] = [
   ['bluemarble_troubles', 'Troubles that the node reports to `status`.', ({ troubles }) => troubles.length],
   [
     'bluemarble_map_revision',
-    "The revision of the world's map at this node, or 0 without a map.",
+    "The revision of this node's topology, or 0 until the topology is in the log.",
     ({ revision = 0 }) => revision,
   ],
   ['bluemarble_ready', '1 while the node can take players and work.', ({ ready }) => ready],

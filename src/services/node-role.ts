@@ -1,4 +1,4 @@
-// What a node is asked for whatever it does, and the doors it is given: the contract of the two roles.
+// Defines what both kinds of node must provide, and the ports that they get.
 //
 // `node.ts` runs one of `global-node.ts` and `region-node.ts` behind it.
 import type { NodeId } from '../base/id.ts';
@@ -140,8 +140,8 @@ export interface NodePorts {
   /** Writes to the archive. It's absent if the world has no archive. */
   readonly archiving?: Archiving | undefined;
   /**
-   * Loads the map, and returns a function that says whether a place is on land. Only region nodes call it, and only
-   * once.
+   * Loads the coastlines, and returns a function that says whether a place is on land. Only region nodes call it, and
+   * only once.
    */
   loadLand(): (place: Place) => boolean;
   /** Returns the ID of the parcel that contains a place. */
@@ -181,7 +181,7 @@ export interface NodeSetting extends GivenSetting {
   readonly outcomeChecks?: OutcomeChecks | undefined;
   /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
-  /** Changes the world's map, and says when it has changed. It's absent only in tests of single parts. */
+  /** Changes the topology, and says when it has changed. It's absent only in tests of single parts. */
   readonly map?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
   /** Finishes changes of the topology. It's absent only in tests of single parts. */
   readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;

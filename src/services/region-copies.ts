@@ -39,7 +39,7 @@ import { LateAnswers } from './calls/late-answers.ts';
 import { GroupRequestServer } from './group-request-server.ts';
 import { firstMark } from './history/first-mark.ts';
 import type { NodeSetting } from './node-role.ts';
-import { readCheckpointWish } from './calls/operation.ts';
+import { readCheckpointRequest } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { openRules } from './open-rules.ts';
 import { Opening } from './opening.ts';
@@ -99,7 +99,7 @@ export class RegionCopies {
   readonly #forwarding: Forwarding;
   readonly #failed: (fault: Fault) => void;
 
-  /** The doors' peers must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
+  /** The port `peers` must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
     this.#setting = setting;
     this.#tuning = tuning;
@@ -173,7 +173,7 @@ export class RegionCopies {
     this.#asked.adopt(regionNodesOf(topology));
   }
 
-  /** Majorities count the copies that placement names. The map may be older or newer than the primary's epoch. */
+  /** Majorities count the copies that placement names. The topology may be older or newer than the primary's epoch. */
   described({ number, copies }: Pick<PlacedRegion, 'number' | 'copies'>): void {
     if (this.#counted.get(number)?.join() === copies.join()) return;
     this.#counted.set(number, copies);
@@ -205,9 +205,9 @@ export class RegionCopies {
 
   /** An operator wants checkpoints: now, whether or not they are due. */
   operated(message: unknown): void {
-    const wish = readCheckpointWish(message);
+    const request = readCheckpointRequest(message);
     for (const set of this.sets.values()) {
-      if (wish?.region === '' || wish?.region === set.name) set.takeCheckpoint();
+      if (request?.region === '' || request?.region === set.name) set.takeCheckpoint();
     }
   }
 
@@ -230,7 +230,8 @@ export class RegionCopies {
   #adoptCopies(plan: RegionPlan): void {
     const { topology } = this.#setting;
     const counted = this.#counted.get(plan.number) ?? plan.copies;
-    // Without a map, only `replace` changes the copies, and placement learns of that after this node.
+    // Until the topology is in the log, only `replace` changes the copies, and placement learns of that after this
+    // node.
     const isOutdated = !isInLog(topology) && counted.some((node) => topology.retired?.includes(node));
     this.#sets.get(plan.number)?.adopt(isOutdated ? plan.copies : counted, holdersOf(plan));
   }
@@ -274,7 +275,7 @@ export class RegionCopies {
       doors.setCopyAside(name);
       doors.logger.log('info', 'copy-closed', { region: name });
       this.#closing.delete(number);
-      // The map may want this copy again by now.
+      // The topology may want this copy again by now.
       this.#holdCopies();
       this.onChanged();
     });
@@ -368,7 +369,7 @@ export class RegionCopies {
       propose: (...words) => set.propose(...words),
       parts: () => machine.parts(),
       standing: () => (set.standing.role === 'primary' ? this.#space?.standing(number) : undefined),
-      isNextDoor: (player) => machine.space.tileOwners !== undefined && this.#isSeenIn(plan, player),
+      isInNeighbour: (player) => machine.space.tileOwners !== undefined && this.#isSeenIn(plan, player),
     });
     this.#arrivals.set(number, arrivals);
   }

@@ -31,8 +31,11 @@ import { accountBook } from './accounts.ts';
 import { characterSanctions, type CharacterSanctions, sessionOpener } from './character-rights.ts';
 import { erasureList } from './erasures.ts';
 
-/** A deleted character keeps its slot this long. Otherwise an account could collect starting goods without end. */
-export const SLOT_HELD_MS: number = 7 * 86_400_000;
+/**
+ * A deleted character counts against the limit this long. Otherwise an account could collect starting goods without
+ * end.
+ */
+export const DELETED_COUNTS_MS: number = 7 * 86_400_000;
 
 const player = { player: t.player };
 /** The session that asks. */
@@ -89,7 +92,7 @@ const calls = desk
       const barred = refusalOfAccount(state, account);
       if (barred !== undefined) return barred;
       if (erasures.isAsked(account)) return reject('account-erased', 'cancel the erasure first');
-      if (freeSlots(state, account) === 0) return reject('too-many-characters');
+      if (charactersLeft(state, account) === 0) return reject('too-many-characters');
       const made = asked.isFull ? undefined : accounts.open();
       if (made === undefined) return reject('world-full');
       sanctions.copy(account, made.player);
@@ -115,7 +118,7 @@ const calls = desk
     restore: call({ takes: player, refuses: ['no-such-character', 'too-many-characters'] }, (state, asked) => {
       const known = state.members.get(asked.player);
       if (known === undefined) return reject('no-such-character');
-      if (!holdsSlot(known, state.now) && usedSlots(state, known.account) >= slotsIn(state))
+      if (!countsAgainstLimit(known, state.now) && countedCharacters(state, known.account) >= characterLimitIn(state))
         return reject('too-many-characters');
       state.members.update(known.player, { deletedAtMs: null });
     }),
@@ -126,12 +129,12 @@ const calls = desk
       const living = charactersOf(state, account).filter((each) => !isDeleted(state, each));
       const freeAtMs = state.members
         .by('account', account)
-        .flatMap(({ deletedAtMs }) => (deletedAtMs === null ? [] : [deletedAtMs + SLOT_HELD_MS]))
+        .flatMap(({ deletedAtMs }) => (deletedAtMs === null ? [] : [deletedAtMs + DELETED_COUNTS_MS]))
         .filter((atMs) => atMs > state.now);
       return (
         refusalOfSession(state, asked) ?? {
           characters: living.map((each) => ({ player: each, isFirst: each === account })),
-          freeSlots: freeSlots(state, account),
+          freeSlots: charactersLeft(state, account),
           nextSlotAtMs: freeAtMs.length === 0 ? null : Math.min(...freeAtMs),
         }
       );
@@ -173,21 +176,21 @@ function isDeleted({ members }: Seen, character: number): boolean {
   return (members.get(character)?.deletedAtMs ?? null) !== null;
 }
 
-function freeSlots(state: Seen, account: number): number {
+function charactersLeft(state: Seen, account: number): number {
   const everLeft = CHARACTERS_EVER_MAX - charactersOf(state, account).length;
-  return Math.max(0, Math.min(everLeft, slotsIn(state) - usedSlots(state, account)));
+  return Math.max(0, Math.min(everLeft, characterLimitIn(state) - countedCharacters(state, account)));
 }
 
-function usedSlots({ members, now }: Seen, account: number): number {
-  return 1 + members.by('account', account).filter((each) => holdsSlot(each, now)).length;
+function countedCharacters({ members, now }: Seen, account: number): number {
+  return 1 + members.by('account', account).filter((each) => countsAgainstLimit(each, now)).length;
 }
 
-function holdsSlot({ deletedAtMs }: { readonly deletedAtMs: number | null }, nowMs: number): boolean {
-  return deletedAtMs === null || deletedAtMs + SLOT_HELD_MS > nowMs;
+function countsAgainstLimit({ deletedAtMs }: { readonly deletedAtMs: number | null }, nowMs: number): boolean {
+  return deletedAtMs === null || deletedAtMs + DELETED_COUNTS_MS > nowMs;
 }
 
 /** Reads the option from the rules in force, so old entries replay with their own limit. */
-function slotsIn(context: InLog): number {
+function characterLimitIn(context: InLog): number {
   return setupOf(partsOf(context).map((part) => part.feature))?.characters ?? 1;
 }
 

@@ -91,38 +91,38 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
     audit: countedAudit,
   },
   events: [
-    taker(consumeItem, (ledger: Ledger, wish, context) => {
-      const { player, job, item, kind } = wish;
-      if (ledger.others?.fetch({ player, items: [item] }, consumeItem, wish, context.origin) === true) return;
-      bookedAs(context, 'crafting.start', wish);
+    taker(consumeItem, (ledger: Ledger, request, context) => {
+      const { player, job, item, kind } = request;
+      if (ledger.others?.fetch({ player, items: [item] }, consumeItem, request, context.origin) === true) return;
+      bookedAs(context, 'crafting.start', request);
       const reason = consumptionRefusal(ledger, { player, item, kind });
       if (reason === '') ledger.consume(item);
       answer(context, itemConsumed, { player, job, reason });
     }),
-    taker(makeItem, (ledger: Ledger, wish, context) => {
-      const { player, job, item, kind } = wish;
-      bookedAs(context, 'crafting.collect', wish);
+    taker(makeItem, (ledger: Ledger, request, context) => {
+      const { player, job, item, kind } = request;
+      bookedAs(context, 'crafting.collect', request);
       const holder = ledger.holder(player);
       const reason = makingRefusal(ledger, holder, item);
       const made = holder !== undefined && reason === '' ? ledger.makeOf(item, kind, holder).id : 0;
       answer(context, itemMade, { player, job, item: made, reason });
     }),
-    taker(collectGold, (ledger: Ledger, wish, context) => {
-      const { player, gold } = wish;
-      if (ledger.others?.fetch({ player, gold }, collectGold, wish, context.origin) === true) return;
-      bookedAs(context, 'guilds.deposit', wish);
+    taker(collectGold, (ledger: Ledger, request, context) => {
+      const { player, gold } = request;
+      if (ledger.others?.fetch({ player, gold }, collectGold, request, context.origin) === true) return;
+      bookedAs(context, 'guilds.deposit', request);
       const holder = ledger.holder(player);
       const reason = holder === undefined ? 'not-open' : holder.gold.balance < gold ? 'not-enough-gold' : '';
       if (holder !== undefined && reason === '') ledger.move(holder.gold, ledger.vault(), gold);
-      answer(context, goldCollected, { ...wish, reason });
+      answer(context, goldCollected, { ...request, reason });
     }),
-    taker(payGold, (ledger: Ledger, wish, context) => {
-      const { player, gold } = wish;
-      bookedAs(context, 'guilds.withdraw', wish);
+    taker(payGold, (ledger: Ledger, request, context) => {
+      const { player, gold } = request;
+      bookedAs(context, 'guilds.withdraw', request);
       const holder = ledger.holder(player);
       const reason = holder === undefined ? 'not-open' : (ledger.roomRefusal(holder, { gold, items: 0 }) ?? '');
       if (holder !== undefined && reason === '') ledger.move(ledger.vault(), holder.gold, gold);
-      answer(context, goldPaid, { ...wish, reason });
+      answer(context, goldPaid, { ...request, reason });
     }),
     taker(lastWord, (ledger: Ledger, job, context) => {
       // Take the same route as earlier requests, so that this event can't overtake them.

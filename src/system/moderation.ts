@@ -253,7 +253,7 @@ export const banList: Capability<BanList, 'linearizable'> = {
 const who = { player: t.player };
 const why = { reason: t.text(1, SANCTION_REASON_MAX), note: t.text(NOTE_MAX).default(''), by: staffName };
 const untilWhen = { forMs: t.int(1_000, Number.MAX_SAFE_INTEGER - 2 ** 50).optional };
-const wish = { ...who, ...why, ...untilWhen, report: t.int(1).optional };
+const sanctionArgs = { ...who, ...why, ...untilWhen, report: t.int(1).optional };
 const ended = { number: t.int, untilMs: imposed.untilMs };
 const closing = { call: t.text(1, 64) };
 const { change: _change, forgottenAtMs: _forgotten, guildKeptUntilMs: _kept, ...listed } = imposed;
@@ -286,14 +286,17 @@ function imposingCalls(how: Impose) {
   const imposing = (kind: SanctionKind) => (state: Imposer, said: SanctionRequest) =>
     imposeOnPlayer(state, { ...said, kind }, how);
   return {
-    ban: call({ takes: wish, returns: ended, refuses: ['no-such-player', 'too-long'] }, (state: Imposer, said) => {
-      if (isLong(said.forMs) || hasLongBan(state, said.player))
-        return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
-      return imposing('ban')(state, said);
-    }),
-    banLonger: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('ban')),
-    mute: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('mute')),
-    hold: call({ takes: wish, returns: ended, refuses: ['no-such-player'] }, imposing('hold')),
+    ban: call(
+      { takes: sanctionArgs, returns: ended, refuses: ['no-such-player', 'too-long'] },
+      (state: Imposer, said) => {
+        if (isLong(said.forMs) || hasLongBan(state, said.player))
+          return reject('too-long', 'a lead decides about bans of more than 30 days, with moderation.banLonger');
+        return imposing('ban')(state, said);
+      },
+    ),
+    banLonger: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('ban')),
+    mute: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('mute')),
+    hold: call({ takes: sanctionArgs, returns: ended, refuses: ['no-such-player'] }, imposing('hold')),
   };
 }
 
@@ -372,7 +375,7 @@ const firstCalls = moderationDefinition
   })
   .at('appeals.endsAtMs', ({ appeals }, { appeal }) => void appeals.delete(appeal));
 
-const replacement = { ...wish, kind: t.word('ban', 'mute', 'hold') };
+const replacement = { ...sanctionArgs, kind: t.word('ban', 'mute', 'hold') };
 
 const calls = firstCalls.commandsBy('operator', {
   ...imposingCalls(imposeUnlessShorter),

@@ -1,6 +1,6 @@
 // Version 1 of `names`, which allowed only Latin letters, replays the logs of its time.
 //
-// `catalogue` lists it among the former features. Never change its rules or its messages.
+// The registry lists it among the former features. Never change its rules or its messages.
 // Invariant: a folded name has one owner, and a player has one name. So there are no more names than players.
 import { type ByteReader, ByteWriter } from '../base/bytes.ts';
 import { CowMap } from '../base/cow-map.ts';

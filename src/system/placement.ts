@@ -23,7 +23,7 @@ import {
   observe,
   PLACEMENT_PUSH,
   promiseEpoch,
-  readMap,
+  readPlacement,
   reportBegun,
   reportDesertion,
   reportTail,
@@ -84,7 +84,7 @@ export const placement: Feature<Placement> = {
       return done(null);
     }),
     observe: command('service', observe, (state: Placement, statement, context) => {
-      // A witness that has lost its map would acknowledge heartbeats without a mandate.
+      // A witness that has lost its topology would acknowledge heartbeats without a mandate.
       const { number, enlisted } = state.panels;
       if (number > 0 || enlisted.includes(statement.witness)) return rejected('no-such-witness');
       return hear(state, statement, context);
@@ -198,7 +198,7 @@ export const placement: Feature<Placement> = {
         ? electSuccessor(state, region, { cause: 'deserted', to }, context)
         : rejected('not-primary'),
     ),
-    /** Takes the place of `found` once the world has a map. The copies in the map only found a region. */
+    /** Takes the place of `found` once the topology is in the log. The copies in the topology only found a region. */
     follow: command('service', followTopology, (state: Placement, page, context) => {
       const { version, above, upTo, regions, kept } = page;
       state.version = Math.max(state.version, version);
@@ -208,7 +208,7 @@ export const placement: Feature<Placement> = {
         if (listed.has(known.number)) exchangeReplaced(state, known, page, context);
         else state.regions.delete(known.number);
       }
-      // An older map may still list a zone that has closed.
+      // An older topology may still list a zone that has closed.
       const isUnknown = ({ number }: FoundedRegion): boolean => !state.regions.has(number) && !state.handed.has(number);
       const unknown = version < state.version ? [] : regions.filter(isUnknown);
       for (const founded of unknown) addRegion(state, founded, context);
@@ -235,7 +235,7 @@ export const placement: Feature<Placement> = {
     }),
   },
   queries: {
-    map: query('service', readMap, (state: Placement) => done(state.map())),
+    map: query('service', readPlacement, (state: Placement) => done(state.map())),
     panels: query('service', readPanels, (state: Placement) => done(state.allPanels())),
     since: query('service', readChanges, (state: Placement, { after }) =>
       state.hasEnlisted ? done(state.changesAfter(after)) : rejected('not-enlisted'),
@@ -369,7 +369,10 @@ function forcedPrimary({ number }: SoughtRegion, primary: NodeId, atMs: number):
   return { of: TOPOLOGY_CHANGES, key: `loss ${number} ${atMs}`, row: { atMs, author, parts } };
 }
 
-/** A world without a map replaces nodes and gives them up outside its logs. This is the first entry that knows of it. */
+/**
+ * Until its topology is in the log, a world replaces nodes and gives them up outside its logs. This is the first entry
+ * that knows of it.
+ */
 function changeOfNodes(state: Placement, { version, witnesses, regions }: Foundation, atMs: number): Fact {
   const part = (key: string, ...lists: readonly unknown[]) => [key, ...lists.map((ids) => JSON.stringify({ ids }))];
   const parts = [

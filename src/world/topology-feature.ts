@@ -1,8 +1,9 @@
-// Stores the world's map in the log of the group `world`, as parts of JSON that it never reads.
+// Stores the topology in the log of the group `world`, as parts of JSON that it never reads.
 //
 // The feature joins that log when a command first changes the world (`joined-features.ts`). `services/changes` asks it.
-// 1. A write counts only if nobody has changed the map since its author read it. So two operators never overwrite each other.
-// 2. A reader gets no part of a whole map before the last page of that map is written.
+// 1. A write counts only if nobody has changed the topology since its author read it. So two operators never overwrite
+//    each other.
+// 2. A reader gets no part of a whole topology before the last page of that topology is written.
 import { done, rejected } from '../base/errors.ts';
 import { integer } from '../wire/schema.ts';
 import {
@@ -31,7 +32,7 @@ interface TopologyState {
   revision: number;
   /** Removed parts stay, so that a node which returns after a month learns of them. */
   readonly parts: Map<string, StoredPart>;
-  /** The revision of the last whole map. */
+  /** The revision of the last whole topology. */
   wholeAt: number;
   /** The parts of whole maps that wait for their last pages. Several nodes may write different revisions at once. */
   readonly staged: Map<string, StoredPart>;
@@ -88,7 +89,7 @@ function factOf(state: TopologyState, { to, isWhole, parts }: TopologyWrite, atM
     .map(({ key, json }) =>
       key === SALTS_PART ? [key, null, '{"isRenewed":true}'] : [key, state.parts.get(key)?.json ?? null, json],
     );
-  // A whole map may have several pages.
+  // A whole topology may have several pages.
   const key = isWhole ? `${to} ${parts[0]?.key}` : String(to);
   return { of: TOPOLOGY_CHANGES, key, row: { atMs, author, parts: JSON.stringify(changed) } };
 }

@@ -1,4 +1,4 @@
-// Holds the options of `world()`: stock features, the goods of new players, the slots for characters, and the catalogue.
+// Holds the options of `world()`: stock features, the goods of new players, the character limit, and the catalogue.
 //
 // `world()` puts them into the studio's list as the feature `$setup`. So they're part of the kept code and its digest.
 // Every log has this feature. A publish changes the options at one entry, and earlier entries replay with their own.
@@ -82,7 +82,7 @@ export function setupFeature(
   return { ...WITHOUT_RULES, setup, listed, unlisted: [] };
 }
 
-/** Returns the same options with slots for characters. */
+/** Returns the same options with a character limit. */
 export function withCharacters(feature: SetupFeature, characters: number): SetupFeature {
   return { ...feature, setup: { ...feature.setup, characters } };
 }

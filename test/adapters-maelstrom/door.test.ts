@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'node:test';
-import { MaelstromDoor } from '../../src/adapters/maelstrom/door.ts';
+import { MaelstromHarness } from '../../src/adapters/maelstrom/door.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 interface Opened {
-  readonly door: MaelstromDoor;
+  readonly harness: MaelstromHarness;
   readonly asked: string[];
   readonly skipped: unknown[];
   /** Says lines to the node, and returns what it has said since. */
@@ -18,7 +18,7 @@ function open(): Opened {
   const [input, output] = [new PassThrough(), new PassThrough()];
   const asked: string[] = [];
   const skipped: unknown[] = [];
-  const door = new MaelstromDoor({
+  const harness = new MaelstromHarness({
     input,
     output,
     clock: new VirtualClock(),
@@ -32,10 +32,12 @@ function open(): Opened {
   const say = async (...messages: readonly object[]): Promise<readonly unknown[]> => {
     for (const message of messages) input.write(`${JSON.stringify(message)}\n`);
     await nextTurn();
-    const said = String(output.read() ?? '').split('\n').filter((line) => line !== '');
+    const said = String(output.read() ?? '')
+      .split('\n')
+      .filter((line) => line !== '');
     return said.map((line): unknown => JSON.parse(line));
   };
-  return { door, asked, skipped, say };
+  return { harness, asked, skipped, say };
 }
 
 const body = (type: string, id?: unknown): object => ({ type, ...(id === undefined ? {} : { msg_id: id }) });
@@ -47,8 +49,8 @@ test('a request is answered under its number, in the name that it was sent to', 
 });
 
 test('once a node knows its name it does nothing that is asked of another', async () => {
-  const { door, asked, skipped, say } = open();
-  door.hearOnlyFor('n1');
+  const { harness, asked, skipped, say } = open();
+  harness.hearOnlyFor('n1');
   const said = await say(
     { src: 'c1', dest: 'n2', body: body('write', 5) },
     { src: 'c1', dest: 'n1', body: body('read', 6) },

@@ -55,11 +55,11 @@ test('the list names the rules that read or take goods, also through helpers, an
 test('a shard is added only with consent, and a second run needs none', () => {
   const now = threeShards();
   const facts = { running: now.nodes.map(({ name }) => name), code: { features: worldFeatures(file) } };
-  const wish = { kind: 'add-shard', shard: 'economy-4', nodes: null } as const;
-  assert.match(addShard.edit(now, wish, facts) as string, /shop\.buy, shop\.alms.*--accept-missing-spends/);
-  const next = addShard.edit(now, { ...wish, acceptsMissingSpends: true }, facts);
+  const request = { kind: 'add-shard', shard: 'economy-4', nodes: null } as const;
+  assert.match(addShard.edit(now, request, facts) as string, /shop\.buy, shop\.alms.*--accept-missing-spends/);
+  const next = addShard.edit(now, { ...request, acceptsMissingSpends: true }, facts);
   assert.ok(typeof next !== 'string', next as string);
-  assert.equal(addShard.edit(next, wish, facts), next);
+  assert.equal(addShard.edit(next, request, facts), next);
 });
 
 test('such a rule fails by its name for a player of another shard, and changes nothing', () =>

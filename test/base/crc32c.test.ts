@@ -3,12 +3,11 @@ import test from 'node:test';
 import { crc32c } from '../../src/base/crc32c.ts';
 import { Random } from '../../src/base/random.ts';
 
-test('the vectors of RFC 3720, appendix B.4, and the check value of the catalogue hold', () => {
+test('the vectors of RFC 3720, appendix B.4, and the standard check value hold', () => {
   const ascending = Uint8Array.from({ length: 32 }, (_, i) => i);
   const readCommand = Uint8Array.from(
     Buffer.from(
-      '01c0000000000000000000000000000014000000000004000000001400000018' +
-        '28000000000000000200000000000000',
+      '01c0000000000000000000000000000014000000000004000000001400000018' + '28000000000000000200000000000000',
       'hex',
     ),
   );

@@ -14,7 +14,7 @@ test('the highest value of the last ten seconds stays, then makes room', () => {
   assert.equal(recent.read(20_000), 0);
 });
 
-test('a slot that is used again forgets what it held', () => {
+test('a bucket that is used again forgets what it held', () => {
   const recent = new RecentMax();
   recent.record(100, 40);
   recent.record(10_100, 3);

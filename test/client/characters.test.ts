@@ -27,7 +27,7 @@ test("a guest's character has its own goods, and may give them once the guest ha
   const { characters } = account.account;
   const me = await characters.play(await characters.create().orThrow()).orThrow();
   t.after(() => me.session.close());
-  assert.equal((await characters.list().orThrow()).freeSlots, 1, 'the lost answer has cost no slot');
+  assert.equal((await characters.list().orThrow()).freeSlots, 1, 'the lost answer has created no second character');
   assert.equal(await me.account.characters.play(account.session).orThrow(), account);
   const gift = { to: account.session.player, gold: 4, items: [] };
   assert.equal(reasonOf(await me.trade.give(gift)), 'may-not-give');

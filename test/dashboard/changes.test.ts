@@ -6,7 +6,7 @@ import { Changes, type Entered, type Proposal, type ChangeQuestion } from '../..
 import { parseChange } from '../../src/services/changes/changes.ts';
 import type { ChangeAnswer } from '../../src/wire/topology/change-answer.ts';
 
-const WISHED: ChangeAnswer = { kind: 'wished', isChanged: true, revision: 4 };
+const ACCEPTED: ChangeAnswer = { kind: 'wished', isChanged: true, revision: 4 };
 const progress = (...awaited: string[]): ChangeAnswer => ({ kind: 'wish-progress', awaited, problems: [] });
 
 /** The supervisor gives these answers in turn. */
@@ -22,7 +22,7 @@ function open(proposal: Proposal, ...answers: readonly (ChangeAnswer | undefined
   return { changes, asked, shown };
 }
 
-test('each form sends a wish that supervisors understand, and only once it is confirmed', async () => {
+test('each form sends a change that supervisors understand, and only once it is confirmed', async () => {
   const forms: readonly (readonly [Proposal, Entered, object])[] = [
     [{ kind: 'add' }, { node: 'gate', role: 'gateway', host: '' }, { nodes: ['gate'], role: 'gateway', host: null }],
     [{ kind: 'drain', name: 'eu' }, {}, { kind: 'drain-nodes', nodes: ['eu'] }],
@@ -30,7 +30,7 @@ test('each form sends a wish that supervisors understand, and only once it is co
     [{ kind: 'merge', name: 'eu-105' }, {}, { kind: 'merge-zone', zone: 'eu-105' }],
   ];
   for (const [proposal, entered, meant] of forms) {
-    const { changes, asked } = open(proposal, WISHED, progress());
+    const { changes, asked } = open(proposal, ACCEPTED, progress());
     assert.equal(asked.length, 0);
     await changes.send(entered);
     assert.partialDeepStrictEqual(parseChange(asked[0]?.wish), meant);
@@ -38,7 +38,7 @@ test('each form sends a wish that supervisors understand, and only once it is co
 });
 
 test('a form shows each step, goes on while the supervisor is away, and ends with the change', async () => {
-  const answers = [WISHED, progress('eu is draining'), undefined, progress()];
+  const answers = [ACCEPTED, progress('eu is draining'), undefined, progress()];
   const { changes, shown } = open({ kind: 'drain', name: 'eu' }, ...answers);
   await changes.send({});
   assert.deepEqual(shown.slice(2), [
@@ -48,7 +48,7 @@ test('a form shows each step, goes on while the supervisor is away, and ends wit
   ]);
 });
 
-test('a split without an answer is repeated as the same wish, and a refused one as a new wish', async () => {
+test('a split without an answer is repeated as the same change, and a refused one as a new change', async () => {
   const refusal = { kind: 'refused', sentence: 'No node is free.' } as const;
   const { changes, asked } = open({ kind: 'split', name: 'eu' }, undefined, refusal, refusal);
   for (const _ of [1, 2, 3]) await changes.send({});
@@ -58,7 +58,7 @@ test('a split without an answer is repeated as the same wish, and a refused one 
 });
 
 test("a late answer doesn't show in the next form", async () => {
-  const { changes, asked } = open({ kind: 'drain', name: 'eu' }, WISHED, progress());
+  const { changes, asked } = open({ kind: 'drain', name: 'eu' }, ACCEPTED, progress());
   const sending = changes.send({});
   changes.propose({ kind: 'add' });
   await sending;

@@ -38,7 +38,7 @@ class Watched {
 
   get page(): MapPage {
     const offer = (frame: unknown): void => this.model.heard(JSON.parse(String(frame)), this.nowMs);
-    return { sceneRequest: this.model.wish, hasRoom: true, offer };
+    return { sceneRequest: this.model.request, hasRoom: true, offer };
   }
 
   lay(id: number, grid: TileGrid): void {
@@ -157,7 +157,7 @@ test('a scene says how many things its limit has left out', async () => {
   assert.deepEqual([world.model.map?.tables[0]?.things.length, world.model.map?.omitted], [SCENE_THINGS_MAX, 3]);
 });
 
-test('the supervisor asks only for pages that show a map and keep up, and once for equal wishes', async () => {
+test('the supervisor asks only for pages that show a map and keep up, and once for equal requests', async () => {
   const world = new Watched();
   await world.feed.feed([
     { ...world.page, sceneRequest: undefined },

@@ -142,13 +142,13 @@ test('an item of somebody else, one in an offer or one of another kind goes into
   const before = stockOf(eu, ADA);
   const offer = { to: 2, give: { gold: 0, items: [LANTERN] }, want: { gold: 0, items: [] } };
   assert.equal(reasonOf(economy.ask(ADA, 'trade.offer', offer)), 'done');
-  const wishes = [
+  const requests = [
     ['beacon', 4, 'not-yours'],
     ['beacon', 999, 'not-yours'],
     ['beacon', LANTERN, 'item-locked'],
     ['beacon', COMPASS, 'wrong-kind'],
   ] as const;
-  for (const [recipe, item, reason] of wishes) {
+  for (const [recipe, item, reason] of requests) {
     const { job } = valueOf<Job>(start(eu, ADA, recipe, item));
     assert.notDeepEqual(stockOf(eu, ADA), before);
     logs.settle();
@@ -262,7 +262,7 @@ test('a claim that was answered before its region was put back ends, and takes n
   assert.equal(audited(logs).itemsConsumed, 1);
 });
 
-test('a product that was made before its region was put back is not made again for the same wish', () => {
+test('a product that was made before its region was put back is not made again for the same request', () => {
   const logs = opened();
   provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
   const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));

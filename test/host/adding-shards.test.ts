@@ -19,7 +19,7 @@ const ONLY = [
 ] as const;
 
 /** Starts a machine, always with the first topology file. `beside` is the world of a machine that runs. */
-type Start = (machine: 0 | 1, wish?: { readonly shards?: number; readonly beside?: World }) => Promise<World>;
+type Start = (machine: 0 | 1, options?: { readonly shards?: number; readonly beside?: World }) => Promise<World>;
 
 function machines(t: TestContext): Start {
   const folders = [folderOf(t), folderOf(t)] as const;
@@ -32,8 +32,8 @@ function machines(t: TestContext): Start {
     const heard = new Map<string, MachineReport>();
     if (beside !== undefined) heard.set('10.0.0.3', { ...beside, kind: 'machine', keyMark: '', nodes: [] });
     const ask: AskOthers = async (known) => knownWorld({ folder, keyMark: '', ...known, heard });
-    const wish = { folder, topologyFile, worldFile: undefined, basePort: undefined, only: ONLY[machine], shards };
-    const { world } = await planUp(wish, systemEntropy, ask);
+    const options = { folder, topologyFile, worldFile: undefined, basePort: undefined, only: ONLY[machine], shards };
+    const { world } = await planUp(options, systemEntropy, ask);
     publishWorld(withFolder(world));
     return world;
   };
@@ -74,10 +74,10 @@ test('a stored world whose rules lack `spends` gets shards only with consent, an
   const worldFile = join(studioFolder(t), 'bank.ts');
   const bank = readFileSync(join(import.meta.dirname, '../../examples/bank.ts'), 'utf8');
   writeFileSync(worldFile, bank.replace(/\{ spends: .*/, ''));
-  const wish = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
+  const options = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
   const start = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<void> =>
     publishWorld(
-      withFolder((await planUp({ ...wish, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world),
+      withFolder((await planUp({ ...options, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world),
     );
   await start({});
   await assert.rejects(start({ shards: 2 }), /without `spends`: bank\.deposit\..*--accept-missing-spends/);

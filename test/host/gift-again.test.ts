@@ -6,7 +6,7 @@ import { declineCall } from '../../src/host/staff/confirm.ts';
 import { type GiftRequest, sendGift } from '../../src/host/staff/gift/send-gift.ts';
 import { type Ran, StaffedWorld } from '../support/staffed-world.ts';
 
-const wish: GiftRequest = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };
+const request: GiftRequest = { to: 'all', gold: 100, items: [], text: 'sorry', days: 30, why: 'an outage' };
 
 function sentIn({ code, out, err }: Ran): { readonly gift: number; readonly staffCall: number } {
   assert.equal(code, 0, err);
@@ -18,7 +18,12 @@ test('a waiting gift keeps its players, also if the record of its call is cut of
   await world.enter();
   // The record puts short fields first, and this gift's number is longer than its gold.
   for (let gift = 0; gift < 10; gift++) await world.valueOf('gifts.address', { list: `other ${gift}`, parts: [] });
-  const long = { ...wish, gold: 0, text: '"'.repeat(400), items: Array.from({ length: 8 }, () => 'torch'.repeat(6)) };
+  const long = {
+    ...request,
+    gold: 0,
+    text: '"'.repeat(400),
+    items: Array.from({ length: 8 }, () => 'torch'.repeat(6)),
+  };
   const send = () => world.run((options, doors) => sendGift(long, options, doors));
   const first = sentIn(await send());
   await world.enter();
@@ -29,7 +34,7 @@ test('a waiting gift keeps its players, also if the record of its call is cut of
 test('a declined gift is gone, and can be sent again', async (t) => {
   const world = await StaffedWorld.open(t);
   await world.enter();
-  const send = () => world.run((options, doors) => sendGift(wish, options, doors));
+  const send = () => world.run((options, doors) => sendGift(request, options, doors));
   const { staffCall } = sentIn(await send());
   await world.run((options, doors) => declineCall({ staffCall, why: 'too early' }, options, doors));
   assert.deepEqual(await world.valueOf('gifts.sent', null), []);
@@ -39,7 +44,7 @@ test('a declined gift is gone, and can be sent again', async (t) => {
 test('declining a second call for the same gift leaves the gift open', async (t) => {
   const world = await StaffedWorld.open(t);
   await world.enter();
-  const { gift, staffCall } = sentIn(await world.run((options, doors) => sendGift(wish, options, doors)));
+  const { gift, staffCall } = sentIn(await world.run((options, doors) => sendGift(request, options, doors)));
   const second = await world.ask('gifts.open', { gift, players: 1, text: '', gold: 1, items: [], days: 1 });
   assert.ok(second.kind === 'waiting');
   await world.confirm(staffCall);
@@ -52,7 +57,7 @@ test("a person without the world's files can give stacks, and hears of a wrong k
   const world = await StaffedWorld.open(t, studioWorld({ smith: feature('linearizable', { goods }) }, { stock: [] }));
   await world.enter();
   const send = (kind: string) =>
-    world.run((options, doors) => sendGift({ ...wish, stacks: [{ kind, count: 5 }] }, options, doors));
+    world.run((options, doors) => sendGift({ ...request, stacks: [{ kind, count: 5 }] }, options, doors));
   assert.match((await send('jems')).err, /the catalogue has no stack or currency "jems"/);
   assert.deepEqual(await world.valueOf('gifts.sent', null), []);
   assert.equal((await world.confirm(sentIn(await send('gems')).staffCall)).kind, 'done');
@@ -62,7 +67,7 @@ test('a gift with stacks is refused at once in a world without a catalogue', asy
   const world = await StaffedWorld.open(t);
   await world.enter();
   const stacks = [{ kind: 'gems', count: 5 }];
-  const { code, err } = await world.run((options, doors) => sendGift({ ...wish, stacks }, options, doors));
+  const { code, err } = await world.run((options, doors) => sendGift({ ...request, stacks }, options, doors));
   assert.deepEqual([code, await world.valueOf('gifts.sent', null)], [2, []]);
   assert.match(err, /only a world with a catalogue has stacks/);
 });

@@ -137,9 +137,12 @@ test('a new world names only this machine, and operators have port 7399', () => 
 
 test('nodes get --open-links and --trust-proxy only if the operator asks for them', () => {
   const world = { folder: '/world', basePort: 7_400, topology: seedTopology({ world: WORLD }) };
-  const wishes = { letsOpenLinks: true, trustProxy: ['10.1.0.0/16', '192.0.2.9'] };
-  assert.match(nodeCommand(world, 'eu', wishes).join(' '), / --open-links --trust-proxy 10\.1\.0\.0\/16,192\.0\.2\.9$/);
-  assert.match(nodeCommand(world, 'global-1', wishes).join(' '), / --open-links$/);
+  const options = { letsOpenLinks: true, trustProxy: ['10.1.0.0/16', '192.0.2.9'] };
+  assert.match(
+    nodeCommand(world, 'eu', options).join(' '),
+    / --open-links --trust-proxy 10\.1\.0\.0\/16,192\.0\.2\.9$/,
+  );
+  assert.match(nodeCommand(world, 'global-1', options).join(' '), / --open-links$/);
   assert.doesNotMatch(nodeCommand(world, 'eu').join(' '), /--open-links|--trust-proxy/);
 });
 

@@ -1,4 +1,4 @@
-// What a machine makes of the world's map: its nodes, its folders, its ports, and the status of a large world.
+// What a machine makes of the topology: its nodes, its folders, its ports, and the status of a large world.
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,13 +34,13 @@ const GROWN: Topology = {
   highest: { node: 8, log: 102 },
 };
 
-test('an old --only starts the nodes that the map puts on its machine', () => {
+test('an old --only starts the nodes that the topology puts on its machine', () => {
   const away = { folder: '', topology: FOUNDED, here: ONLY };
   assert.deepEqual(hereAtStart(away, ONLY, GROWN), ['global-1', 'gate']);
   assert.deepEqual(namedHere({ folder: '', topology: GROWN, here: ['global-1', 'gate'] }, ONLY), ['global-1', 'gate']);
 });
 
-test("a start takes the map that a node has kept, and finds a drained node's folder", (t) => {
+test("a start takes the topology that a node has kept, and finds a drained node's folder", (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-mapped-'));
   t.after(() => rmSync(folder, { recursive: true }));
   for (const name of ONLY) mkdirSync(join(folder, name));
@@ -52,7 +52,7 @@ test("a start takes the map that a node has kept, and finds a drained node's fol
   assert.deepEqual(leftInPlace(world), [{ id: 4, name: 'west' }]);
 });
 
-test('only an edit that changes a map raises its revision', () => {
+test('only an edit that changes a topology raises its revision', () => {
   assert.equal(editedOffline(GROWN, movedBy(GROWN, 100)).revision, 1_009);
   assert.equal(editedOffline(GROWN, movedBy(GROWN, 0)).revision, 9);
   assert.equal(editedOffline(FOUNDED, movedBy(FOUNDED, 100)).revision, undefined);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { routesOf } from '../../src/host/ask-node.ts';
-import { changeMap, liveUntil } from '../support/growing-world.ts';
+import { changeTopology, liveUntil } from '../support/growing-world.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 
 test("a node isn't ready while it's draining, and is ready again when the drain is cancelled", async () => {
@@ -14,10 +14,10 @@ test("a node isn't ready while it's draining, and is ready again when the drain 
   const marked = before.map((node) => (node.id === REGION ? { ...node, isDraining: true } : node));
   assert.equal(unready(), '');
 
-  await changeMap(world, (now) => ({ ...now, nodes: marked }));
+  await changeTopology(world, (now) => ({ ...now, nodes: marked }));
   await world.clock.live(300);
   assert.equal(unready(), String(REGION));
 
-  await changeMap(world, (now) => ({ ...now, nodes: before }));
+  await changeTopology(world, (now) => ({ ...now, nodes: before }));
   await liveUntil(world, 'all nodes are ready', () => unready() === '');
 });

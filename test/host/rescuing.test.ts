@@ -75,7 +75,10 @@ interface Told {
 }
 
 /** A world in which the survivor leads as soon as the topology says which nodes are lost. */
-async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResult & { readonly topology: Topology }> {
+async function rescue(
+  request: Partial<Rescue>,
+  reported: Told,
+): Promise<ChangeResult & { readonly topology: Topology }> {
   const { logs, conditions = {}, before = founded, older, elsewhere } = reported;
   let topology = before;
   let seen: string | undefined;
@@ -119,7 +122,10 @@ async function rescue(wish: Partial<Rescue>, reported: Told): Promise<ChangeResu
     inHand,
     isEnding: () => false,
   };
-  return { ...(await rescueGroup(world, { group: 'economy', node: undefined, acceptLoss: false, ...wish })), topology };
+  return {
+    ...(await rescueGroup(world, { group: 'economy', node: undefined, acceptLoss: false, ...request })),
+    topology,
+  };
 }
 
 const TWO_LEFT: Told = { logs: { 'global-4': { last: 80, decided: 85 }, 'global-5': { last: 90, decided: 90 } } };

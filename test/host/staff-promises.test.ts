@@ -27,12 +27,12 @@ interface Sent {
   readonly staffCall: number;
 }
 
-function send(world: StaffedWorld, wish: Partial<GiftRequest>) {
-  return world.run((...rest) => sendGift({ ...content, to: 'all', why: 'an outage', ...wish }, ...rest));
+function send(world: StaffedWorld, request: Partial<GiftRequest>) {
+  return world.run((...rest) => sendGift({ ...content, to: 'all', why: 'an outage', ...request }, ...rest));
 }
 
-async function sent(world: StaffedWorld, wish: Partial<GiftRequest>): Promise<Sent> {
-  const { code, out, err } = await send(world, wish);
+async function sent(world: StaffedWorld, request: Partial<GiftRequest>): Promise<Sent> {
+  const { code, out, err } = await send(world, request);
   assert.equal(code, 0, err);
   return JSON.parse(out) as Sent;
 }

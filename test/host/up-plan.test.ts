@@ -103,7 +103,7 @@ test('a file that the world never had is a change by restart', async (t) => {
 test("a start without --port serves the game's page beside the port that the world remembers", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-start-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const wish = {
+  const settings = {
     folder,
     topologyFile: undefined,
     worldFile: undefined,
@@ -112,12 +112,14 @@ test("a start without --port serves the game's page beside the port that the wor
     shards: undefined,
     engines: undefined,
   };
-  const { world } = await planUp({ ...wish, basePort: 8_400 }, systemEntropy, () => assert.fail('no other machine'));
+  const { world } = await planUp({ ...settings, basePort: 8_400 }, systemEntropy, () =>
+    assert.fail('no other machine'),
+  );
   publishWorld(withFolder(world));
   // A page that fails ends the start before any node runs.
   const servePage = (basePort: number | undefined) => Promise.reject(new Error(`beside ${basePort}`));
   const options = {
-    ...wish,
+    ...settings,
     servePage,
     players: 0,
     seed: 1,

@@ -6,7 +6,7 @@ import { simulate } from 'bluemarble/test';
 
 const heroes = world({}, { stock: [], characters: 3, newPlayers: { gold: 100 } });
 
-test('a second character starts with its own gold, and keeps its slot when it is deleted', async () => {
+test('a second character starts with its own gold, and still counts against the limit when it is deleted', async () => {
   const game = await simulate(heroes);
   const first = await game.player('ann');
 

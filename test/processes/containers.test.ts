@@ -103,7 +103,7 @@ test(
       second = pods.start('gateway-1');
       assert.equal(await pods.logInAt('gateway-1'), ann);
       const after = await gatewaysAre('gateway-0', 'gateway-1');
-      assert.equal(after.revision, before.revision, 'it finds itself in the map');
+      assert.equal(after.revision, before.revision, 'it finds itself in the topology');
     }
 
     await Promise.all([first, second].map(stop));

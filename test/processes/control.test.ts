@@ -72,7 +72,7 @@ test("a command ends with 2 where it names what is not there, with 1 where it ca
   const server = await serveControl({ folder, name: 'control', inUse: 'It is in use.' }, answering);
   const notes: string[] = [];
   const terminal: Terminal = { ...openTerminal(), note: (text) => notes.push(text) };
-  const wish = { folder, isJson: false };
+  const request = { folder, isJson: false };
   const questions: readonly Question[] = [
     { kind: 'checkpoint', region: 'mars' },
     { kind: 'promote', region: 'mars', node: 'eu', acceptLoss: false },
@@ -80,7 +80,7 @@ test("a command ends with 2 where it names what is not there, with 1 where it ca
     { kind: 'heal' },
   ];
   const codes = (): Promise<readonly number[]> =>
-    Promise.all(questions.map((question) => askAndShow(question, wish, terminal)));
+    Promise.all(questions.map((question) => askAndShow(question, request, terminal)));
   assert.deepEqual(await codes(), [2, 2, 2, 2]);
   assert.deepEqual(
     notes,

@@ -79,7 +79,7 @@ test('three machines become five and then three, and every history is linearizab
   await end(one, 'SIGKILL');
   await done(add(4, 'region', 'west'));
 
-  // Machine 1 misses all of this, and returns with an old map.
+  // Machine 1 misses all of this, and returns with an old topology.
   await done(`${add(5, 'global', 'economy,world')} --no-wait`);
   await done(`${add(5, 'region', 'east')} --no-wait`);
   joining(5);

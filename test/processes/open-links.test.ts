@@ -63,8 +63,8 @@ test(
     const [ann, bob] = [await player(t, { name: 'ann', ports }), await player(t, { name: 'bob', ports })];
     for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
 
-    const wish = { topologyFile: fileOf('global-1'), out: keys, days: 30, renewsAll: false, isJson: true };
-    await makeCertificates(wish, { ...openTerminal(), print: () => {}, note: () => {} });
+    const request = { topologyFile: fileOf('global-1'), out: keys, days: 30, renewsAll: false, isJson: true };
+    await makeCertificates(request, { ...openTerminal(), print: () => {}, note: () => {} });
     for (const flags of [['--open-links'], []]) {
       for (const { name } of nodes) {
         const child = running.get(name) ?? assert.fail(name);

@@ -85,7 +85,7 @@ test('a larger map warns that a row on a new tile prevents the rollback', async 
 test('a start removes no map while another machine runs an earlier release', async (t) => {
   const after = land("town: grid('...')").replace('start:', "removed: ['cave'], start:");
   const { world, next } = await tried(t, land("town: grid('...'), cave: grid('...')"), after);
-  const wish = {
+  const request = {
     folder: world.folder,
     worldFile: next.file,
     only: ['eu'],
@@ -93,7 +93,7 @@ test('a start removes no map while another machine runs an earlier release', asy
     basePort: undefined,
   };
   const beside = (apiLevel: number) =>
-    planUp(wish, entropy, async () => ({ ...world, others: [{ ...world, apiLevel }] }));
+    planUp(request, entropy, async () => ({ ...world, others: [{ ...world, apiLevel }] }));
   await assert.rejects(beside(2), /delete players' rows with the map "cave"/);
   await beside(3);
 });

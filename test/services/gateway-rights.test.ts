@@ -25,7 +25,7 @@ const seed = seedTopology({ world: 'seed' });
 const nodes = [...seed.nodes, ...gatewayPlans(GATE, 1).map((plan) => ({ ...plan, isGateway: true }))];
 const topology: Topology = { ...seed, nodes, highest: { node: GATE, log: 104 } };
 
-test("a gateway serves players and passes staff calls on, but can't change the map", async () => {
+test("a gateway serves players and passes staff calls on, but can't change the topology", async () => {
   const world = new ChangingWorld({}, [], undefined, () => doors);
   const refused = () => world.lines.filter(({ event }) => event === 'gateway-refused').map(({ facts }) => facts);
   await world.ready();
@@ -70,8 +70,8 @@ test("a gateway may make the services' commands that its sources name, and no co
 test("an operator's drain and a move to another machine revoke a certificate, but not during an upgrade", () => {
   const revokes = (...steps: readonly (readonly [TopologyChange, Partial<ChangeFacts>?])[]): boolean => {
     let now = topology;
-    for (const [wish, facts] of steps) {
-      const next = withChange(now, wish, { running: [], isRevised: true, ...facts });
+    for (const [request, facts] of steps) {
+      const next = withChange(now, request, { running: [], isRevised: true, ...facts });
       assert.ok(typeof next !== 'string', String(next));
       now = withoutDrained(next, [GATE], 'salt');
     }

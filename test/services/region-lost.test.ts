@@ -18,10 +18,10 @@ interface Player {
 async function say(
   world: SeedWorld,
   { link, session }: Player,
-  wish: { readonly region: string; readonly ack: string },
+  request: { readonly region: string; readonly ack: string },
 ): Promise<number> {
   const args = { channel: 'region', text: 'hello' };
-  const id = link.send({ call: 'chat.say', args, commandId: `${session}.1`, ...wish });
+  const id = link.send({ call: 'chat.say', args, commandId: `${session}.1`, ...request });
   await world.clock.live(100);
   const outcome = link.outcome(id);
   assert.equal(outcome?.['kind'], 'done', JSON.stringify(outcome));
@@ -29,9 +29,7 @@ async function say(
 }
 
 function lostTo({ link }: Player): readonly unknown[] {
-  return link.frames
-    .filter((frame: Json) => frame['push'] === 'region-lost')
-    .map((frame) => frame['value']);
+  return link.frames.filter((frame: Json) => frame['push'] === 'region-lost').map((frame) => frame['value']);
 }
 
 test('a promotion tells those whom it cost what they were told, and nobody else', async () => {
@@ -87,7 +85,10 @@ test('who loses his gateway with the primary is told when he resumes, sooner or 
     const doors = world.node(GATEWAY).players ?? assert.fail();
     const next = new TestLink(2, { clock: world.clock, players: doors });
     doors.opened(next);
-    const atOne = [{ ...(said['atOne'] as Json), order }, { region: 'atlantis', epoch: 1, order: 9 }];
+    const atOne = [
+      { ...(said['atOne'] as Json), order },
+      { region: 'atlantis', epoch: 1, order: 9 },
+    ];
     assert.equal((await next.call('account.resume', { token, atOne }))['kind'], 'done');
     players.set(name, { link: next, session: player(name).session });
   };

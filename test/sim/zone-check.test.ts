@@ -9,7 +9,7 @@ import { ZoneCheck } from '../../src/sim/simulate/zone-check.ts';
 import { t } from '../../src/wire/columns.ts';
 import { entryContext } from '../support/entry-context.ts';
 
-test('the check names the scans of zoned features, and no search by the slot', () => {
+test('the check names the scans of zoned features, and no search by the partition', () => {
   const guests = table({ player: t.player.key, kind: t.int.key });
   const inn = feature('regional', { guests, signs: table({ name: t.text(8).key, place: t.place }) }).commands({
     mine: ({ guests, player }) => guests.get({ player, kind: 1 }),

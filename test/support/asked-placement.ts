@@ -1,7 +1,12 @@
 // Placement as its witnesses, copies and operators ask it: one copy of its log, calls by name.
 import assert from 'node:assert/strict';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
-import { type CopyPromise, type PlacedRegion, type Position, readMap } from '../../src/wire/topology/placement.ts';
+import {
+  type CopyPromise,
+  type PlacedRegion,
+  type Position,
+  readPlacement,
+} from '../../src/wire/topology/placement.ts';
 import { placement } from '../../src/system/placement.ts';
 import { AskedGroup, reasonOf } from './asked-group.ts';
 
@@ -51,7 +56,7 @@ export class Placed {
   region(number: number = EU): PlacedRegion {
     const answer = this.group.query(0, 'placement.map');
     assert.equal(answer.kind, 'done');
-    const { regions } = readMap.value.parse(answer.kind === 'done' && answer.value, 'map');
+    const { regions } = readPlacement.value.parse(answer.kind === 'done' && answer.value, 'map');
     const found = regions.find((each) => each.number === number);
     assert.ok(found !== undefined);
     return found;

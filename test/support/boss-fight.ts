@@ -1,4 +1,5 @@
-// Players of `examples/boss.ts` who strike one boss without a pause, in a world of shipped nodes whose map changes.
+// Players of `examples/boss.ts` who strike one boss without a pause, in a world of shipped nodes whose topology
+// changes.
 import assert from 'node:assert/strict';
 
 import bossWorld from '../../examples/boss.ts';

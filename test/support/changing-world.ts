@@ -1,4 +1,4 @@
-// A seed world whose map changes while a player writes to the region `eu`.
+// A seed world whose topology changes while a player writes to the region `eu`.
 import assert from 'node:assert/strict';
 
 import { type NodeId, nodeId } from '../../src/base/id.ts';
@@ -10,7 +10,7 @@ import type { CopyStatus } from '../../src/wire/status/status.ts';
 import { SeedWorld } from './seed-world.ts';
 import { plainSecrets } from './tiny-world.ts';
 
-/** A global node that no test stops. Its map is the world's. */
+/** A global node that no test stops. Its topology is the world's. */
 const KEEPER = nodeId(1);
 const STEP_MS = 50;
 const PATIENCE_MS = 60_000;
@@ -49,7 +49,7 @@ export class ChangingWorld extends SeedWorld {
     void this.node(KEEPER)
       .changeMap(edit)
       .then((result) => (kind = result.kind === 'refused' ? result.sentence : result.kind));
-    await this.until('the map has answered', () => kind !== undefined, 5);
+    await this.until('the topology has answered', () => kind !== undefined, 5);
     assert.equal(kind, 'done');
   }
 
@@ -69,7 +69,7 @@ export class ChangingWorld extends SeedWorld {
     return answer.value;
   }
 
-  /** Adds nodes to the map, and starts none of them. */
+  /** Adds nodes to the topology, and starts none of them. */
   async addNodes(count: number, kind: NodePlan['kind'] = 'region'): Promise<readonly NodeId[]> {
     const first = nextNodeId(this.map);
     const ids = Array.from({ length: count }, (_, at) => nodeId(first + at));

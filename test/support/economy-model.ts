@@ -16,14 +16,14 @@ export type Deed =
   | { readonly call: 'trade.accept' | 'trade.withdraw'; readonly offer: number };
 
 /** A deed that is mostly possible: items are picked among what is owned, offers counted back. */
-export type Wish =
+export type Intent =
   | { readonly call: 'holdings.open' }
-  | { readonly call: 'trade.give'; readonly to: number; readonly give: WishedStake }
+  | { readonly call: 'trade.give'; readonly to: number; readonly give: IntendedStake }
   | {
       readonly call: 'trade.offer';
       readonly to: number;
-      readonly give: WishedStake;
-      readonly want: WishedStake;
+      readonly give: IntendedStake;
+      readonly want: IntendedStake;
     }
   | {
       readonly call: 'trade.accept' | 'trade.withdraw';
@@ -32,7 +32,7 @@ export type Wish =
     };
 
 /** A pick below 10 is one of the owner's items, whichever that is; above, any item. */
-export interface WishedStake {
+export interface IntendedStake {
   readonly gold: number;
   readonly picks: readonly number[];
 }
@@ -59,19 +59,19 @@ export class EconomyModel {
   readonly #everMade: Made[] = [];
   #open: Made[] = [];
 
-  /** What a wish comes to as things stand, and who then does it. */
-  resolve(wish: Wish, player: number): { readonly player: number; readonly deed: Deed } {
-    switch (wish.call) {
+  /** Turns an intent into an action that fits the current state, and picks its player. */
+  resolve(intent: Intent, player: number): { readonly player: number; readonly deed: Deed } {
+    switch (intent.call) {
       case 'holdings.open':
-        return { player, deed: wish };
+        return { player, deed: intent };
       case 'trade.give':
-        return { player, deed: { ...wish, give: this.#stake(wish.give, player) } };
+        return { player, deed: { ...intent, give: this.#stake(intent.give, player) } };
       case 'trade.offer': {
-        const give = this.#stake(wish.give, player);
-        return { player, deed: { ...wish, give, want: this.#stake(wish.want, wish.to) } };
+        const give = this.#stake(intent.give, player);
+        return { player, deed: { ...intent, give, want: this.#stake(intent.want, intent.to) } };
       }
       default: {
-        const { call, back, byTheInvited } = wish;
+        const { call, back, byTheInvited } = intent;
         const made = this.#open.at(-1 - back) ?? this.#everMade.at(-1 - back);
         const by = byTheInvited && made !== undefined ? made.to : player;
         return { player: by, deed: { call, offer: made?.number ?? 999_999 } };
@@ -117,7 +117,7 @@ export class EconomyModel {
     );
   }
 
-  #stake({ gold, picks }: WishedStake, owner: number): Stake {
+  #stake({ gold, picks }: IntendedStake, owner: number): Stake {
     const own = this.#owners.filter((item) => item.owner === owner);
     const items = picks.map((pick) => (pick < 10 ? own[pick % own.length]?.id : undefined) ?? pick);
     return { gold, items: [...new Set(items)].filter((id) => id > 0) };

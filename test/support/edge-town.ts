@@ -37,8 +37,8 @@ export class EdgeTown extends EdgeWorld {
     });
   }
 
-  async carryOut(wish: TopologyChange): Promise<void> {
-    assert.equal(await this.wish(wish), 'done');
+  async carryOut(change: TopologyChange): Promise<void> {
+    assert.equal(await this.wish(change), 'done');
     await this.finished();
   }
 

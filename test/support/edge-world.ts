@@ -58,21 +58,21 @@ export class EdgeWorld {
   }
 
   /** Resolves with the refusal, or with `done`. The caller lets the time pass. */
-  async send(wish: TopologyChange): Promise<string> {
+  async send(change: TopologyChange): Promise<string> {
     const { world } = this;
     const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features } };
-    const found = await world.node(GATEWAY).changeMap((now) => withChange(now, wish, facts));
+    const found = await world.node(GATEWAY).changeMap((now) => withChange(now, change, facts));
     return found.kind === 'refused' ? found.sentence : found.kind;
   }
 
-  /** Like `send`, and lets the time pass until the map has answered. */
-  async wish(wish: TopologyChange): Promise<string> {
+  /** Like `send`, and lets the time pass until the topology has answered. */
+  async wish(change: TopologyChange): Promise<string> {
     const { world } = this;
     let result: string | undefined;
-    void this.send(wish).then((found) => (result = found));
+    void this.send(change).then((found) => (result = found));
     await this.until(
-      'the map has answered',
+      'the topology has answered',
       () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,
     );
     return result ?? '';

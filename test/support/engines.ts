@@ -19,7 +19,7 @@ export async function withEngine(engine: Engine, tests: (started: SecuredEngine)
   if (engine.find() === undefined) {
     const isRequired = process.env['REQUIRE_ENGINES'] !== undefined;
     const why = `${engine.name} is not installed: ${engine.install}`;
-    test(`${engine.name} keeps what its door promises`, { skip: isRequired ? false : why }, () => {
+    test(`${engine.name} keeps the contract of its port`, { skip: isRequired ? false : why }, () => {
       throw new Error(why);
     });
     return;
@@ -42,5 +42,8 @@ export function letServersIn(folder: string): void {
 
 async function proof(): Promise<ServerProof> {
   const by = await authority();
-  return { authority: by.certificate, ...(await issue(by, { title: 'an engine of a test', dnsName: 'localhost', days: 1 })) };
+  return {
+    authority: by.certificate,
+    ...(await issue(by, { title: 'an engine of a test', dnsName: 'localhost', days: 1 })),
+  };
 }

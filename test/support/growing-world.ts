@@ -1,4 +1,4 @@
-// The seed world in memory, with gateways that come and go through its map, and players who write meanwhile.
+// The seed world in memory, with gateways that come and go, and players who write meanwhile.
 import assert from 'node:assert/strict';
 
 import type { NodeId } from '../../src/base/id.ts';
@@ -19,13 +19,13 @@ export async function liveUntil({ clock }: SeedWorld, what: string, holds: () =>
   }
 }
 
-export async function changeMap(world: SeedWorld, edit: TopologyEdit, at: NodeId = REGION): Promise<Topology> {
+export async function changeTopology(world: SeedWorld, edit: TopologyEdit, at: NodeId = REGION): Promise<Topology> {
   const results: unknown[] = [];
   void world
     .node(at)
     .changeMap(edit)
     .then((result) => results.push(result.kind === 'done' ? 'done' : result));
-  await liveUntil(world, 'the map has changed', () => results.length > 0);
+  await liveUntil(world, 'the topology has changed', () => results.length > 0);
   assert.deepEqual(results, ['done']);
   return world.node(at).topology();
 }
@@ -37,10 +37,10 @@ export function gatewayPlans(first: number, count: number): readonly NodePlan[] 
   });
 }
 
-/** Adds gateways to the map, starts them, and waits until they are ready. */
+/** Adds gateways to the topology, starts them, and waits until they are ready. */
 export async function addGateways(world: SeedWorld, count: number): Promise<readonly NodeId[]> {
   const plans = gatewayPlans(nextNodeId(world.node(REGION).topology()), count);
-  const topology = await changeMap(world, (now) => ({
+  const topology = await changeTopology(world, (now) => ({
     ...now,
     nodes: [...now.nodes, ...plans.filter((plan) => now.nodes.every(({ id }) => id !== plan.id))],
   }));
@@ -50,7 +50,7 @@ export async function addGateways(world: SeedWorld, count: number): Promise<read
 }
 
 export async function removeGateways(world: SeedWorld, gateways: readonly NodeId[]): Promise<void> {
-  await changeMap(world, (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => !gateways.includes(id)) }));
+  await changeTopology(world, (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => !gateways.includes(id)) }));
   let running = gateways.length;
   for (const id of gateways) {
     void world

@@ -162,14 +162,14 @@ export class MapZones {
   }
 
   /** Resolves with the refusal, or with `done`. */
-  async wish(wish: TopologyChange): Promise<string> {
+  async wish(change: TopologyChange): Promise<string> {
     const { world } = this;
     const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features, digest: '' } };
     let result: string | undefined;
     const gateway = world.node(GATEWAY);
     void gateway
-      .changeMap((now) => withChange(now, wish, facts))
+      .changeMap((now) => withChange(now, change, facts))
       .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
     await this.until(
       'the map has answered',

@@ -38,8 +38,8 @@ async function previewsDays(world: StaffedWorld): Promise<void> {
 }
 
 async function showsUseOfKey(world: StaffedWorld): Promise<void> {
-  const wish = { name: 'shop', may: ['holdings.give'], goldADay: 100, itemsADay: 500, callsAMinute: 60, days: 1 };
-  const { key } = JSON.parse((await world.run((...rest) => addKey(wish, ...rest))).out) as { readonly key: string };
+  const request = { name: 'shop', may: ['holdings.give'], goldADay: 100, itemsADay: 500, callsAMinute: 60, days: 1 };
+  const { key } = JSON.parse((await world.run((...rest) => addKey(request, ...rest))).out) as { readonly key: string };
   const given = await world.ask('holdings.give', { player: ANN, gold: 7, items: ['crown'] }, { key, by: undefined });
   assert.equal(given.kind, 'done', JSON.stringify(given));
   const { out } = await world.run((options, doors) => listKeys({ ...options, isJson: false }, doors));

@@ -49,7 +49,7 @@ export class SeedWorld {
   readonly heapPercents: Map<NodeId, number> = new Map();
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
-  readonly #doorsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
+  readonly #portsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
   #seed = 0;
   /** Only a world whose own features need the store pays for its gossip. */
   readonly #hasStore: boolean;
@@ -59,9 +59,9 @@ export class SeedWorld {
     tuned: Partial<Topology> = {},
     own: readonly Feature[] = [],
     studio?: StudioCode,
-    doorsOf?: (id: NodeId) => Partial<NodePorts>,
+    portsOf?: (id: NodeId) => Partial<NodePorts>,
   ) {
-    this.#doorsOf = doorsOf;
+    this.#portsOf = portsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);
     const hasOtherVersions = catalogueOf(own) !== undefined || setupOf(own)?.stock.includes('wilds') === true;
     this.features = hasOtherVersions ? worldFeatures(own) : [...stockFeatures, ...own];
@@ -108,7 +108,7 @@ export class SeedWorld {
           loadLand: () => () => true,
           parcelOf: () => '8a2a1072b59ffff',
           fail: (cause) => this.failures.push(cause),
-          ...this.#doorsOf?.(id),
+          ...this.#portsOf?.(id),
         },
       },
       '1.2.3',

@@ -39,7 +39,7 @@ export class TradingWorld extends ChangingWorld {
       assert.notEqual(result.kind, 'refused', JSON.stringify(result));
       if (result.kind === 'done') return;
     }
-    assert.fail('the map never answers');
+    assert.fail('the topology never answers');
   }
 
   async resolved<Value>(promise: Promise<Value>): Promise<Value> {
@@ -73,7 +73,7 @@ export class TradingWorld extends ChangingWorld {
     return this.change((now) => ({ ...now, groups: groupsOf(now) }));
   }
 
-  /** Waits until the map, the group's log and the running nodes all have these members. */
+  /** Waits until the topology, the group's log and the running nodes all have these members. */
   async arrives(name: string, ids: readonly number[]): Promise<void> {
     const isSame = (nodes: Iterable<number>): boolean => [...nodes].toSorted((a, b) => a - b).join() === ids.join();
     await this.until(`${name} has the members ${ids.join()}`, () => {
@@ -83,7 +83,7 @@ export class TradingWorld extends ChangingWorld {
     });
   }
 
-  /** Kills a node, and starts it again with the map that it had. */
+  /** Kills a node, and starts it again with the topology that it had. */
   async restart(id: NodeId): Promise<void> {
     const topology = this.node(id).topology();
     await this.resolved(this.kill(id));

@@ -1,23 +1,23 @@
 // The steps of `bluemarble undo` in a staffed world.
 import assert from 'node:assert/strict';
-import type { CauseWish } from '../../src/host/staff/undo/cause.ts';
+import type { CauseOptions } from '../../src/host/staff/undo/cause.ts';
 import { investigate } from '../../src/host/staff/undo/investigation.ts';
-import { type PlanWish, workOnPlan } from '../../src/host/staff/undo/plan-commands.ts';
+import { type PlanAction, workOnPlan } from '../../src/host/staff/undo/plan-commands.ts';
 import type { Ran, StaffedWorld } from './staffed-world.ts';
 
-export function follow(world: StaffedWorld, wish: Partial<CauseWish>): Promise<Ran> {
-  return world.run((...rest) => investigate({ call: 'chest.open', rightful: 0, once: false, ...wish }, ...rest));
+export function follow(world: StaffedWorld, request: Partial<CauseOptions>): Promise<Ran> {
+  return world.run((...rest) => investigate({ call: 'chest.open', rightful: 0, once: false, ...request }, ...rest));
 }
 
 /** Saves a plan, and returns its number. */
-export async function draft(world: StaffedWorld, wish: Partial<CauseWish>): Promise<number> {
-  const { code, out, err } = await follow(world, wish);
+export async function draft(world: StaffedWorld, request: Partial<CauseOptions>): Promise<number> {
+  const { code, out, err } = await follow(world, request);
   assert.equal(code, 0, err);
   return (JSON.parse(out) as { readonly plan: number }).plan;
 }
 
-export function onPlan(world: StaffedWorld, plan: number, wish: PlanWish): Promise<Ran> {
-  return world.run((...rest) => workOnPlan(plan, wish, ...rest));
+export function onPlan(world: StaffedWorld, plan: number, request: PlanAction): Promise<Ran> {
+  return world.run((...rest) => workOnPlan(plan, request, ...rest));
 }
 
 /** Runs `--do` once. */

@@ -49,7 +49,7 @@ export class ZonedPlanet extends Planet {
     return owner;
   }
 
-  /** Every node gets the map with all tiles. */
+  /** Every node gets the topology with all tiles. */
   publish(): void {
     const tiles = this.#owners.all.map((owner) => ({ ...owner, region: this.eu }));
     for (const spaces of this.nodes.values()) spaces.adopt({ regions: this.#logs, tiles });

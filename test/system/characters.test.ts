@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { world } from '../../src/index.ts';
 import { accounts, SESSION_OPEN_MS } from '../../src/system/accounts.ts';
-import { characters, SLOT_HELD_MS } from '../../src/system/characters.ts';
+import { characters, DELETED_COUNTS_MS } from '../../src/system/characters.ts';
 import { erasures } from '../../src/system/erasures.ts';
 import { idleGuests } from '../../src/system/idle-guests.ts';
 import { moderation } from '../../src/system/moderation.ts';
@@ -28,8 +28,8 @@ class Auth {
   readonly log: ChangingLog;
   #nonces = 0;
 
-  constructor(slots = 3) {
-    this.log = new ChangingLog(world({}, { stock: [], characters: slots }), STOCK);
+  constructor(limit = 3) {
+    this.log = new ChangingLog(world({}, { stock: [], characters: limit }), STOCK);
   }
 
   serve(call: string, args: unknown): unknown {
@@ -264,7 +264,7 @@ test("staff can't act on any character of their own account", () => {
   assert.deepEqual([mara.player, second, third, ben.player].map(isRefused), [true, true, true, false]);
 });
 
-test('a repeat creates nothing, and a deleted character keeps its slot for seven days', () => {
+test('a repeat creates nothing, and a deleted character counts against the limit for seven days', () => {
   const auth = new Auth(2);
   const ann = auth.register('ann');
   const second = auth.create(ann, 'once');
@@ -276,12 +276,12 @@ test('a repeat creates nothing, and a deleted character keeps its slot for seven
   assert.deepEqual(auth.ask('list', ann), {
     characters: [{ player: ann.player, isFirst: true }],
     freeSlots: 0,
-    nextSlotAtMs: 1_000 + SLOT_HELD_MS,
+    nextSlotAtMs: 1_000 + DELETED_COUNTS_MS,
   });
   auth.serve('$characters.restore', { player: second });
   assert.equal(auth.play(ann, second).player, second);
   auth.ask('delete', ann, { player: second });
-  auth.log.pass(SLOT_HELD_MS);
+  auth.log.pass(DELETED_COUNTS_MS);
   assert.equal(auth.create(auth.logIn(ann)), second + 1);
   assert.equal(auth.serve('$characters.restore', { player: second }), 'too-many-characters');
 });
@@ -296,7 +296,7 @@ test('a lower limit keeps the characters, and an account creates no more than a 
   for (let week = 0; week < 6; week++) {
     for (let made = auth.create(ann); typeof made === 'number'; made = auth.create(ann))
       auth.ask('delete', ann, { player: made });
-    auth.log.pass(SLOT_HELD_MS);
+    auth.log.pass(DELETED_COUNTS_MS);
     ann = auth.logIn(ann);
   }
   const all = auth.serve('$characters.of', { player: kept }) as { readonly characters: readonly unknown[] };
@@ -304,7 +304,7 @@ test('a lower limit keeps the characters, and an account creates no more than a 
   auth.log.restart();
 });
 
-test('a number of slots that no account can have is refused with a sentence', () => {
-  for (const slots of [0, 17, 1.5, '3'])
-    assert.throws(() => world({}, { stock: [], characters: slots as number }), /from 1 to 16: write characters: 3/);
+test('a character limit that no account can have is refused with a sentence', () => {
+  for (const limit of [0, 17, 1.5, '3'])
+    assert.throws(() => world({}, { stock: [], characters: limit as number }), /from 1 to 16: write characters: 3/);
 });

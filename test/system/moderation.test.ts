@@ -25,7 +25,7 @@ function valueOf<Value>(answer: Answer): Value {
   return answer.kind === 'done' ? (answer.value as Value) : assert.fail(answer.reason);
 }
 
-const wish = (player: number, more: object = {}): object => ({
+const request = (player: number, more: object = {}): object => ({
   player,
   reason: 'sold gold',
   note: 'ticket 8',
@@ -41,7 +41,7 @@ const kindsOf = (group: AskedGroup, player: number): readonly string[] =>
 
 test('a player reads why and until when they are banned, and nothing that is for staff', () => {
   const group = open();
-  const { untilMs } = valueOf<{ untilMs: number }>(group.serve('moderation.ban', wish(2)));
+  const { untilMs } = valueOf<{ untilMs: number }>(group.serve('moderation.ban', request(2)));
   assert.equal(untilMs, group.timeMs + HOUR_MS);
   assert.deepEqual(
     group.notices.map(({ player, push }) => [player, push]),
@@ -61,9 +61,9 @@ test('each kind is imposed and lifted, and what is not there is refused', () => 
     ['mute', 'unmute', 'not-muted'],
     ['hold', 'release', 'not-held'],
   ] as const) {
-    assert.equal(reasonOf(group.serve(`moderation.${impose}`, wish(9))), 'no-such-player');
+    assert.equal(reasonOf(group.serve(`moderation.${impose}`, request(9))), 'no-such-player');
     assert.equal(reasonOf(group.serve(`moderation.${lift}`, { player: 2 })), missing);
-    assert.equal(reasonOf(group.serve(`moderation.${impose}`, wish(2))), 'done');
+    assert.equal(reasonOf(group.serve(`moderation.${impose}`, request(2))), 'done');
     assert.deepEqual(kindsOf(group, 2), [impose]);
     assert.equal(reasonOf(group.serve(`moderation.${lift}`, { player: 2 })), 'done');
     assert.deepEqual(kindsOf(group, 2), []);
@@ -75,16 +75,16 @@ test('each kind is imposed and lifted, and what is not there is refused', () => 
 test('a ban of more than 30 days, or for good, is a call of its own', () => {
   const group = open();
   for (const forMs of [BAN_MS_MAX + 1, null]) {
-    assert.equal(reasonOf(group.serve('moderation.ban', wish(2, { forMs }))), 'too-long');
-    assert.equal(reasonOf(group.serve('moderation.banLonger', wish(2, { forMs }))), 'done');
+    assert.equal(reasonOf(group.serve('moderation.ban', request(2, { forMs }))), 'too-long');
+    assert.equal(reasonOf(group.serve('moderation.banLonger', request(2, { forMs }))), 'done');
   }
   // Moderators neither shorten it nor lift it.
   for (const [call, args] of [
-    ['ban', wish(2)],
+    ['ban', request(2)],
     ['unban', { player: 2 }],
   ] as const)
     assert.equal(reasonOf(group.serve(`moderation.${call}`, args)), 'too-long');
-  assert.equal(reasonOf(group.serve('moderation.banLonger', wish(9))), 'no-such-player');
+  assert.equal(reasonOf(group.serve('moderation.banLonger', request(9))), 'no-such-player');
   group.timeMs += 100 * BAN_MS_MAX;
   assert.deepEqual(kindsOf(group, 2), ['ban']);
   assert.deepEqual(
@@ -96,7 +96,7 @@ test('a ban of more than 30 days, or for good, is a call of its own', () => {
 test('a moderator replaces any sanction but a long ban, which a lead replaces', () => {
   const group = open();
   const replaced = (call: string, player: number, more: object): string =>
-    reasonOf(group.serve(`moderation.${call}`, wish(player, { kind: 'ban', ...more })));
+    reasonOf(group.serve(`moderation.${call}`, request(player, { kind: 'ban', ...more })));
   assert.deepEqual(
     [replaced('replace', 9, {}), replaced('replaceLonger', 9, {})],
     ['no-such-player', 'no-such-player'],
@@ -129,7 +129,7 @@ test('calls are closed and opened by name, but for those without which nobody co
 
 test('another log that takes the changes page by page, some twice, has the whole list', () => {
   const [auth, other] = [open(50), open()];
-  for (let player = 1; player <= 50; player++) auth.serve('moderation.mute', wish(player));
+  for (let player = 1; player <= 50; player++) auth.serve('moderation.mute', request(player));
   auth.serve('moderation.unmute', { player: 7 });
   const copy = (): void => {
     for (;;) {
@@ -149,7 +149,7 @@ test('another log that takes the changes page by page, some twice, has the whole
   assert.equal(all(other, 'sanctions').length, 50);
   assert.deepEqual(all(other, 'sanctions'), all(auth, 'moderation'));
   const before = all(auth, 'moderation');
-  auth.serve('moderation.ban', wish(3));
+  auth.serve('moderation.ban', request(3));
   copy();
   // A page of before, that comes late.
   other.serve('sanctions.learn', { list: before.slice(0, 32) });
@@ -159,7 +159,7 @@ test('another log that takes the changes page by page, some twice, has the whole
 
 test('gateways hear of a change from each log that learns it, and once', () => {
   const [auth, other] = [open(), open()];
-  auth.serve('moderation.ban', wish(2));
+  auth.serve('moderation.ban', request(2));
   const list = changes(auth);
   other.serve('sanctions.learn', { list });
   assert.deepEqual(
@@ -172,10 +172,10 @@ test('gateways hear of a change from each log that learns it, and once', () => {
 
 test('what can be in force nowhere any more is forgotten, and a ban for good never is', () => {
   const group = open();
-  group.serve('moderation.ban', wish(1));
+  group.serve('moderation.ban', request(1));
   group.serve('moderation.unban', { player: 1 });
   group.serve('moderation.signOut', { player: 2, by: 'mara' });
-  group.serve('moderation.banLonger', wish(3, { forMs: null }));
+  group.serve('moderation.banLonger', request(3, { forMs: null }));
   group.serve('moderation.unban', { player: 3 });
   const abouts = (): readonly string[] => changes(group).map(({ kind, player }) => `${kind} ${player}`);
   assert.deepEqual(abouts(), ['ban 1', 'signed-out 2', 'ban 3']);
@@ -199,7 +199,7 @@ interface Appeals {
 
 test('a banned player appeals once, and somebody else than the person who banned them decides', () => {
   const group = open();
-  const ban = valueOf<Ban>(group.serve('moderation.banLonger', wish(2)));
+  const ban = valueOf<Ban>(group.serve('moderation.banLonger', request(2)));
   const appeal = (player: number, number = ban.number): string =>
     reasonOf(group.ask(player, 'moderation.appeal', { number, text: 'My brother did it.' }));
   assert.deepEqual(
@@ -241,9 +241,9 @@ test('a banned player appeals once, and somebody else than the person who banned
 
 test('an appeal lifts the ban that it is about, and no later one', () => {
   const group = open();
-  const { number } = valueOf<Ban>(group.serve('moderation.mute', wish(2)));
+  const { number } = valueOf<Ban>(group.serve('moderation.mute', request(2)));
   group.ask(2, 'moderation.appeal', { number, text: 'Why?' });
-  group.serve('moderation.mute', wish(2, { reason: 'again' }));
+  group.serve('moderation.mute', request(2, { reason: 'again' }));
   const [found] = valueOf<Appeals>(group.query(0, 'moderation.appeals', { player: 2 })).appeals;
   group.serve('moderation.decideAppeal', {
     appeal: found?.appeal,
@@ -254,7 +254,7 @@ test('an appeal lifts the ban that it is about, and no later one', () => {
   });
   assert.deepEqual(kindsOf(group, 2), ['mute']);
   // What is not for a player to appeal against.
-  const held = valueOf<Ban>(group.serve('moderation.hold', wish(3)));
+  const held = valueOf<Ban>(group.serve('moderation.hold', request(3)));
   assert.equal(reasonOf(group.ask(3, 'moderation.appeal', { number: held.number, text: 'Why?' })), 'not-in-force');
   group.timeMs += APPEAL_MS;
   group.apply(new Uint8Array(1));

@@ -1,4 +1,4 @@
-// Placement in a world with a map: copies that change by one node, and regions that come and go.
+// Placement in a growing world: copies that change by one node, and regions that come and go.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -6,8 +6,8 @@ import { at, EU, headed, Placed, REGIONS } from '../support/asked-placement.ts';
 
 const ofPrimary = { region: EU, epoch: 2, node: 8 };
 
-function follow(placed: Placed, version: number, more: object = {}, map: object = {}): void {
-  const facts = { above: 0, upTo: 104, kept: [], replaced: [], ...map };
+function follow(placed: Placed, version: number, more: object = {}, topology: object = {}): void {
+  const facts = { above: 0, upTo: 104, kept: [], replaced: [], ...topology };
   assert.equal(placed.ask('follow', { version, regions: REGIONS, ...more, ...facts }), 'done');
 }
 
@@ -42,14 +42,14 @@ test('a copy stays if the primary dies while it is removed, and only that copy h
   assert.deepEqual([placed.eu, placed.region().copies], [headed(6, 4), [8, 9, 6, 10]]);
 });
 
-test('the map exchanges replaced nodes in the copies, and changes them in no other way', () => {
+test('the topology exchanges replaced nodes in the copies, and changes them in no other way', () => {
   const placed = new Placed();
   const regions = REGIONS.map(({ number }) => ({ number, copies: [20, 21, 22] }));
   follow(placed, 1, { regions }, { replaced: [{ from: 6, to: 11 }] });
   assert.deepEqual(placed.region().copies, [8, 9, 11]);
 });
 
-test('an older map neither closes a new zone nor founds a closed one again', () => {
+test('an older topology neither closes a new zone nor founds a closed one again', () => {
   const placed = new Placed();
   const zoned = { regions: [...REGIONS, { number: 105, copies: [6, 7, 8] }] };
   follow(placed, 2, zoned, { upTo: 105 });

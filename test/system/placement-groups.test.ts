@@ -1,4 +1,4 @@
-// The rules of `placement` in a world with a map or sites: panels, changes by stamp, and regions that go to a site.
+// The rules of `placement` in a world with panels: their members, changes by stamp, and regions that go to a site.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -69,7 +69,7 @@ test('a node that has all changes gets nothing, and one from a lost future gets 
   assert.equal(changes(group, upTo + 1).regions.length, 1);
 });
 
-test('a region goes to a site only after its primary has promised, and an old map never founds it again', () => {
+test('a region goes to a site only after its primary has promised, and an old topology never founds it again', () => {
   const group = appointed();
   const hand = (): { epoch: number } | null => valueOf(group.serve('placement.hand', { region: 101, to: 5 }));
   assert.equal(hand(), null);

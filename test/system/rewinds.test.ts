@@ -20,8 +20,8 @@ function firstNumbers(hours: number): readonly number[] {
   for (const name of ['ann', 'ben'])
     moderated.serve('accounts.register', { name, credential: new Uint8Array(0), nonce: 'one' });
   if (hours > 0) valueOf(moderated.serve('accounts.jumpNumbers', { rewind: 'monday' }));
-  const wish = { player: BEN, forMs: 60_000, reason: 'spam', note: '', report: null, by: 'mara' };
-  const { number } = valueOf<{ number: number }>(moderated.serve('moderation.mute', wish));
+  const request = { player: BEN, forMs: 60_000, reason: 'spam', note: '', report: null, by: 'mara' };
+  const { number } = valueOf<{ number: number }>(moderated.serve('moderation.mute', request));
   valueOf(moderated.ask(BEN, 'moderation.appeal', { number, text: 'Why?' }));
   const { appeals } = valueOf<{ appeals: { appeal: number }[] }>(
     moderated.query(0, 'moderation.appeals', { player: BEN }),

@@ -9,7 +9,7 @@ import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import { FIRST_GOLD, FIRST_ITEMS, holdings } from '../../src/system/holdings.ts';
 import { OFFER_OPEN_MS, trade } from '../../src/system/trade.ts';
 import { AskedGroup, reasonOf, SESSION_END_MS } from '../support/asked-group.ts';
-import { type Deed, EconomyModel, type Wish, type WishedStake } from '../support/economy-model.ts';
+import { type Deed, EconomyModel, type Intent, type IntendedStake } from '../support/economy-model.ts';
 import { untilNight } from '../support/nightly.ts';
 
 const PLAYERS = [1, 2, 3, 4];
@@ -19,7 +19,7 @@ const anyPlayer = fc.oneof(
   { weight: 9, arbitrary: fc.constantFrom(...PLAYERS) },
   { weight: 1, arbitrary: fc.constant(PLAYERS.length + 1) },
 );
-const anyStake: fc.Arbitrary<WishedStake> = fc.record(
+const anyStake: fc.Arbitrary<IntendedStake> = fc.record(
   {
     gold: fc.oneof(fc.nat(20), fc.constant(0), fc.integer({ min: 1, max: FIRST_GOLD + 200 })),
     picks: fc.array(fc.oneof({ weight: 5, arbitrary: fc.nat(9) }, fc.nat(ITEMS + 1)), {
@@ -28,7 +28,7 @@ const anyStake: fc.Arbitrary<WishedStake> = fc.record(
   },
   { noNullPrototype: true },
 );
-const anyWish: fc.Arbitrary<Wish> = fc.oneof(
+const anyIntent: fc.Arbitrary<Intent> = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ call: 'holdings.open' } as const) },
   {
     weight: 4,
@@ -58,7 +58,7 @@ const anyStep = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('ask' as const),
       player: anyPlayer,
-      wish: anyWish,
+      wish: anyIntent,
       late: fc.constantFrom(true, false, false, false),
     }),
   },
@@ -137,8 +137,8 @@ class Run {
     }
   }
 
-  #send(asker: number, wish: Wish, late: boolean): void {
-    const { player, deed } = this.#model.resolve(wish, asker);
+  #send(asker: number, intent: Intent, late: boolean): void {
+    const { player, deed } = this.#model.resolve(intent, asker);
     // Nothing counts as answered, so that all of it may arrive late or again.
     const command = this.#group.command(player, deed.call, argsOf(deed), { answeredBelow: 1 });
     const sent = { command, player, deed };

@@ -1,4 +1,4 @@
-// The log's side of the world's map.
+// The log's side of the topology.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 

@@ -41,7 +41,7 @@ test('each example with places, visits or mirrors can be zoned', async () => {
   }
 });
 
-test('each table without a safe slot gets a sentence that says what to write', () => {
+test('each table without a safe partition gets a sentence that says what to write', () => {
   const tables: readonly (readonly [Table, RegExp])[] = [
     [table({ name: t.text(8).key, place: t.place }), /write \.zonedBy\('place'\)/],
     [table({ beast: t.int.key.index, player: t.player.key }), /\.zonedBy\('beast', \{ of: .*\.zonedBy\('player'\)/],

@@ -14,7 +14,7 @@ export const inZones: readonly PlantedFault[] = [
     `post(zone, owner.log, 'tile', { owner, rows });`,
     `post(zone, owner.log, 'tile', { owner, rows: [] }) && post(zone, owner.log, 'rows', rows);`,
   ]),
-  fault('answers-stay-behind', "a player's answers don't travel with the slot", 'world/zones/player-moves.ts', [
+  fault('answers-stay-behind', "a player's answers don't travel with the partition", 'world/zones/player-moves.ts', [
     `sessions: takeSessions(zone, player) }`,
     `sessions: [] }`,
   ]),

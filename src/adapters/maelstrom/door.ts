@@ -1,4 +1,4 @@
-// The door to a Maelstrom harness: its JSON lines as requests to answer, and as links between nodes.
+// Connects to a Maelstrom harness, and turns its JSON lines into requests and links between nodes.
 //
 // `cli/maelstrom` opens it over stdin and stdout. What makes no sense is answered with an error where it
 // says whom to answer and under which number, else logged and skipped, as is what is for another node.
@@ -28,7 +28,7 @@ const SILENCE_MS_MAX = 500;
 /** The type of bodies between nodes. */
 const FRAME = 'frame';
 
-export interface MaelstromDoorOptions {
+export interface MaelstromHarnessOptions {
   readonly input: Readable;
   readonly output: Writable;
   readonly clock: Clock;
@@ -38,13 +38,13 @@ export interface MaelstromDoorOptions {
   readonly closed: () => void;
 }
 
-export class MaelstromDoor {
-  readonly #options: MaelstromDoorOptions;
+export class MaelstromHarness {
+  readonly #options: MaelstromHarnessOptions;
   readonly #lines: Lines;
   #peers: MaelstromPeers | undefined;
   #name: string | undefined;
 
-  constructor(options: MaelstromDoorOptions) {
+  constructor(options: MaelstromHarnessOptions) {
     this.#options = options;
     this.#lines = new Lines(options.input, options.output, {
       line: (text) => this.#take(text),

@@ -124,7 +124,7 @@ function cut(text: string): string {
   return text.length <= TEXT_CHARACTERS_MAX ? text : `${text.slice(0, TEXT_CHARACTERS_MAX)}...`;
 }
 
-// A logger for what strangers can cause: each event and cause is written once per interval. The doors to the network log
+// A logger for what strangers can cause: each event and cause is written once per interval. The network's listeners log
 // through it, so that a flood of bad connections is one line every ten seconds with a count of the rest, not a full disk.
 
 interface Silence {

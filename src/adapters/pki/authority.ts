@@ -33,7 +33,7 @@ export interface Issued {
   readonly key: string;
 }
 
-export interface CertificateWish {
+export interface CertificateRequest {
   /** What people read in it. */
   readonly title: string;
   /** What TLS compares. */
@@ -50,13 +50,13 @@ export async function createAuthority(title: string, days: number): Promise<Issu
   return issued(certificate, keys, keys.privateKey);
 }
 
-export async function issue({ certificate, key }: Issued, wish: CertificateWish): Promise<Issued> {
+export async function issue({ certificate, key }: Issued, request: CertificateRequest): Promise<Issued> {
   const issuer = Certificate.fromBER(bytesOf(certificate));
   const bytes = createPrivateKey(key).export({ type: 'pkcs8', format: 'der' });
   const signer = await webcrypto.subtle.importKey('pkcs8', new Uint8Array(bytes), ALGORITHM, false, ['sign']);
   const keys = await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
-  const names = new GeneralNames({ names: [new GeneralName({ type: DNS_NAME, value: wish.dnsName })] });
-  const fresh = blank({ ...wish, issuer: issuer.subject });
+  const names = new GeneralNames({ names: [new GeneralName({ type: DNS_NAME, value: request.dnsName })] });
+  const fresh = blank({ ...request, issuer: issuer.subject });
   fresh.extensions = [
     extension(BASIC_CONSTRAINTS, new BasicConstraints({ cA: false }), true),
     extension(ALTERNATIVE_NAMES, names, false),

@@ -3,8 +3,8 @@
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 export interface Engine {
-  /** Which door of the world it stands behind: the field under `engines` in a topology. */
-  readonly door: 'archive' | 'events' | 'cache' | 'log';
+  /** What the world uses it for: the field under `engines` in a topology. */
+  readonly purpose: 'archive' | 'events' | 'cache' | 'log';
   readonly name: string;
   /** What brings it to a Debian machine. */
   readonly install: string;
@@ -53,8 +53,17 @@ export interface ProofFiles {
 }
 
 /** Readable to their owner alone: to this user where one is given. */
-export function writeProof(folder: string, { authority, certificate, key }: ServerProof, user?: { readonly uid: number; readonly gid: number }): ProofFiles {
-  const files = { ca: join(folder, 'ca.crt'), cert: join(folder, 'server.crt'), key: join(folder, 'server.key'), pair: join(folder, 'server.pem') };
+export function writeProof(
+  folder: string,
+  { authority, certificate, key }: ServerProof,
+  user?: { readonly uid: number; readonly gid: number },
+): ProofFiles {
+  const files = {
+    ca: join(folder, 'ca.crt'),
+    cert: join(folder, 'server.crt'),
+    key: join(folder, 'server.key'),
+    pair: join(folder, 'server.pem'),
+  };
   const texts = { ca: authority, cert: certificate, key, pair: `${key}${certificate}` };
   for (const name of ['ca', 'cert', 'key', 'pair'] as const) {
     writeFileSync(files[name], texts[name], { mode: 0o600 });

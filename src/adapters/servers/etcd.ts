@@ -17,7 +17,7 @@ const HOST = '127.0.0.1';
 const MEMBERS = 3;
 
 export const etcd: Engine = {
-  door: 'log',
+  purpose: 'log',
   name: 'etcd',
   install: 'apt-get install --no-install-recommends etcd-server',
   find: () => findProgram('etcd'),
@@ -34,7 +34,9 @@ export async function startEtcd(
   makeServerFolder(folder);
   // Members know each other by their ports for as long as their data is there.
   const ports = await keptPorts(folder, 2 * count);
-  const members = ports.slice(count).map((peer, place) => ({ name: `member-${place + 1}`, peer, client: ports[place] ?? 0 }));
+  const members = ports
+    .slice(count)
+    .map((peer, place) => ({ name: `member-${place + 1}`, peer, client: ports[place] ?? 0 }));
   const cluster = members.map(({ name, peer }) => `${name}=http://${HOST}:${peer}`).join(',');
   const tlsPorts = proof === undefined ? [] : await freePorts(count);
   const files = proof && writeProof(folder, proof);
@@ -49,7 +51,10 @@ export async function startEtcd(
         'data-dir': join(folder, name),
         'listen-peer-urls': `http://${HOST}:${peer}`,
         'initial-advertise-peer-urls': `http://${HOST}:${peer}`,
-        'listen-client-urls': [`http://${HOST}:${client}`, ...tlsPorts.slice(place, place + 1).map((port) => `https://${HOST}:${port}`)].join(),
+        'listen-client-urls': [
+          `http://${HOST}:${client}`,
+          ...tlsPorts.slice(place, place + 1).map((port) => `https://${HOST}:${port}`),
+        ].join(),
         'advertise-client-urls': `http://${HOST}:${client}`,
         'initial-cluster': cluster,
         'auto-compaction-mode': 'revision',

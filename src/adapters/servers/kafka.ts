@@ -45,7 +45,7 @@ const PROJECT = `<project xmlns="http://maven.apache.org/POM/4.0.0">
 `;
 
 export const kafka: Engine = {
-  door: 'events',
+  purpose: 'events',
   name: 'kafka',
   install: 'apt-get install --no-install-recommends default-jre-headless maven',
   find: () => (findProgram('mvn') === undefined && knownClasspath() === undefined ? undefined : findProgram('java')),

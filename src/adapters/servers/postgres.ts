@@ -21,7 +21,7 @@ const NAME = 'PostgreSQL';
 const VERSIONS = '/usr/lib/postgresql';
 
 export const postgres: Engine = {
-  door: 'archive',
+  purpose: 'archive',
   name: 'postgres',
   install: 'apt-get install --no-install-recommends postgresql',
   find: () => program('postgres'),

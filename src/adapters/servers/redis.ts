@@ -30,7 +30,7 @@ const SETTINGS = {
 } as const;
 
 export const redis: Engine = {
-  door: 'cache',
+  purpose: 'cache',
   name: 'redis',
   install: 'apt-get install --no-install-recommends redis-server',
   find: () => findProgram('redis-server'),

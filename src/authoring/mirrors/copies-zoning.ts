@@ -1,10 +1,10 @@
-// Moves a player's mirrored rows between the logs of a region, together with their slot.
+// Moves a player's mirrored rows between the logs of a region, together with their partition.
 //
 // `copies-feature.ts` offers it to `$zones`. The copies travel, so no rule waits for the source after an edge. The log
 // that they leave ends its subscription. The next log subscribes with their digests, and gets the changes that they missed.
 import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
-import type { CarriedRow, Slot } from '../../world/zones/zoning.ts';
+import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
 import { type Copies, playersPlan } from './copies.ts';
 
 const AT_ONCE = 0;
@@ -14,9 +14,9 @@ export class CopiesZoning extends TableZoning<Copies> {
     super([playerTable(`${MIRRORS}.players`, playersPlan)]);
   }
 
-  override take(state: Copies, slot: Slot): readonly CarriedRow[] {
-    const rows = super.take(state, slot);
-    if (slot.kind === 'player' && rows.length > 0) state.asks.put({ player: slot.player, atMs: AT_ONCE });
+  override take(state: Copies, partition: Partition): readonly CarriedRow[] {
+    const rows = super.take(state, partition);
+    if (partition.kind === 'player' && rows.length > 0) state.asks.put({ player: partition.player, atMs: AT_ONCE });
     return rows;
   }
 

@@ -55,7 +55,7 @@ export class Copies {
   readonly asks: Table<{ readonly player: number; readonly atMs: number }, number>;
   readonly tables: readonly Table[];
   readonly visitors: Visitors;
-  /** A rule that reads a player's copies needs that player's slot. */
+  /** A rule that reads a player's copies needs that player's partition. */
   readonly zoned: ZonedRules = new ZonedRules(MIRRORS);
   readonly #senders: ReadonlyMap<MirrorSource, string>;
 

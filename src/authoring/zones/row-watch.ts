@@ -1,4 +1,4 @@
-// Tells the guard of a zoned log which slots a rule needs from one table.
+// Tells the guard of a zoned log which partitions a rule needs from one table.
 //
 // `rows.ts` calls it before each access, but only in a log with zones: `zoned-rules.ts` attaches it there.
 // It reports keys and written values. A scan tells the guard nothing, and sees only the rows of its own log.
@@ -41,7 +41,7 @@ export class RowWatch {
   finds(key: Value | AnyRow): void {
     const values = typeof key === 'object' && key !== null ? key : { [this.#keys[0] as string]: key };
     const { kind, column } = this.#table.home;
-    if (!isPlaced(this.#table.home) && this.#keys.includes(column)) this.#needsSlot(values[column]);
+    if (!isPlaced(this.#table.home) && this.#keys.includes(column)) this.#needsPartition(values[column]);
     else if (kind === 'player') this.scans('by a key without its player');
     else this.#needsRow(values);
   }
@@ -51,19 +51,19 @@ export class RowWatch {
     const { home, hasId } = this.#table;
     // Another log may have a row with this key already.
     if (isPlaced(home) && !hasId) this.#needsRow(values);
-    else this.#needsSlot(values[home.column]);
+    else this.#needsPartition(values[home.column]);
   }
 
   /** The rule asks for the rows with this value in an index. For a compound index, it has the first columns' values. */
   searches(index: string, value: unknown): void {
     const { column } = this.#table.home;
     const wanted = typeof value === 'object' && value !== null ? (value as AnyRow)[column] : undefined;
-    if (index === column && typeof value !== 'object' && value !== undefined) this.#needsSlot(value);
-    else if (wanted !== undefined && this.#table.plan.compound?.has(index) === true) this.#needsSlot(wanted);
+    if (index === column && typeof value !== 'object' && value !== undefined) this.#needsPartition(value);
+    else if (wanted !== undefined && this.#table.plan.compound?.has(index) === true) this.#needsPartition(wanted);
     else this.scans(`by "${index}"`);
   }
 
-  /** The rule reads rows of any slot. `how` ends a sentence for the author. */
+  /** The rule reads rows of any partition. `how` ends a sentence for the author. */
   scans(how: string): void {
     this.#rule.onScan?.(this.#table.name, how);
   }
@@ -74,8 +74,8 @@ export class RowWatch {
     else this.scans('by place');
   }
 
-  /** `value` is that of the column which decides the slot. */
-  #needsSlot(value: unknown): void {
+  /** `value` is that of the column which decides the partition. */
+  #needsPartition(value: unknown): void {
     const { home, anchors } = this.#table;
     if (value === undefined || value === null) return;
     if (home.kind === 'player') touch(this.#rule, value);

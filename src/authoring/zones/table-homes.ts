@@ -1,7 +1,8 @@
-// Finds the slot of each row of a regional feature, and names the tables that can't be zoned.
+// Finds the partition of each row of a regional feature, and names the tables that can't be zoned.
 //
-// `feature-state.ts` asks once for each feature. A table names its slot with `.zonedBy()`. Without that, this file infers
-// the slot only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as before.
+// `feature-state.ts` asks once for each feature. A table names its partition with `.zonedBy()`. Without that, this file
+// infers the partition only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as
+// before.
 import type { Trait } from '../../wire/columns.ts';
 import type { Home } from '../../world/zones/table-zoning.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
@@ -36,7 +37,7 @@ export function tableHomes(feature: string, plan: FeaturePlan): TableHomes {
   return { homes, faults };
 }
 
-/** Returns the end of a sentence instead, if the table has no slot. */
+/** Returns the end of a sentence instead, if the table has no partition. */
 function homeOf(table: Table, feature: string): Home | string {
   if (table.zoned === undefined) return inferredHome(table) ?? `names no slot for its rows: ${adviceFor(table)}`;
   const { column, of } = table.zoned;

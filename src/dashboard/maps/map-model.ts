@@ -1,6 +1,6 @@
 // Keeps what the page knows of a world's maps: the list, the chosen map with its tiles, and the selection.
 //
-// `map-stage.ts` owns one and draws it. The stream sends `wish` after each change. It's pure: time comes in.
+// `map-stage.ts` owns one and draws it. The stream sends `request` after each change. It's pure: time comes in.
 import type { Point, TileGrid } from '../../base/tile-grid.ts';
 import { type FetchedGrid, KeptTiles } from '../../client/kept-tiles.ts';
 import type { Figure, MapList, MapScene, SceneRequest, SceneMap, SeenRow } from '../../wire/page/map-views.ts';
@@ -37,7 +37,7 @@ export class MapModel {
   /** Where the figures were drawn when the last scene came. */
   #starts = new Map<string, Point>();
 
-  get wish(): SceneRequest {
+  get request(): SceneRequest {
     const isChosenShown = this.#choice.map === null || this.#choice.map === this.#map?.id;
     return { ...this.#choice, tilesFrom: isChosenShown && this.#grid !== undefined ? this.#grid.next : 0 };
   }
@@ -126,14 +126,14 @@ export class MapModel {
     ];
   }
 
-  #show(map: SceneMap, wish: SceneRequest, nowMs: number): void {
+  #show(map: SceneMap, request: SceneRequest, nowMs: number): void {
     const drawn = map.id === this.#map?.id ? this.marks(nowMs) : [];
     this.#starts = new Map(drawn.map((mark) => [nameOf(mark), mark]));
     this.#grid = this.#kept.of(map);
     // After a publish or a portal, the page may be one that the former grid lacked.
-    if (map.page !== undefined && wish.tilesFrom === this.#grid.next) this.#grid.add(map.page);
+    if (map.page !== undefined && request.tilesFrom === this.#grid.next) this.#grid.add(map.page);
     this.#map = map;
-    this.#answered = wish;
+    this.#answered = request;
     this.#isClosed = false;
     this.#heardAtMs = nowMs;
   }

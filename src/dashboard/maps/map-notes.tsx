@@ -83,8 +83,8 @@ function Legend({ map, stage }: Props): JSX.Element {
 }
 
 function Card({ map, stage, nameOf, onSupport }: Props): JSX.Element | null {
-  const { wish, selectedRows: rows, isFollowing } = stage.model;
-  const { player, thing } = wish;
+  const { request, selectedRows: rows, isFollowing } = stage.model;
+  const { player, thing } = request;
   if (rows === undefined || (player === 0 && thing === null)) return null;
   const figures = player > 0 ? map.players : map.tables.flatMap(({ things }) => things);
   const [, x, y] = figures.find(([number]) => number === (player || thing)) ?? [];

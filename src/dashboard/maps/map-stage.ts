@@ -21,7 +21,7 @@ const TABLE_HUES = ['region-4', 'region-2', 'region-5', 'region-6', 'region-7', 
 
 export interface MapStageListener {
   /** Gets `undefined` while the stage is hidden. */
-  wishes(wish: SceneRequest | undefined): void;
+  requestScene(request: SceneRequest | undefined): void;
   /** Something that the panels show has changed. */
   changed(): void;
   nameOf(player: number): string;
@@ -106,7 +106,7 @@ export class MapStage {
   }
 
   showWhole(): void {
-    if (this.#model.isFollowing) this.#model.select({ number: this.#model.wish.player, of: undefined });
+    if (this.#model.isFollowing) this.#model.select({ number: this.#model.request.player, of: undefined });
     this.#camera.showWhole();
     this.#changed();
   }
@@ -138,14 +138,14 @@ export class MapStage {
   }
 
   #changed(): void {
-    this.#listener.wishes(this.#stage.hidden ? undefined : this.#model.wish);
+    this.#listener.requestScene(this.#stage.hidden ? undefined : this.#model.request);
     this.#listener.changed();
     this.#drawSoon();
   }
 
   /** A pan ends the following of another player, and a zoom doesn't. */
   #moved({ by, nearer, at }: ViewMove): void {
-    const { player } = this.#model.wish;
+    const { player } = this.#model.request;
     const leaves = nearer === 1 && this.#model.isFollowing && player !== this.#listener.own()?.player;
     if (leaves) this.#model.select({ number: player, of: undefined });
     this.#camera.move(by, nearer, at);

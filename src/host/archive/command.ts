@@ -23,7 +23,7 @@ import { type LogProgress, Projector } from './projector.ts';
 
 const TOLD_EVERY_MS = 1_000;
 
-export interface ArchiveWish {
+export interface FillArchiveOptions {
   readonly folder: string;
   /** `undefined`: the one that the world uses. */
   readonly address: string | undefined;
@@ -33,10 +33,10 @@ export interface ArchiveWish {
   readonly isJson: boolean;
 }
 
-export async function fillArchive(wish: ArchiveWish, terminal: Terminal): Promise<number> {
-  const { folder, isRebuilt, isJson, trims } = wish;
+export async function fillArchive(options: FillArchiveOptions, terminal: Terminal): Promise<number> {
+  const { folder, isRebuilt, isJson, trims } = options;
   const world = findWorld(folder);
-  const address = wish.address ?? world?.topology.engines?.archive;
+  const address = options.address ?? world?.topology.engines?.archive;
   if (world !== undefined && trims !== undefined) return trim(world, { trims, address, isJson }, terminal);
   if (world === undefined || address === undefined) {
     const use = `name one with --in, or give it one with ${toType('up', folder)} --engine archive=sqlite:`;

@@ -118,7 +118,7 @@ const KEYS_GO_ON =
   'An earlier release made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble keys` and `bluemarble staff`, and revoke them again.';
 
-export interface BeginWish {
+export interface BeginOptions {
   readonly backup: string;
   /** The world's folder. */
   readonly folder: string;
@@ -138,7 +138,7 @@ export interface BeginWish {
  * Returns a warning for the operator, if there is one.
  * Throws `StartError` for a folder that has a world, and a backup that is not whole.
  */
-export async function beginFromBackup({ backup, folder, only }: BeginWish): Promise<string | undefined> {
+export async function beginFromBackup({ backup, folder, only }: BeginOptions): Promise<string | undefined> {
   const contents = readContents(backup);
   const there = namesIn(folder);
   if (!there.includes(WHOLE)) {

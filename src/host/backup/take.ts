@@ -45,7 +45,7 @@ const EXIT_STOPPED = 130;
 /** In the folder of a backup until it is whole. */
 const UNFINISHED_FILE = 'unfinished.json';
 
-export interface BackupWish {
+export interface TakeBackupOptions {
   /** The world's folder, or an operator's. */
   readonly folder: string;
   /** The folder of the backup, which must not be there yet; absolute. */
@@ -54,7 +54,7 @@ export interface BackupWish {
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
-export async function takeBackup(wish: BackupWish, doors: CommandPorts): Promise<number> {
+export async function takeBackup(options: TakeBackupOptions, doors: CommandPorts): Promise<number> {
   const { terminal } = doors;
   const stopping = new AbortController();
   // A second Ctrl-C ends the process immediately. The supervisors then notice the silence.
@@ -63,7 +63,7 @@ export async function takeBackup(wish: BackupWish, doors: CommandPorts): Promise
     stopping.abort(new StartError('Stopped. No backup was made, and the world is unchanged.'));
   });
   try {
-    await writeBackup(wish, { ...doors, stopped: stopping.signal });
+    await writeBackup(options, { ...doors, stopped: stopping.signal });
     return 0;
   } catch (cause) {
     if (!(cause instanceof StartError) || cause !== stopping.signal.reason) throw cause;
@@ -79,7 +79,7 @@ interface StoppablePorts extends CommandPorts {
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson }: BackupWish, doors: StoppablePorts): Promise<void> {
+async function writeBackup({ folder, into, isJson }: TakeBackupOptions, doors: StoppablePorts): Promise<void> {
   const { clock, terminal } = doors;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;

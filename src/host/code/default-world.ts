@@ -5,7 +5,7 @@ import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { readAsInWorld } from './code-levels.ts';
 import type { FormerWorld } from './world-change.ts';
 
-export interface DefaultWorldWish {
+export interface DefaultWorldOptions {
   /** The absolute path of the world file for a new world. */
   readonly defaultFile?: string | undefined;
   /** The nodes of this machine, if the world has several machines. */
@@ -15,7 +15,7 @@ export interface DefaultWorldWish {
 /** Returns the default file if it applies. `found` is the world in the folder, if there is one. */
 export async function defaultFileFor(
   found: FormerWorld | undefined,
-  { defaultFile, only }: DefaultWorldWish,
+  { defaultFile, only }: DefaultWorldOptions,
 ): Promise<string | undefined> {
   // A new machine may be joining a world that has no file.
   if (defaultFile === undefined || only !== undefined) return undefined;

@@ -1,4 +1,4 @@
-// Runs a command that changes the world's map: it sends the wish, shows the progress, and waits for the end.
+// Runs a command that changes the topology: it sends the request, shows the progress, and waits for the end.
 //
 // The nodes do the work, so the change goes on if this process or any supervisor dies. Each question may go to
 // another supervisor.
@@ -20,7 +20,7 @@ const PROBLEMS_SHOWN_MAX = 5;
 const GOES_ON = 'The change goes on in the world, and `bluemarble status` shows it.';
 
 export interface ChangeOptions extends AskOptions {
-  /** How long to wait for the end of the change. 0 returns as soon as the map has the wish. */
+  /** How long to wait for the end of the change. 0 returns as soon as the topology has the change. */
   readonly waitMs: number;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
@@ -30,9 +30,9 @@ export interface ChangeOptions extends AskOptions {
 
 /** What `--json` prints. */
 export interface ChangeReport {
-  /** `unknown`: no answer came, so the map may have the wish or not. */
+  /** `unknown`: no answer came, so the topology may have the change or not. */
   readonly state: 'finished' | 'unfinished' | 'refused' | 'unknown';
-  /** False if the map had the wish already. */
+  /** False if the topology had the change already. */
   readonly isChanged: boolean;
   readonly revision?: number;
   /** The zone that a finished split has filled. */
@@ -57,8 +57,8 @@ interface ChangePorts extends Pick<CommandPorts, 'clock'> {
 type Heard = ChangeAnswer | { readonly kind: 'no-world' };
 
 /** Returns the exit code. */
-export async function runChange(wish: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
-  const { report, code } = await makeChange(wish, options, ports);
+export async function runChange(change: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
+  const { report, code } = await makeChange(change, options, ports);
   if (options.isJson || code === 0) printResult(ports.terminal, options.isJson, report, [report.text]);
   if (code !== 0) ports.terminal.note(`${report.text}\n`);
   for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
@@ -66,10 +66,10 @@ export async function runChange(wish: TopologyChange, options: ChangeOptions, po
 }
 
 /** Sends the change and waits for it. It prints only the progress, and returns the result with its exit code. */
-export async function makeChange(wish: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
+export async function makeChange(change: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
   const { folder, waitMs } = options;
   const end = (report: ChangeReport, code: number): Ended => ({ report, code });
-  const answer = await sendChange(wish, options, ports);
+  const answer = await sendChange(change, options, ports);
   const unchanged = { isChanged: false, awaited: [] };
   if (answer.kind === 'no-world') return end({ state: 'refused', ...unchanged, text: noWorld(folder) }, EXIT_NOT_DONE);
   if (answer.kind === 'refused') {
@@ -84,7 +84,11 @@ export async function makeChange(wish: TopologyChange, options: ChangeOptions, p
   const { isChanged, revision, risks, warnings } = answer;
   // The operator can still act on these while the drain runs.
   for (const warning of warnings ?? []) ports.terminal.note(`${warning}\n`);
-  const { state, ...rest } = await follow({ kind: 'wish-progress', wish, revision }, { ...options, isChanged }, ports);
+  const { state, ...rest } = await follow(
+    { kind: 'wish-progress', wish: change, revision },
+    { ...options, isChanged },
+    ports,
+  );
   const isDone = state === 'finished' || (state === 'unfinished' && waitMs === 0);
   return end(
     { state, isChanged, revision, ...rest, ...(risks && { risks }), ...(warnings && { warnings }) },
@@ -106,14 +110,14 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
 }
 
 async function sendChange(
-  wish: TopologyChange,
+  change: TopologyChange,
   { folder, keepsKeys }: ChangeOptions,
   { clock }: ChangePorts,
 ): Promise<Heard> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {
-    const answer = await askAnySupervisor(folder, { kind: 'wish', wish, by: userName(), keepsKeys });
+    const answer = await askAnySupervisor(folder, { kind: 'wish', wish: change, by: userName(), keepsKeys });
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;

@@ -1,7 +1,7 @@
-// Answers operators who change the world's map: it hands a wish to a local node, and reports how far the change is.
+// Answers operators who change the topology: it hands the request to a local node, and reports how far the change is.
 //
 // `run.ts` passes each question here before `operator.ts`. The desk keeps nothing, so any supervisor can answer the
-// next question about the same wish.
+// next question about the same change.
 import { InvalidInputError } from '../../base/errors.ts';
 import { drainWarnings } from '../../services/changes/drained-nodes.ts';
 import { isOfRules } from '../../services/open-rules.ts';
@@ -48,7 +48,7 @@ interface Requester extends Pick<ChangeFacts, 'mayReturn'> {
 export type ChangeQuestion =
   /** `isForwarded`: another supervisor asks, because none of its own nodes runs. */
   | ({ readonly kind: 'wish'; readonly wish: TopologyChange; readonly isForwarded?: boolean } & Requester)
-  /** `revision` is the first one that has the wish. */
+  /** `revision` is the first one that has the change. */
   | { readonly kind: 'wish-progress'; readonly wish: TopologyChange; readonly revision: number };
 
 export type { ChangeAnswer };
@@ -70,29 +70,30 @@ export function isChangeQuestion(question: unknown): question is ChangeQuestion 
 }
 
 export async function answerChange(world: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
-  let wish: TopologyChange;
+  let change: TopologyChange;
   try {
-    wish = parseChange(question.wish);
+    change = parseChange(question.wish);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return { kind: 'refused', sentence: `Nothing was changed: ${cause.message}.`, isUsage: true };
   }
   if (question.kind === 'wish-progress') {
     const now = await world.view();
-    return progressOf(world.topology(), { ...question, wish }, now, world.latest?.().statuses);
+    return progressOf(world.topology(), { ...question, wish: change }, now, world.latest?.().statuses);
   }
-  const { view } = await askUntilClear(world, (now) => startingNode(wish, now), START_MS_MAX);
-  const busy = hindranceOf(world, wish, view) ?? emptySplit(world, wish, view);
+  const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
+  const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
   const staffSalt = world.topology().salts?.staff ?? '';
-  const ask = (): Promise<EditResult | undefined> => askOwnNode(world, wish, view, question);
-  const result = await (wish.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
+  const ask = (): Promise<EditResult | undefined> => askOwnNode(world, change, view, question);
+  const result = await (change.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
   if (result === undefined) return forwarded(world, question);
   if (result.kind === 'refused') return result;
-  if (result.kind === 'unavailable') return { kind: 'later', sentence: "The group that keeps the map doesn't answer." };
+  if (result.kind === 'unavailable')
+    return { kind: 'later', sentence: "The group that keeps the topology doesn't answer." };
   const { isChanged, topology } = result;
   const risks = plannedRisks(topology);
-  const drained = wish.kind === 'drain-nodes' && question.mayReturn !== true ? wish.nodes : [];
+  const drained = change.kind === 'drain-nodes' && question.mayReturn !== true ? change.nodes : [];
   // Keys end at once if the node had left before.
   const widest = topology.salts?.areNumbersKnown === true ? 'older-keys' : 'service-keys';
   const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings([widest]) : [];
@@ -101,10 +102,13 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
 }
 
-/** Has a local node change the map, and saves the result here. Returns `undefined` if no local node runs but gateways. */
+/**
+ * Has a local node change the topology, and saves the result here. Returns `undefined` if no local node runs but
+ * gateways.
+ */
 export async function askOwnNode(
   world: GrowingWorld,
-  wish: TopologyChange,
+  change: TopologyChange,
   view: WorldView,
   { by, mayReturn, keepsKeys }: Requester = {},
 ): Promise<EditResult | undefined> {
@@ -116,8 +120,8 @@ export async function askOwnNode(
     .flatMap(({ name }) => (facts.running.includes(name) ? (world.home?.nodeControl(name) ?? []) : []));
   if (node === undefined) return undefined;
   const limit = waitFor(world.clock, NODE_MS_MAX);
-  const renewal = wish.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
-  const message: ChangeMessage = { kind: 'wish', wish, by, mayReturn, renewal, ...facts };
+  const renewal = change.kind === 'drain-nodes' && keepsKeys !== true ? renewalIn(world) : undefined;
+  const message: ChangeMessage = { kind: 'wish', wish: change, by, mayReturn, renewal, ...facts };
   const result = (await Promise.race([node.ask(message), limit.over])) as EditResult | undefined;
   limit.cut();
   if (result?.kind === 'done') await world.learn(result.topology);
@@ -133,7 +137,7 @@ function renewalIn({ machines, home }: GrowingWorld): ChangeFacts['renewal'] {
   };
 }
 
-/** A publish checks its code against the zones in the map, so it must not begin while a split is being written. */
+/** A publish checks its code against the zones in the topology, so it must not begin while a split is being written. */
 async function beforeAnyPublish(
   { inHand }: GrowingWorld,
   ask: () => Promise<EditResult | undefined>,
@@ -146,28 +150,28 @@ function factsOf({ nodes }: WorldView): ChangeFacts {
   return { running: nodes.filter(({ condition }) => condition === 'up').map(({ name }) => name) };
 }
 
-/** A publish or a repair has planned its steps on the present map. Gateways may come and go all the same. */
-function hindranceOf(world: GrowingWorld, wish: TopologyChange, { inHand, troubles }: WorldView): string | undefined {
+/** A publish or a repair has planned its steps on the present topology. Gateways may come and go all the same. */
+function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, troubles }: WorldView): string | undefined {
   const { nodes } = world.topology();
   const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
-  if (wish.kind === 'add-nodes' && wish.role === 'gateway') return undefined;
-  if (wish.kind === 'drain-nodes' && wish.nodes.every(isGateway)) return undefined;
+  if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
+  if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
   if (inHand !== undefined) return `${inHand}. Try again when that is done`;
   // Draining a dead node is one way to let the rules change.
-  if (wish.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
+  if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
   return "an upgrade or a publish isn't finished. See `bluemarble status`";
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */
-function emptySplit(world: GrowingWorld, wish: TopologyChange, { regions }: WorldView): string | undefined {
-  if (wish.kind !== 'split-zone' || wish.around !== null || (wish.map ?? null) !== null) return undefined;
+function emptySplit(world: GrowingWorld, change: TopologyChange, { regions }: WorldView): string | undefined {
+  if (change.kind !== 'split-zone' || change.around !== null || (change.map ?? null) !== null) return undefined;
   if (hasJustFailedOver(world)) return undefined;
   const topology = world.topology();
-  const source = regions.find(({ region }) => region === wish.from);
+  const source = regions.find(({ region }) => region === change.from);
   // A region with maps can give plots away without any player.
   const isEmpty = source?.isAnswering === true && source.players === 0 && source.instances === undefined;
-  if (!isEmpty || source.zone?.isSpare === true || zoneOfSplit(topology, wish) !== undefined) return undefined;
-  return `${wish.from} has no players to divide. Name the area that should move with --at`;
+  if (!isEmpty || source.zone?.isSpare === true || zoneOfSplit(topology, change) !== undefined) return undefined;
+  return `${change.from} has no players to divide. Name the area that should move with --at`;
 }
 
 /** The players of the failed node may still be reconnecting. */
@@ -179,7 +183,7 @@ function hasJustFailedOver(world: GrowingWorld): boolean {
   );
 }
 
-/** A wish that chooses among the running nodes gives those that are starting a moment. */
+/** A change that chooses among the running nodes gives those that are starting a moment. */
 function startingNode({ kind }: TopologyChange, view: WorldView): Hindrance | undefined {
   const starting = view.nodes.find(({ condition, isGateway }) => isStarting(condition) && isGateway !== true);
   return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
@@ -189,23 +193,26 @@ async function forwarded({ machines, topology }: GrowingWorld, question: ChangeQ
   const reports = 'isForwarded' in question ? [] : [...trustedReports(topology(), machines?.reports)];
   const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
   const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
-  return (answer as ChangeAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the map.' };
+  return (
+    (answer as ChangeAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the topology.' }
+  );
 }
 
 function progressOf(
   topology: Topology,
-  { wish, revision }: Extract<ChangeQuestion, { kind: 'wish-progress' }>,
+  { wish: change, revision }: Extract<ChangeQuestion, { kind: 'wish-progress' }>,
   view: WorldView,
   statuses: Statuses = new Map(),
 ): ChangeAnswer {
-  if ((topology.revision ?? 0) < revision) return { kind: 'later', sentence: "This machine doesn't have the map yet." };
-  const awaited = awaitedBy(topology, wish, factsOf(view));
+  if ((topology.revision ?? 0) < revision)
+    return { kind: 'later', sentence: "This machine doesn't have the new topology yet." };
+  const awaited = awaitedBy(topology, change, factsOf(view));
   if (typeof awaited === 'string') return { kind: 'refused', sentence: awaited };
-  const zone = wish.kind === 'split-zone' ? zoneOfSplit(topology, wish) : undefined;
+  const zone = change.kind === 'split-zone' ? zoneOfSplit(topology, change) : undefined;
   const problems = problemsOf(view).map(({ text }) => text);
-  const isRenewed = wish.kind === 'drain-nodes' && awaited.length === 0 && topology.salts !== undefined;
+  const isRenewed = change.kind === 'drain-nodes' && awaited.length === 0 && topology.salts !== undefined;
   const behind = (isRenewed ? nodesWithOldTopology(topology, statuses) : [])
     .filter((name) => topology.nodes.some((node) => node.name === name))
-    .map((name) => `${name} lacks the latest map, and may still accept old tokens`);
+    .map((name) => `${name} lacks the latest topology, and may still accept old tokens`);
   return { kind: 'wish-progress', awaited: [...awaited, ...behind], problems, ...(zone && { zone: zone.name }) };
 }

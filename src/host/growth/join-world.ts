@@ -1,7 +1,7 @@
 // `bluemarble up --join`: a machine without a topology file asks a running world which nodes are its own.
 //
 // `up.ts` calls it before it plans the start, and then fetches the code as any returning machine does. The machine's
-// nodes are those that the map puts at one of its addresses, and for which its folder has a certificate.
+// nodes are those that the topology puts at one of its addresses, and for which its folder has a certificate.
 // It writes nothing, and waits for as long as the operator needs to add a node.
 import { Certificates, certifiedIn, certifiedWorld, OPERATOR } from '../../adapters/node/keys/certificates.ts';
 import { whyNotListen } from '../../adapters/node/http/listen.ts';
@@ -114,7 +114,7 @@ async function joinAt(caller: MachineCaller, machine: MachineAddress, o: Applica
     if (answer?.kind !== 'wished') return answer !== null && 'sentence' in answer ? answer.sentence : 'No answer came.';
     const after = await caller.ask(machine, { kind: 'machine' }, REPORT_MS_MAX);
     if (after.kind === 'answered') topology = (after.answer as MachineReport | null)?.topology ?? topology;
-    if ((topology.revision ?? 0) < answer.revision) return `${machine.host} doesn't have the new map yet.`;
+    if ((topology.revision ?? 0) < answer.revision) return `${machine.host} doesn't have the new topology yet.`;
   }
   const own: string[] = [];
   for (const node of topology.nodes.filter((each) => certified.includes(each.name) && !isDrained(topology, each))) {

@@ -1,7 +1,7 @@
-// Holds the world as this machine knows it, saves each change, and keeps the local processes in step with the map.
+// Holds the world as this machine knows it, saves each change, and keeps the local processes in step with the topology.
 //
-// `run.ts` has one. Maps arrive from local nodes, from other machines and with the answers to wishes.
-// 1. A map is on disk before any process starts or stops for it. The next start finishes what was cut off.
+// `run.ts` has one. Topologies arrive from local nodes, from other machines and with the answers to changes.
+// 1. A topology is on disk before any process starts or stops for it. The next start finishes what was cut off.
 // 2. The saved revision never falls.
 // 3. The folder of a node that has left is renamed, and never deleted.
 import { isDrained } from '../../services/changes/unfinished-changes.ts';
@@ -32,7 +32,7 @@ export interface LocalWorldOptions {
   event(text: string): void;
   /** The world has other nodes now. */
   changed(): void;
-  /** The map has no node on this machine any more. */
+  /** The topology has no node on this machine any more. */
   emptied(): void;
 }
 
@@ -44,7 +44,7 @@ export class LocalWorld {
   readonly #o: LocalWorldOptions;
   #world: World;
   #following: Promise<void> = Promise.resolve();
-  /** Whether the processes still have to follow the saved map. */
+  /** Whether the processes still have to follow the saved topology. */
   #isBehind = false;
 
   constructor(world: World, options: LocalWorldOptions) {
@@ -65,13 +65,13 @@ export class LocalWorld {
     };
   }
 
-  /** Records a replacement in a world without a map. */
+  /** Records a replacement while the topology isn't in the log yet. */
   adoptReplaced(topology: Topology, gone: readonly RetiredNode[]): void {
     this.#world = adoptReplaced(this.#world, topology, gone);
     this.#o.changed();
   }
 
-  /** Takes over the map of a local node that reports a later one. */
+  /** Takes over the topology of a local node that reports a later one. */
   async learnFromNodes(statuses: Statuses): Promise<void> {
     if (this.#isBehind) this.#followLater();
     const { revision = 0 } = this.#world.topology;
@@ -84,11 +84,11 @@ export class LocalWorld {
   #save(given: Topology, code?: Parameters<WorldHome['publish']>[1]): void {
     const before = this.#world;
     const topology = withLatestRevision(given, before.topology);
-    const isNewMap = topology.revision !== before.topology.revision;
-    const world = { ...before, ...code, topology, here: isNewMap ? nodesHere(before, topology) : before.here };
+    const isNewTopology = topology.revision !== before.topology.revision;
+    const world = { ...before, ...code, topology, here: isNewTopology ? nodesHere(before, topology) : before.here };
     publishWorld(world);
     this.#world = world;
-    if (!isNewMap) return;
+    if (!isNewTopology) return;
     this.#o.changed();
     this.#followLater();
   }
@@ -108,7 +108,7 @@ export class LocalWorld {
       .then(() => this.#follow())
       .catch((cause: unknown) => {
         this.#isBehind = true;
-        this.#o.event(`this machine can't follow the map, and tries again: ${String(cause)}`);
+        this.#o.event(`this machine can't follow the topology, and tries again: ${String(cause)}`);
       });
   }
 
@@ -118,7 +118,7 @@ export class LocalWorld {
     const { topology } = world;
     const plans = topology.nodes.filter((node) => isHere(world, node.name) && !isDrained(topology, node));
     await supervisor.keepOnly(plans);
-    // The step for a later map waits behind this one.
+    // The step for a later topology waits behind this one.
     if (this.#world.topology.revision !== topology.revision) return;
     for (const node of leftInPlace(world)) {
       setNodeAside(world, node);
@@ -131,7 +131,7 @@ export class LocalWorld {
   }
 }
 
-/** A publish plans its features on one map, and may save them after a later map has arrived. */
+/** A publish plans its features on one topology, and may save them after a later topology has arrived. */
 function withLatestRevision(given: Topology, saved: Topology): Topology {
   const { revision } = saved;
   if (revision === undefined || (given.revision ?? 0) >= revision) return given;

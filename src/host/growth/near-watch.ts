@@ -1,4 +1,4 @@
-// Keeps an idle supervisor's cost flat in a world with a map: it polls its own nodes, and one other machine.
+// Keeps an idle supervisor's cost flat as the world grows: it polls its own nodes, and one other machine.
 //
 // `run.ts` asks it each second while nobody watches. If it finds anything to do, `run.ts` polls the whole world, as it
 // does for every command. All catching up and repairing starts from such a full poll.
@@ -36,13 +36,13 @@ export class NearWatch {
     this.#o = options;
   }
 
-  /** Polls, and takes over a later map. Returns false if the whole world must be polled. */
+  /** Polls, and takes over a later topology. Returns false if the whole world must be polled. */
   async isEnough(): Promise<boolean> {
     const { watch, local, machines } = this.#o;
     if (machines === undefined || !isInLog(local.now.topology) || this.#isRepairing()) return false;
     const own = local.now.topology.nodes.filter(({ name }) => isHere(local.now, name));
     const [statuses, report] = await Promise.all([watch.statusesOf(own), machines.reportInTurn(this.#turn++)]);
-    // A full poll learns of a later map too, and reports it if the disk refuses that map.
+    // A full poll learns of a later topology too, and reports it if the disk refuses that topology.
     const isSaved = await local.learnFromNodes(statuses).then(
       () => true,
       () => false,

@@ -1,7 +1,7 @@
 // Drains the gateway that `bluemarble up --gateway` has added, when its supervisor stops.
 //
-// `run.ts` calls it before it stops the node. If the world doesn't take the wish, the gateway stays in the map, and its
-// next start finds it there.
+// `run.ts` calls it before it stops the node. If the world doesn't take the change, the gateway stays in the topology,
+// and its next start finds it there.
 import type { AddNodes } from '../../services/changes/added-nodes.ts';
 import { waitFor } from '../waits.ts';
 import { answerChange, type GrowingWorld } from './change-desk.ts';

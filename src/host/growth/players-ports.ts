@@ -1,7 +1,7 @@
 // Gives each local region node its place among the ports of `--players-port`.
 //
 // `run.ts` has one. A node keeps its port while others come and go, and a new node gets the lowest free one. The next
-// start of the supervisor numbers them again, in the order of the map.
+// start of the supervisor numbers them again, in the order of the topology.
 import { gatewaysHere, type World } from '../world-folder.ts';
 
 export class PlayersPorts {

@@ -63,7 +63,7 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
     }
     known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
   }
-  // A map says by itself which nodes run here.
+  // A topology from the log says which nodes run here.
   const isKnownFromLog = known !== undefined && isInLog(known.topology);
   const moved = here.find(
     (name) => !isKnownFromLog && found !== undefined && hostOf(found, name) !== hostOf(known, name),

@@ -35,7 +35,7 @@ export async function askRemoteSupervisor(folder: string, question: object): Pro
   if (others === undefined) return { kind: 'no-part' };
   const { machines, topology, caller } = others;
   const all = addressesOf(topology);
-  // A machine that is cut off from the others has an older map.
+  // A machine that is cut off from the others has an older topology.
   const trusted = trustedReports(topology, machines.reports);
   const answering = all.filter(({ host }) => trusted.has(host));
   const there =

@@ -203,7 +203,7 @@ export class Machines {
     return new Map(await Promise.all(answers));
   }
 
-  /** Only a machine that has left may adopt a topology without its salts. The others get the map from their nodes. */
+  /** Only a machine that has left may adopt a topology without its salts. The others get it from their nodes. */
   #usable(report: MachineReport): MachineReport {
     if (!areWithheld(report.topology.salts)) return report;
     const here = this.#options.here();
@@ -311,7 +311,7 @@ export class MultiMachineSupervisor {
   }
 
   /** Starts the server for other machines and remote operators. Throws `StartError` if the port can't be opened. */
-  async openDoor(answer: AnswerHolder): Promise<void> {
+  async openServer(answer: AnswerHolder): Promise<void> {
     const here = this.#options.here();
     const own = addressesOf(this.#options.topology()).filter(({ names }) => names.some((name) => here.includes(name)));
     const [first] = own;

@@ -24,10 +24,10 @@ export class MapFeed {
       page.sceneRequest && page.hasRoom ? [{ page, wish: page.sceneRequest }] : [],
     );
     if (waiting.length === 0) return;
-    const groups = [...Map.groupBy(waiting, ({ wish }) => sceneRequestText(wish)).values()];
+    const groups = [...Map.groupBy(waiting, ({ wish: request }) => sceneRequestText(request)).values()];
     const question: MapsQuestion = {
       wantsList: this.#turn++ % LIST_EVERY === 0,
-      wishes: groups.flatMap(([first]) => first?.wish ?? []),
+      requests: groups.flatMap(([first]) => first?.wish ?? []),
     };
     const bytes = await this.#ask(`/v1/maps?${mapsQuery(question)}`);
     if (bytes === undefined) return;

@@ -1,7 +1,7 @@
 // Broadcasts the state of a running world to all dashboards in browsers: each message is made once.
 //
-// `run.ts` opens one and hands in each look and what happens; the door (`adapters/node/http/page-server.ts`) hands in the
-// pages. While nobody watches, nodes are not asked for their players.
+// `run.ts` opens one and hands in each look and what happens; the server (`adapters/node/http/page-server.ts`) hands in
+// the pages. While nobody watches, nodes are not asked for their players.
 import { outlineOf } from '../../adapters/earth/land.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Clock, PlayerLink, PlayerListener } from '../../runtime/ports.ts';

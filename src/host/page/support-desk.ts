@@ -138,8 +138,8 @@ async function makeCall(
   { world, clock }: SupportDesk,
 ): Promise<SupportAnswer> {
   const isPreview = id === undefined;
-  const wish = { call: String(call), args: JSON.stringify(args), region: undefined, why: String(why), isPreview };
-  const outcome = await callAsOperator(world(), isPreview ? wish : { ...wish, id: String(id) }, clock);
+  const request = { call: String(call), args: JSON.stringify(args), region: undefined, why: String(why), isPreview };
+  const outcome = await callAsOperator(world(), isPreview ? request : { ...request, id: String(id) }, clock);
   if (!isPreview || outcome.kind !== 'done') return { kind: 'staff-call', outcome, changes: [] };
   const preview = outcome.value as Preview;
   return { kind: 'staff-call', outcome: preview.outcome, changes: changesIn(preview) };

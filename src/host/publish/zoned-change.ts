@@ -1,7 +1,7 @@
 // Refuses a publish that the logs of a region with zones would refuse, before any log has the new code.
 //
 // `publish.ts` and `publishing.ts` ask it. A trial reads only this machine's copies, and a split may begin after it.
-// So this goes by the map and the code alone.
+// So this goes by the topology and the code alone.
 import { worldFeatures } from '../../presets/registry.ts';
 import { isOfRules } from '../../services/open-rules.ts';
 import { zonesOf } from '../../services/topology/growth.ts';

@@ -47,8 +47,8 @@ export interface ChangeableWorld {
    * Resolves when all reachable machines have done the same.
    */
   adopt(topology: Topology, retired: NodePlan): void | Promise<void>;
-  /** Changes the world's map through a local node. Returns `undefined` if none runs. It's absent in a fault test. */
-  wish?(wish: TopologyChange, by?: string): Promise<EditResult | undefined>;
+  /** Changes the topology through a local node. Returns `undefined` if none runs. It's absent in a fault test. */
+  wish?(change: TopologyChange, by?: string): Promise<EditResult | undefined>;
   /** The other machines. It's absent in a world on one machine, and in a fault test. */
   readonly machines?: Pick<Machines, 'askOne' | 'lacking' | 'reports' | 'notifyAll'> | undefined;
   /** Names the operation in progress on another machine, according to the latest view. */

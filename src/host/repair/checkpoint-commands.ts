@@ -53,13 +53,13 @@ export interface RestoreRequest extends AskOptions {
   readonly acceptLoss?: boolean;
 }
 
-export async function restore(wish: RestoreRequest, terminal: Terminal): Promise<number> {
-  const { folder, region, target, isForced, acceptLoss } = wish;
+export async function restore(request: RestoreRequest, terminal: Terminal): Promise<number> {
+  const { folder, region, target, isForced, acceptLoss } = request;
   const others = await openOthers(folder, []);
   if (others !== undefined) {
-    const { restored, code } = await restoreApart(wish, others, { terminal, clock: systemClock });
+    const { restored, code } = await restoreApart(request, others, { terminal, clock: systemClock });
     others.caller.close();
-    if (restored !== undefined) reportRestored(wish, restored, terminal);
+    if (restored !== undefined) reportRestored(request, restored, terminal);
     return code;
   }
   const holders = holdersOf(folder, region);
@@ -82,17 +82,17 @@ export async function restore(wish: RestoreRequest, terminal: Terminal): Promise
   }
   // Kill the nodes. In a graceful stop they would try to hand their regions to each other. That takes longer than the
   // whole restore, and their acknowledged writes are already on disk.
-  if (isRunning) await ask(wish, { kind: 'kill', nodes: holders }, terminal);
+  if (isRunning) await ask(request, { kind: 'kill', nodes: holders }, terminal);
   try {
     const restored = restoreRegion(folder, region, wanted);
     if (restored.kind === 'refused') {
       terminal.note(`${restored.sentence}\n`);
       return 1;
     }
-    reportRestored(wish, restored, terminal);
+    reportRestored(request, restored, terminal);
     return 0;
   } finally {
-    if (isRunning) await ask(wish, { kind: 'restart', nodes: holders }, terminal);
+    if (isRunning) await ask(request, { kind: 'restart', nodes: holders }, terminal);
   }
 }
 
@@ -182,7 +182,7 @@ interface RestoredApart {
  * copy, so no log position is used twice.
  */
 async function restoreApart(
-  wish: RestoreRequest,
+  request: RestoreRequest,
   others: Others,
   { terminal, clock }: CommandPorts,
 ): Promise<RestoredApart> {
@@ -190,14 +190,14 @@ async function restoreApart(
     terminal.note(`${sentence}\n`);
     return { restored: undefined, code };
   };
-  const { region, target, acceptLoss = false } = wish;
+  const { region, target, acceptLoss = false } = request;
   const { topology } = others;
   const unknown = unknownName(topology, { region });
   if (unknown !== undefined) return untouched(unknown, EXIT_USAGE);
   const copies = topology.regions.find(({ name }) => name === region)?.copies ?? [];
   const holders = copies.map((id) => nodePlan(topology, id).name);
   const hosts = addressesOf(topology).filter(({ names }) => names.some((name) => holders.includes(name)));
-  if (!wish.isForced) {
+  if (!request.isForced) {
     return untouched(
       `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
     );
@@ -218,7 +218,7 @@ async function restoreApart(
     const sentence = found.flatMap(([, each]) => (each?.kind === 'refused' ? [each.sentence] : []))[0];
     return untouched(bindingIn(reported) ?? sentence ?? `No data of ${region} can be restored.`);
   }
-  const killed = await ask(wish, { kind: 'kill', nodes: holders }, terminal);
+  const killed = await ask(request, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
   try {
     // Rows or events may have left before the nodes stopped, and the chosen copy may not know of that.
@@ -236,9 +236,9 @@ async function restoreApart(
     }
     return { restored: done, code: 0 };
   } finally {
-    await ask(wish, { kind: 'restart', nodes: holders }, terminal);
+    await ask(request, { kind: 'restart', nodes: holders }, terminal);
     const node = hosts.find(({ host }) => host === best.host)?.names.find((name) => holders.includes(name)) ?? '';
-    await settle(wish, { clock, terminal, node });
+    await settle(request, { clock, terminal, node });
   }
 }
 
@@ -275,15 +275,15 @@ function nearest(
  * because most copies are empty.
  */
 async function settle(
-  wish: RestoreRequest,
+  request: RestoreRequest,
   { clock, terminal, node }: CommandPorts & { readonly node: string },
 ): Promise<void> {
-  const { region } = wish;
+  const { region } = request;
   await pauseUntil(clock, PRIMARY_MS_MAX, async () => {
-    const answer = await ask(wish, { kind: 'status' }, terminal);
+    const answer = await ask(request, { kind: 'status' }, terminal);
     const placed = answer?.kind === 'status' ? answer.view.regions.find((each) => each.region === region) : undefined;
     if (placed === undefined || (!placed.isSought && placed.primary !== undefined)) return placed !== undefined;
-    await ask(wish, { kind: 'promote', region, node, acceptLoss: true }, terminal);
+    await ask(request, { kind: 'promote', region, node, acceptLoss: true }, terminal);
     return false;
   });
 }

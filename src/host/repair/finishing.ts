@@ -36,7 +36,7 @@ export class ReplacementDriver {
       membersOf: (group) => world.membersOf(group),
       isUp: (node) => running.includes(node),
     });
-    // In a world with a map, each leader exchanges its members by itself.
+    // Once the topology is in the log, each leader exchanges its members by itself.
     for (const { group, next } of isInLog(topology) ? [] : exchanges)
       if (next !== undefined) this.#exchange(group, next);
   }

@@ -194,8 +194,8 @@ function lossOf({ region, copies, heard }: RegionView, node: string): string {
 const RESCUE_MS_MAX = 13_000;
 
 /**
- * Members that are given up may have gone on changing the map, and a node from their side may return. The survivors' map
- * must outnumber all those revisions.
+ * Members that are given up may have gone on changing the topology, and a node from their side may return. The
+ * survivors' topology must outnumber all those revisions.
  */
 const LOST_REVISIONS = 1_000_000;
 
@@ -215,11 +215,13 @@ export interface Rescue {
  * leads (`finishing.ts`), so they ignore lost nodes that come back. A lost node is lost to all its groups. So the
  * answer lists each group, and one command recovers them all.
  */
-export async function rescueGroup(world: ChangeableWorld, wish: Rescue): Promise<ChangeResult> {
-  const { acceptLoss, group } = wish;
-  if (!acceptLoss) return rescue(world, wish);
+export async function rescueGroup(world: ChangeableWorld, request: Rescue): Promise<ChangeResult> {
+  const { acceptLoss, group } = request;
+  if (!acceptLoss) return rescue(world, request);
   // Take the lock before polling the other machines, so that at most one of two machines proceeds.
-  const rescued = await world.inHand.during(`${group} continues without its lost members`, () => rescue(world, wish));
+  const rescued = await world.inHand.during(`${group} continues without its lost members`, () =>
+    rescue(world, request),
+  );
   return rescued ?? refused(busyWith(world.inHand.work));
 }
 
@@ -261,7 +263,7 @@ function unsettledIn(world: ChangeableWorld, view: WorldView, group: string): Hi
   const topology = world.topology();
   const statuses = withoutLostIn(topology, world.latest?.().statuses ?? new Map());
   if ([...statuses.values()].some(({ revision = 0 }) => revision > (topology.revision ?? 0)))
-    return passing('This machine is still catching up with the map: try again in a few seconds.');
+    return passing('This machine is still catching up with the topology: try again in a few seconds.');
   const { silent = [] } = groupsWithoutMajority(topology, statuses).find((each) => each.group === group) ?? {};
   const coming = silent.find(({ name }) => isStarting(conditionOf(view, name)));
   if (coming !== undefined) return absenceOf(view, coming.name);

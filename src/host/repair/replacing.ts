@@ -92,7 +92,7 @@ function adoptSuccessor(world: ChangeableWorld, name: string, host: string | und
   }
 }
 
-/** Writes the replacement into the world's map, from which all machines learn it. */
+/** Writes the replacement into the topology, from which all machines learn it. */
 async function requestSuccessor(
   world: ChangeableWorld,
   name: string,
@@ -105,7 +105,7 @@ async function requestSuccessor(
   if (result === undefined) return 'No node of this machine runs. Run the command on another machine.';
   if (result.kind === 'refused') return result.sentence;
   if (result.kind === 'unavailable')
-    return `The group that keeps the map doesn't answer. \`bluemarble status\` shows whether ${name} was replaced.`;
+    return `The group that keeps the topology doesn't answer. \`bluemarble status\` shows whether ${name} was replaced.`;
   const { topology } = result;
   const { id } = topology.nodes.find((node) => node.name === name) ?? old;
   return { old, id, topology, reported: Promise.resolve() };
@@ -118,7 +118,7 @@ async function followReplacement(world: ChangeableWorld, { id, old, reported, to
   // The supervisor of another machine may have started it already.
   await world.view();
   const condition = world.nodeControl(name)?.facts.condition;
-  // In a world with a map, each supervisor starts its new nodes by itself.
+  // Once the topology is in the log, each supervisor starts its new nodes by itself.
   if (!isInLog(topology) && (condition === 'down' || condition === 'failed')) await world.nodeControl(name)?.restart();
   if (isAway(world, id)) {
     const { host: at } = topology.nodes.find((node) => node.id === id) ?? old;
@@ -259,7 +259,7 @@ function opensWithout({ isOpening, members, founders = members }: GroupPlan, gon
   return isOpening === true && founders.filter((id) => !gone.includes(id)).length >= majority(founders.length);
 }
 
-/** A new site's group has the same need. The map doesn't mark it as new, so most of its founders must run. */
+/** A new site's group has the same need. The topology doesn't mark it as new, so most of its founders must run. */
 function isSiteFounding(
   { site, members, founders = members }: GroupPlan,
   gone: NodeId,

@@ -43,14 +43,14 @@ export interface AuditLineWithStaff extends GroupAuditLine {
   readonly staff?: StaffCall;
 }
 
-export interface AuditWish {
+export interface AuditRequest {
   readonly kind: Subject['kind'];
   /** A number, or any name of a player while the world runs. */
   readonly of: string | undefined;
 }
 
 export async function showAudit(
-  { kind, of }: AuditWish,
+  { kind, of }: AuditRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {
@@ -134,7 +134,7 @@ function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined)
 
 /** If the request names no subject, it prints why and returns an exit code. */
 async function subjectOf(
-  { kind, of = '' }: AuditWish,
+  { kind, of = '' }: AuditRequest,
   world: World | undefined,
   doors: CommandPorts,
 ): Promise<Subject | number> {

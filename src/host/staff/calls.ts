@@ -77,25 +77,26 @@ export interface CallRequest {
 
 /** Makes a call as an operator. */
 export async function makeCall(
-  wish: CallRequest,
+  request: CallRequest,
   { folder, isJson }: AskOptions,
   { terminal, clock }: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  if (!isJsonText(wish.args)) {
+  if (!isJsonText(request.args)) {
     terminal.note(`The arguments are no JSON: write them as '{"player":7,"gold":50}'.\n`);
     return EXIT_USAGE;
   }
-  const id = wish.id ?? newId();
-  const outcome = (await unknownPlayer(world, wish.as, clock)) ?? (await callAsOperator(world, { ...wish, id }, clock));
+  const id = request.id ?? newId();
+  const outcome =
+    (await unknownPlayer(world, request.as, clock)) ?? (await callAsOperator(world, { ...request, id }, clock));
   if (isJson) terminal.print(`${JSON.stringify({ id, ...outcome })}\n`);
-  else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(wish.call, id, outcome)}\n`);
-  else if (wish.isPreview === true) terminal.print(previewText(wish.call, outcome.value as Preview));
+  else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(request.call, id, outcome)}\n`);
+  else if (request.isPreview === true) terminal.print(previewText(request.call, outcome.value as Preview));
   else terminal.print(`${JSON.stringify(outcome.value)}\n`);
   if (outcome.kind === 'rejected' && outcome.reason === 'unknown-call' && !isJson)
-    await noteMissingStock(world, wish.call.split('.')[0] ?? '', terminal);
-  if (outcome.kind === 'done' && outcome.staffCall !== undefined && wish.why !== undefined && !isJson)
+    await noteMissingStock(world, request.call.split('.')[0] ?? '', terminal);
+  if (outcome.kind === 'done' && outcome.staffCall !== undefined && request.why !== undefined && !isJson)
     terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
   if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
@@ -123,15 +124,15 @@ async function noteMissingStock(world: World, feature: string, terminal: Termina
 /** Calls a running world. The caller must be authenticated as its operator, or have a staff key. */
 export function callAsOperator(
   world: Pick<World, 'folder' | 'topology'>,
-  { id = newId(), ...wish }: Omit<CallRequest, 'id'> & { readonly id?: string },
+  { id = newId(), ...request }: Omit<CallRequest, 'id'> & { readonly id?: string },
   clock: Clock,
 ): Promise<StaffAnswer> {
   const own = staffKey();
-  if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...wish, id })], clock);
+  if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...request, id })], clock);
   return retryUntilDecided(
     world.topology.nodes
       .filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true)
-      .map((node) => () => askNode(world.folder, node, requestOf({ ...wish, id }, ANSWER_MS_MAX), clock)),
+      .map((node) => () => askNode(world.folder, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock)),
     clock,
   );
 }
@@ -139,13 +140,13 @@ export function callAsOperator(
 /** Calls all region nodes in parallel, for data that only one of them has. Nodes that don't answer are left out. */
 export async function callEachRegionNode(
   world: Pick<World, 'folder' | 'topology'>,
-  wish: Omit<CallRequest, 'id'>,
+  request: Omit<CallRequest, 'id'>,
   clock: Clock,
 ): Promise<readonly StaffAnswer[]> {
-  if (staffKey() !== undefined) return [await callAsOperator(world, wish, clock)];
+  if (staffKey() !== undefined) return [await callAsOperator(world, request, clock)];
   const nodes = world.topology.nodes.filter(({ kind }) => kind === 'region');
   const answers = await Promise.all(
-    nodes.map((node) => askNode(world.folder, node, requestOf({ ...wish, id: newId() }, NEAR_MS_MAX), clock)),
+    nodes.map((node) => askNode(world.folder, node, requestOf({ ...request, id: newId() }, NEAR_MS_MAX), clock)),
   );
   return answers.filter((answer) => answer !== undefined);
 }
@@ -190,7 +191,7 @@ function newId(): string {
   return toBase64Url(systemEntropy.bytes(ID_BYTES));
 }
 
-interface KeyWish {
+interface ServiceKeyRequest {
   readonly name: string;
   readonly calls: readonly string[];
   readonly days: number;
@@ -200,7 +201,7 @@ interface KeyWish {
 
 /** Prints a key for a service that may make these calls, or for a tool of an operator's. */
 export async function makeKey(
-  { name, calls, days, isOperator }: KeyWish,
+  { name, calls, days, isOperator }: ServiceKeyRequest,
   { folder, isJson }: AskOptions,
   { terminal, clock }: CommandPorts,
 ): Promise<number> {
@@ -233,7 +234,7 @@ async function isRecorded({ folder, topology }: World, key: IssuedKey, clock: Cl
   return false;
 }
 
-function faultOf({ name, calls, isOperator }: Omit<KeyWish, 'days'>): string | undefined {
+function faultOf({ name, calls, isOperator }: Omit<ServiceKeyRequest, 'days'>): string | undefined {
   if (!/^[\w.-]+$/.test(name) || name.length > KEY_NAME_MAX) {
     return `A service has a name of 1 to ${KEY_NAME_MAX} letters, digits, dots and dashes, and "${name}" is none.`;
   }

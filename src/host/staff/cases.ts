@@ -88,23 +88,23 @@ export function isMeantBy({ player, region, number }: ShownCase, said: ChatMessa
 }
 
 export async function closeCase(
-  wish: { readonly case: number; readonly note: string; readonly isActedOn: boolean },
+  request: { readonly case: number; readonly note: string; readonly isActedOn: boolean },
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {
   const world = worldIn(folder, doors.terminal);
-  const found = world && (await caseNumbered(wish.case, world, doors));
+  const found = world && (await caseNumbered(request.case, world, doors));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
   const { player } = found.case;
   const isClosed = await callOrReport(
     world,
-    { call: 'cases.close', args: { ...wish, player }, why: wish.note },
+    { call: 'cases.close', args: { ...request, player }, why: request.note },
     doors,
-    explained(wish.case),
+    explained(request.case),
   );
   if (isClosed === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, wish, [
-    `Report ${wish.case} is closed. Those who reported it hear that somebody has looked at it.`,
+  printResult(doors.terminal, isJson, request, [
+    `Report ${request.case} is closed. Those who reported it hear that somebody has looked at it.`,
   ]);
   return 0;
 }

@@ -133,10 +133,10 @@ export async function confirmCall(
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   if (!isJson) await showBefore(staffCall, world, doors);
-  const wish = { call: 'staff.confirm', args: undefined, region: undefined, confirms: staffCall };
+  const request = { call: 'staff.confirm', args: undefined, region: undefined, confirms: staffCall };
   const hindrance = await whyNotToErase(world, staffCall, clock);
   const outcome: StaffAnswer =
-    hindrance === undefined ? await callAsOperator(world, wish, clock) : rejected('not-allowed', hindrance);
+    hindrance === undefined ? await callAsOperator(world, request, clock) : rejected('not-allowed', hindrance);
   if (isJson) terminal.print(`${JSON.stringify(outcome)}\n`);
   else if (outcome.kind === 'done') {
     const returned = outcome.value === null ? '' : ` It returned ${JSON.stringify(outcome.value)}`;
@@ -147,8 +147,8 @@ export async function confirmCall(
 
 /** Shows the call and its totals. If it can't be read, the answer to the confirmation says why. */
 async function showBefore(staffCall: number, world: World, doors: CommandPorts): Promise<void> {
-  const wish = { call: 'staff.waiting', args: JSON.stringify({ after: staffCall - 1 }), region: undefined };
-  const page = await callAsOperator(world, wish, doors.clock);
+  const request = { call: 'staff.waiting', args: JSON.stringify({ after: staffCall - 1 }), region: undefined };
+  const page = await callAsOperator(world, request, doors.clock);
   const waiting = page.kind === 'done' ? numbered(staffCall, page.value) : undefined;
   if (waiting !== undefined) doors.terminal.note(`${linesOf(await reviewed(waiting, world, doors)).join('\n')}\n`);
 }

@@ -28,7 +28,7 @@ export function wholeWorldIn(folder: string, terminal: CommandPorts['terminal'])
   return world;
 }
 
-interface EraseWish {
+interface EraseRequest {
   /** Any name of the player. */
   readonly player: string;
   readonly why: string;
@@ -38,7 +38,7 @@ interface EraseWish {
 }
 
 export async function erasePlayer(
-  { player: text, why, days, isCancelled }: EraseWish,
+  { player: text, why, days, isCancelled }: EraseRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {

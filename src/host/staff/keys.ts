@@ -28,14 +28,14 @@ export interface KeyRequest {
 
 /** Prints the key, once: nobody can read it again. */
 export async function addKey(
-  { days, ...wish }: KeyRequest,
+  { days, ...request }: KeyRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
-  const { name, may } = wish;
+  const { name, may } = request;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
-  const caller = { ...wish, role: 'program', endsAtMs, players: [] } as const;
+  const caller = { ...request, role: 'program', endsAtMs, players: [] } as const;
   const key = await registerKey(
     caller,
     folder,
@@ -43,7 +43,7 @@ export async function addKey(
     `"${name}" has a key already. Revoke that first with \`bluemarble keys revoke ${name}\`, or choose another name.`,
   );
   if (key === undefined) return EXIT_NOT_DONE;
-  printResult(terminal, isJson, { ...wish, endsAtMs, key }, [key]);
+  printResult(terminal, isJson, { ...request, endsAtMs, key }, [key]);
   if (!isJson)
     terminal.note(
       `Keep this key, because it isn't shown again. It is for https://…${CALLS_PATH}${may[0]} and ends on ${dayOf(endsAtMs)}.\n`,

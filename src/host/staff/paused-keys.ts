@@ -37,7 +37,7 @@ async function pausedIn(world: Operated, { clock }: CommandPorts): Promise<reado
   return answer.kind === 'rejected' && answer.reason === 'unknown-call' ? [] : undefined;
 }
 
-export interface KeepWish {
+export interface KeepRequest {
   readonly names: readonly string[];
   /** Whether the names are those of programs or of people. */
   readonly programs: boolean;
@@ -45,7 +45,7 @@ export interface KeepWish {
 
 /** Returns the exit code. A key that isn't paused stays as it is. */
 export async function keepKeys(
-  { names, programs }: KeepWish,
+  { names, programs }: KeepRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {

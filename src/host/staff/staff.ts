@@ -19,7 +19,7 @@ const LIMITS: Readonly<Record<StaffRole, { readonly goldADay: number; readonly i
   operator: { goldADay: 1_000_000_000, itemsADay: 1_000_000_000 },
 };
 
-export interface PersonWish {
+export interface PersonRequest {
   readonly name: string;
   readonly role: StaffRole;
   /** The person's own players, by any name. The person can never act on them. */
@@ -31,12 +31,12 @@ export interface PersonWish {
 
 /** Adds a person, and prints their key once. */
 export async function addPerson(
-  { days, players: named, ...wish }: PersonWish,
+  { days, players: named, ...request }: PersonRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {
   const { terminal, clock } = doors;
-  const { name, role } = wish;
+  const { name, role } = request;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const players: number[] = [];
@@ -46,8 +46,8 @@ export async function addPerson(
     players.push(found.player);
   }
   const limits = {
-    goldADay: wish.goldADay ?? LIMITS[role].goldADay,
-    itemsADay: wish.itemsADay ?? LIMITS[role].itemsADay,
+    goldADay: request.goldADay ?? LIMITS[role].goldADay,
+    itemsADay: request.itemsADay ?? LIMITS[role].itemsADay,
   };
   const person = {
     name,

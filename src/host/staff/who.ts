@@ -13,14 +13,14 @@ import { plainText, printResult } from '../lines.ts';
 import { sections } from './who-sections.ts';
 import type { World } from '../world-folder.ts';
 
-interface WhoWish {
+interface WhoRequest {
   readonly player: string;
   readonly why: string;
 }
 
 /** Shows a player by any name. */
 export async function showPlayer(
-  { player: text, why }: WhoWish,
+  { player: text, why }: WhoRequest,
   { folder, isJson }: AskOptions,
   doors: CommandPorts,
 ): Promise<number> {

@@ -30,7 +30,7 @@ export interface Membership {
 
 /** Returns an exchange for each group that still includes a replaced node, or still lacks its successor. */
 export function exchangesIn(topology: Topology, known: Membership): readonly Exchange[] {
-  // The leader of the other groups is changing its members by the map, and reports itself if that is stuck.
+  // The leader of the other groups is changing its members to match the topology, and reports itself if that is stuck.
   const steady = topology.groups.filter(({ wanted, admitted }) => (wanted ?? admitted) === undefined);
   return steady.flatMap((plan) => exchangeIn(topology, plan, known) ?? []);
 }
@@ -119,7 +119,7 @@ export interface StrandedGroup {
 /** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
 export function groupsWithoutMajority(topology: Topology, statuses: Statuses): readonly StrandedGroup[] {
   const { groups, nodes } = topology;
-  // In a world with a map, a new member runs without the group until most others have confirmed its folder.
+  // Once the topology is in the log, a new member runs without the group until most others have confirmed its folder.
   const runs = ({ id, name }: NodePlan): boolean => isInLog(topology) && statuses.get(name)?.node === id;
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);

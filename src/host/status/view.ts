@@ -276,7 +276,7 @@ export function storeView(topology: Topology, statuses: Statuses): readonly Stor
 function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): PlacedView {
   const placed = newest(plan.number, statuses);
   const losses = placed === undefined ? [] : lossesOf(placed);
-  // In the middle of a change, placement counts other copies than the map has confirmed.
+  // In the middle of a change, placement counts other copies than the topology has confirmed.
   const counted = (plan.wanted === undefined ? undefined : placed?.copies) ?? plan.copies;
   return {
     primary: topology.nodes.find((node) => node.id === placed?.primary)?.name,
@@ -301,7 +301,7 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
   };
 }
 
-/** Returns the worst standing in any node's placement map. A verdict needs a majority of the witnesses. */
+/** Returns the worst standing that any node has read from placement. A verdict needs a majority of the witnesses. */
 function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
   const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
   const globals = topology.nodes.filter((node) => node.kind === 'global' && !topology.lost?.includes(node.id)).length;

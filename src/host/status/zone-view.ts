@@ -1,4 +1,4 @@
-// Reads from a world's map which tiles each zone has.
+// Reads from a world's topology which tiles each zone has.
 //
 // `view.ts` names some of them each second, and `page-facts.ts` hands them to the dashboard's globe.
 import { tileName, type ZoneTile } from '../../base/zone-tiles.ts';
@@ -9,7 +9,7 @@ import { tilesOf } from '../../world/zones/tile-moves.ts';
 
 const TILES_NAMED_MAX = 16;
 
-/** A map never changes, so each zone's tiles are worked out once. */
+/** A topology never changes, so each zone's tiles are worked out once. */
 const TILES = new WeakMap<Topology, Map<number, readonly ZoneTile[]>>();
 
 /** Returns nothing for a region's own log. */

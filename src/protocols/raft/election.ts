@@ -5,7 +5,7 @@
 // an election timeout; then the members try one after the other, by rank, so that two seldom campaign at
 // once, and again soon when nobody was elected. A broken link only shortens the waiting: a vote is never
 // given for a hint.
-// Source: Raft (thesis), sections 3.4, 3.6.1, 4.2.3 and 9.6; catalogue rows 1 to 13.
+// Source: Raft (thesis), sections 3.4, 3.6.1, 4.2.3 and 9.6; pitfalls 1 to 13.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { countVotes } from '../../base/quorum.ts';

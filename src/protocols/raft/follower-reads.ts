@@ -34,10 +34,7 @@ export function onRead(s: RaftState, from: NodeId, message: Extract<Message, { k
   }
 }
 
-export function onReadReply(
-  s: RaftState,
-  message: Extract<Message, { kind: 'read-reply' }>,
-): void {
+export function onReadReply(s: RaftState, message: Extract<Message, { kind: 'read-reply' }>): void {
   const { asked } = s.followerReads;
   const question = asked.get(message.number);
   if (question === undefined) return;
@@ -61,7 +58,7 @@ export function expireReads(s: RaftState): void {
 // therefore read alone for that long, counted from when the answered messages were SENT, less what the members' clocks
 // may drift apart in rate. The price: with leases on, a lost link is no hint any more and a member that starts keeps
 // still first, so a dead leader is only noticed by the timer. Invariants: no lease once leadership is being handed over
-// in this term, nor before a quorum has answered something that was sent after this process stood still (catalogue row
+// in this term, nor before a quorum has answered something that was sent after this process stood still (pitfall
 // 33). Source: Raft (thesis), section 6.4.1.
 
 /** Whether this leader may read at its commit index right now. */

@@ -3,7 +3,7 @@
 // `node.ts` and `snapshots.ts` call it.
 // Invariants: nothing committed is ever truncated; `matched` speaks only of what the own disk holds; the
 // commit index never passes what this very append has verified.
-// Source: Raft (thesis), section 3.5; catalogue rows 16 to 18, 21, 25.
+// Source: Raft (thesis), section 3.5; pitfalls 16 to 18, 21, 25.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { HEAL_UNTIL_TOLD } from './peer-records.ts';
@@ -48,7 +48,7 @@ type EchoedRound = { readonly round: number; readonly sentMs?: number };
 /**
  * A message of an earlier term: its sender learns ours and steps down. It may lead ours by then, and count
  * rounds anew: what it sent in the earlier term is repeated neither as a round nor as a moment, since that
- * would confirm reads and leases of which this member knows nothing (catalogue row 32).
+ * would confirm reads and leases of which this member knows nothing (pitfall 32).
  */
 export function refuseOldLeader(s: RaftState, from: NodeId): void {
   s.sendDurable(from, replyTo(s, { round: 0 }, { kind: 'matched', index: 0 }));
@@ -74,7 +74,7 @@ export function reportMatched(s: RaftState, to: NodeId, asked: EchoedRound, veri
 
 /**
  * A slow disk is no dead member: that it hears its leader is told at once, with as much of the log as the
- * disk holds so far (catalogue row 15). The rest is reported by the appends that brought it.
+ * disk holds so far (pitfall 15). The rest is reported by the appends that brought it.
  */
 function answerHeartbeat(s: RaftState, to: NodeId, asked: EchoedRound, verified: number): void {
   if (!s.isHardStateDurable) {
@@ -90,7 +90,7 @@ function replyTo(s: RaftState, { round, sentMs = 0 }: EchoedRound, result: Appen
   return { kind: 'append-reply', term, round, result, sentMs, digest: s.digests.own, stateHash: s.stateHashes.own };
 }
 
-/** Appends what is new; cuts our log only where it really conflicts (catalogue row 16). */
+/** Appends what is new; cuts our log only where it really conflicts (pitfall 16). */
 function takeEntries(s: RaftState, entries: readonly Entry[]): void {
   for (const entry of entries) {
     const held = s.log.termAt(entry.index);

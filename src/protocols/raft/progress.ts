@@ -141,8 +141,8 @@ export function smoothed(formerMs: number | undefined, measuredMs: number): numb
 }
 
 /** The shortest election timeout for a group with this round trip. */
-export function pacedElectionMs(wishedMs: number, roundTripMs: number): number {
-  return Math.max(wishedMs, Math.min(ROUND_TRIPS_MIN * roundTripMs, PACED_ELECTION_MS_MAX));
+export function pacedElectionMs(configuredMs: number, roundTripMs: number): number {
+  return Math.max(configuredMs, Math.min(ROUND_TRIPS_MIN * roundTripMs, PACED_ELECTION_MS_MAX));
 }
 
 /** By how much a leader that lives has lately exceeded the time between two heartbeats. */

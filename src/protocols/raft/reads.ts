@@ -2,7 +2,7 @@
 //
 // A read is answered with the commit index of the moment a confirmation round began, once a quorum has
 // answered that round or a later one. Rounds are numbered by the leader, never by the asker: an answer
-// to an older round then proves nothing about a newer read (catalogue row 32).
+// to an older round then proves nothing about a newer read (pitfall 32).
 // Source: Raft (thesis), section 6.4.
 
 import type { NodeId } from '../../base/id.ts';
@@ -47,10 +47,7 @@ export class Reads {
   }
 
   /** Hands out the reads of all rounds that `isConfirmed` holds for, oldest first. */
-  resolve(
-    isConfirmed: (round: number) => boolean,
-    each: (ticket: number, index: number) => void,
-  ): void {
+  resolve(isConfirmed: (round: number) => boolean, each: (ticket: number, index: number) => void): void {
     while (this.#confirming.length > 0) {
       const oldest = this.#confirming[0] as Round;
       if (!isConfirmed(oldest.number)) return;

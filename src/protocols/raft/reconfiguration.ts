@@ -3,10 +3,10 @@
 // `node.ts` calls it. Whoever leads carries a change on, because all of it stands in the log: nodes that
 // come are learners until they have caught up, then one entry makes old and new voters decide together,
 // and when that is committed another lets the old ones go.
-// Invariants: one change at a time; none before an entry of the own term is committed (catalogue row
+// Invariants: one change at a time; none before an entry of the own term is committed (pitfall
 // 35); the joint phase ends only after its entry is committed by both majorities (row 37); a leader that
 // is no voter any more does not count itself and leaves once that is committed (row 38).
-// Source: Raft (thesis), sections 4.2.1 and 4.3; catalogue rows 35 to 39.
+// Source: Raft (thesis), sections 4.2.1 and 4.3; pitfalls 35 to 39.
 import type { NodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import { encodeMembership } from './entry-codec.ts';

@@ -4,7 +4,7 @@
 // copy counts for the commit only once it is durable, like everybody else's. Heartbeats are appends, so
 // each of them also checks that the logs meet, and heals a pipeline that lost something.
 // Invariant: only entries of the own term are committed by counting.
-// Source: Raft (thesis), sections 3.5, 3.6.2, 6.4, 10.2; catalogue rows 19 to 29 and 31.
+// Source: Raft (thesis), sections 3.5, 3.6.2, 6.4, 10.2; pitfalls 19 to 29 and 31.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { committedIndex, hasQuorum } from '../../base/quorum.ts';

@@ -4,7 +4,7 @@
 // when one is wanted, makes a received one durable and the state machine's, and only then reports it
 // installed: until it has, this member acknowledges nothing and leads nobody.
 // Invariants: a chunk is taken only at the offset that comes next; a received snapshot never replaces a
-// newer state; what it does not cover is kept only if it is the same log (catalogue rows 40 to 42).
+// newer state; what it does not cover is kept only if it is the same log (pitfalls 40 to 42).
 // Source: Raft (thesis), section 5.1.
 import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';

@@ -263,7 +263,7 @@ export class RaftState {
     return !this.outbox.hardStateChanged && this.durability.persistedNumber >= this.hardStateAfter;
   }
 
-  /** The disk owes us a write for so long that it must be taken for broken (catalogue row 14). */
+  /** The disk owes us a write for so long that it must be taken for broken (pitfall 14). */
   get isDiskStuck(): boolean {
     return this.nowMs - this.durability.owedSinceMs > DISK_ELECTIONS_MAX * this.electionMsMin;
   }

@@ -23,7 +23,7 @@ export function transferTo(s: RaftState, target: NodeId): Transferred {
 
 /**
  * Our disk does not answer: whoever has all that we sent may lead at once, and we follow in any case
- * (catalogue row 14).
+ * (pitfall 14).
  */
 export function giveWay(s: RaftState): void {
   const target = bestSuccessor(s);
@@ -67,15 +67,11 @@ export function goOnWithTransfer(s: RaftState): void {
   if (transfer.told || s.progress.get(transfer.target)?.match !== s.log.lastIndex) return;
   transfer.told = true;
   s.sendNow(transfer.target, { kind: 'timeout-now', term: s.term });
-  // A leader that is no voter of its group any more only waited for this (catalogue row 38).
+  // A leader that is no voter of its group any more only waited for this (pitfall 38).
   if (!s.isVoter) s.becomeFollower(s.term, undefined);
 }
 
-export function onTimeoutNow(
-  s: RaftState,
-  from: NodeId,
-  message: Extract<Message, { kind: 'timeout-now' }>,
-): void {
+export function onTimeoutNow(s: RaftState, from: NodeId, message: Extract<Message, { kind: 'timeout-now' }>): void {
   if (message.term !== s.term || s.leader !== from || s.role !== 'follower') return;
   campaign(s, true);
 }

@@ -31,16 +31,16 @@ const operation = object({
 export type Operation = Infer<typeof operation>;
 
 /** An operator has seen to what a saga could not take back. */
-const skipWish = object({ kind: oneOf(['skip-undo']), feature: name, saga: number, why: text(1, REASON_MAX) });
-export type SkipWish = Infer<typeof skipWish>;
+const skipRequest = object({ kind: oneOf(['skip-undo']), feature: name, saga: number, why: text(1, REASON_MAX) });
+export type SkipRequest = Infer<typeof skipRequest>;
 
 /** Players of these numbers are to live in another shard of the economy, the name of a group. */
-const moveWish = object({ kind: oneOf(['move-players']), from: number, upTo: number, shard: name });
-export type MoveWish = Infer<typeof moveWish>;
+const moveRequest = object({ kind: oneOf(['move-players']), from: number, upTo: number, shard: name });
+export type MoveRequest = Infer<typeof moveRequest>;
 
 /** `region` empty: of all of them. */
-const checkpointWish = object({ kind: oneOf(['checkpoint']), region: text(0, 32) });
-export type CheckpointWish = Infer<typeof checkpointWish>;
+const checkpointRequest = object({ kind: oneOf(['checkpoint']), region: text(0, 32) });
+export type CheckpointRequest = Infer<typeof checkpointRequest>;
 
 /** `undefined` for a message that is something else. */
 export function readOperation(message: unknown): Operation | undefined {
@@ -48,11 +48,11 @@ export function readOperation(message: unknown): Operation | undefined {
 }
 
 /** What `region-copies.ts` does for an operator; `undefined` for a message that is something else. */
-export function readCheckpointWish(message: unknown): CheckpointWish | undefined {
-  return parsed(checkpointWish, message);
+export function readCheckpointRequest(message: unknown): CheckpointRequest | undefined {
+  return parsed(checkpointRequest, message);
 }
 
-function parsed<Wish>(schema: Schema<Wish>, message: unknown): Wish | undefined {
+function parsed<Request>(schema: Schema<Request>, message: unknown): Request | undefined {
   try {
     return schema.parse(message, 'operation');
   } catch (cause) {
@@ -70,7 +70,7 @@ export interface Operated {
 
 /** Does what an operator wants of a global node; nothing for a message that is something else. */
 export function operate(message: unknown, operated: Operated): void {
-  const [wanted, move, skip] = [readOperation(message), parsed(moveWish, message), parsed(skipWish, message)];
+  const [wanted, move, skip] = [readOperation(message), parsed(moveRequest, message), parsed(skipRequest, message)];
   if (wanted !== undefined) change(wanted, operated);
   if (move !== undefined) movePlayersTo(move, operated);
   if (skip === undefined) return;
@@ -84,7 +84,7 @@ function change(wanted: Operation, { groups, witness, topology }: Operated): voi
   if (kind === 'promote' || kind === 'force') return witness.promote(wanted);
   const group = [...groups.values()].find((each) => each.name === wanted.group);
   const [first] = nodes;
-  // In a world with a map, the leader changes its members itself. The supervisor's topology may be outdated.
+  // Once the topology is in the log, the leader changes its members itself. The supervisor's topology may be outdated.
   if (kind === 'reconfigure' && isInLog(topology)) return;
   if (kind === 'reconfigure') group?.reconfigure(nodes);
   // The node that takes over must be the last to hear of the loss: it answers players a moment later.
@@ -98,7 +98,7 @@ function goneOf(named: readonly NodeId[], { lost = [], retired = [] }: Topology)
 }
 
 /** The hub is asked, some players at a time. */
-function movePlayersTo({ from: first, upTo: last, shard }: MoveWish, { groups, topology }: Operated): void {
+function movePlayersTo({ from: first, upTo: last, shard }: MoveRequest, { groups, topology }: Operated): void {
   const [hub = 0] = shardsOf(topology);
   const to = topology.groups.find((group) => group.name === shard && group.isOpening !== true)?.number;
   if (to === undefined) return;

@@ -92,9 +92,9 @@ export class RegionCalls {
     { log, clock }: { readonly log: number; readonly clock: Clock },
   ): void {
     const { call, frame, seen, body, settle } = ask;
-    const wished = frame.ack ?? call.ack;
+    const requested = frame.ack ?? call.ack;
     const how: Pick<CallAsk<unknown>, 'level' | 'bound'> = call.mode === 'command'
-      ? { level: wished === 'one' ? 'quorum' : wished }
+      ? { level: requested === 'one' ? 'quorum' : requested }
       : { bound: PRIMARY };
     askZones(
       { calls: this.#o.calls, clock, zones: this.#o.zones },

@@ -8,7 +8,7 @@
 //    comes later counts too.
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
 // 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
-// 5. A log that the node's map doesn't list has no members, so an ask to it ends as `unavailable`.
+// 5. A log that the node's topology doesn't list has no members, so an ask to it ends as `unavailable`.
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';

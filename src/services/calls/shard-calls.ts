@@ -26,7 +26,7 @@ const MOVING_RETRY_MS = 20;
 /** Log-in waits no longer to know the best shard: any will do. */
 const SETTLE_MS_MAX = 500;
 
-/** The answer to a call that waits for the gateway's map. */
+/** The answer to a call that waits for the gateway's topology. */
 export const SHARD_UNKNOWN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 100 };
 
 export interface ShardAsk {
@@ -189,8 +189,8 @@ export class KnownShards {
   }
 
   /**
-   * Whether the call must wait, because its session's shard is newer than this gateway's map. No other shard may get
-   * it, or a repeat would be decided twice.
+   * Whether the call must wait, because its session's shard is newer than this gateway's topology. No other shard may
+   * get it, or a repeat would be decided twice.
    */
   isAhead(shard: number, call: GroupCall): boolean {
     if (shard === 0 || this.calls?.logs.includes(shard) === true) return false;
@@ -234,7 +234,7 @@ function replyTo({ value }: GroupCall, bytes: Uint8Array): Reply {
 function withoutPlace(outcome: Outcome<unknown>): Outcome<unknown> {
   if (outcome.kind === 'done') return { kind: 'done', value: outcome.value };
   if (outcome.kind !== 'rejected') return outcome;
-  // A leader whose map lacks the other shards doesn't wait for their answers.
+  // A leader whose topology lacks the other shards doesn't wait for their answers.
   if (outcome.reason === LATER) return { kind: 'uncertain' };
   const { kind, reason, detail } = outcome;
   return detail === undefined ? { kind, reason } : { kind, reason, detail };

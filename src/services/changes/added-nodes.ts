@@ -1,6 +1,7 @@
-// Adds nodes to a map, and changes what a gateway tells clients: `bluemarble node add` and `node set`.
+// Adds nodes to a topology, and changes what a gateway tells clients: `bluemarble node add` and `node set`.
 //
-// The supervisor of the node's host starts it when it learns of the map. A node that is there already stays as it is.
+// The supervisor of the node's host starts it when it learns of the topology. A node that is there already stays as it
+// is.
 import { hostFault, isLoopback } from '../../base/host.ts';
 import { stated } from '../../base/json-text.ts';
 import { ADDRESS_MAX } from '../../wire/clients/gateway-list.ts';
@@ -61,10 +62,10 @@ export const addNodes: ChangeKind<AddNodes> = {
     joins: plainNames,
     ...settings,
   }),
-  edit(now, wish) {
+  edit(now, change) {
     let next: Topology | string = now;
-    for (const name of wish.nodes) if (typeof next !== 'string') next = withNode(next, name, wish);
-    for (const log of wish.joins) if (typeof next !== 'string') next = withJoined(next, log, wish.nodes);
+    for (const name of change.nodes) if (typeof next !== 'string') next = withNode(next, name, change);
+    for (const log of change.joins) if (typeof next !== 'string') next = withJoined(next, log, change.nodes);
     return next;
   },
   awaited(now, { nodes, joins }, { running }) {
@@ -93,24 +94,24 @@ export const setNode: ChangeKind<SetNode> = {
   awaited: () => [],
 };
 
-function withNode(now: Topology, name: string, wish: AddNodes): Topology | string {
+function withNode(now: Topology, name: string, change: AddNodes): Topology | string {
   const known = now.nodes.find((node) => node.name === name);
-  if (known !== undefined) return differenceOf(known, wish) ?? now;
+  if (known !== undefined) return differenceOf(known, change) ?? now;
   const hosts = [...new Set(now.nodes.map((node) => node.host))];
-  const host = wish.host ?? (hosts.length === 1 ? hosts[0] : undefined);
+  const host = change.host ?? (hosts.length === 1 ? hosts[0] : undefined);
   if (host === undefined) return `This world has several machines. Say with --host where ${name} runs.`;
-  const fault = newNodeFault(now, { name, host }, wish);
+  const fault = newNodeFault(now, { name, host }, change);
   if (fault !== undefined) return fault;
-  const { role, url, playersMax } = wish;
+  const { role, url, playersMax } = change;
   const free = freePorts(now, host);
-  const site = wish.site ?? now.nodes.find((node) => node.host === host)?.site;
+  const site = change.site ?? now.nodes.find((node) => node.host === host)?.site;
   const node: NodePlan = {
     id: nextNodeId(now),
     name,
     kind: role === 'global' ? 'global' : 'region',
     host,
-    peerPort: wish.peerPort ?? free.peerPort,
-    httpPort: wish.httpPort ?? free.httpPort,
+    peerPort: change.peerPort ?? free.peerPort,
+    httpPort: change.httpPort ?? free.httpPort,
     ...stated({ site: site ?? null, url, playersMax }),
     ...(role === 'gateway' ? { isGateway: true } : {}),
   };
@@ -120,14 +121,14 @@ function withNode(now: Topology, name: string, wish: AddNodes): Topology | strin
 function newNodeFault(
   now: Topology,
   { name, host }: Pick<NodePlan, 'name' | 'host'>,
-  wish: AddNodes,
+  change: AddNodes,
 ): string | undefined {
   const fault = hostFault(host);
   if (fault !== undefined) return `${name} can't have the host ${JSON.stringify(host)}, ${fault}.`;
   if (NAMES_TAKEN.includes(name)) return `A node can't be called "${name}". Choose another name.`;
   if (now.nodes.length >= NODES_MAX) return `A world can have ${NODES_MAX} nodes at most. Drain some first.`;
   if (nextNodeId(now) > ID_MAX) return `This world has used all ${ID_MAX} node IDs, and none is used twice.`;
-  if (wish.role === 'global' && (wish.url !== null || wish.playersMax !== null))
+  if (change.role === 'global' && (change.url !== null || change.playersMax !== null))
     return 'No players connect to a global node. Leave --url and --players-max out.';
   if (isLoopback(host) && now.nodes.some((node) => !isLoopback(node.host)))
     return `Other machines can't reach ${host}. Give --host the address of the machine.`;
@@ -136,13 +137,14 @@ function newNodeFault(
   return undefined;
 }
 
-/** Returns a sentence unless the node is what the wish asks for. */
-function differenceOf(known: NodePlan, wish: AddNodes): string | undefined {
+/** Returns a sentence unless the node is what the change asks for. */
+function differenceOf(known: NodePlan, change: AddNodes): string | undefined {
   const { name, host, isDraining } = known;
   if (isDraining === true) return `${name} is draining. Add it again when it has left, or cancel the drain.`;
   const role = known.isGateway === true ? 'gateway' : known.kind;
   const fields = ['host', 'site', 'httpPort', 'peerPort', 'url', 'playersMax'] as const;
-  const other = role === wish.role ? fields.find((field) => (wish[field] ?? known[field]) !== known[field]) : 'kind';
+  const other =
+    role === change.role ? fields.find((field) => (change[field] ?? known[field]) !== known[field]) : 'kind';
   return other && `There is already a ${role} node ${name} at ${host}, and its ${other} differs. Choose another name.`;
 }
 

@@ -1,6 +1,6 @@
-// Adds a shard of the economy to a map: `bluemarble shard add`.
+// Adds a shard of the economy to a topology: `bluemarble shard add`.
 //
-// The wish names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
+// The change names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
 import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
 import { missingSpendsRefusal } from '../../world/shards/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';

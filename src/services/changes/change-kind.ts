@@ -1,17 +1,17 @@
-// Defines what each kind of wish must provide. A wish is an operator's request to change the world's map.
+// Defines what each kind of change must provide. Operators request these changes of the topology.
 //
-// `wishes.ts` lists the kinds. All functions of a kind are pure.
+// `changes.ts` lists the kinds. All functions of a kind are pure.
 import type { Schema } from '../../wire/schema.ts';
 import type { WorldCode } from '../topology/log-rules.ts';
 import type { Topology } from '../topology/topology.ts';
 
-/** What a supervisor and its node know beyond the map. */
+/** What a supervisor and its node know beyond the topology. */
 export interface ChangeFacts {
   /** The names of the nodes that run and answer. */
   readonly running: readonly string[];
   /** The code that the node runs, with which a new log begins. Only `edit` gets it. */
   readonly code?: WorldCode;
-  /** Whether all nodes run 0.3.0 or later, and so can read what that release adds to a map. */
+  /** Whether all nodes run 0.3.0 or later, and so can read what that release adds to a topology. */
   readonly isRevised?: boolean | undefined;
   /** Whether a gateway drains itself. It keeps its certificate for its next start. */
   readonly mayReturn?: boolean | undefined;
@@ -19,10 +19,13 @@ export interface ChangeFacts {
   readonly renewal?: { readonly salt: string; readonly isKeyShared: boolean } | undefined;
 }
 
-export interface ChangeKind<Wish> {
-  readonly schema: Schema<Wish>;
-  /** Returns the map with the wish as its goal, or a sentence that refuses it. A second call changes nothing more. */
-  edit(now: Topology, wish: Wish, facts: ChangeFacts): Topology | string;
-  /** Returns a clause for each unfinished step. Returns a sentence instead if another change has undone the wish. */
-  awaited(now: Topology, wish: Wish, facts: ChangeFacts): readonly string[] | string;
+export interface ChangeKind<Change> {
+  readonly schema: Schema<Change>;
+  /**
+   * Returns the topology with the change as its goal, or a sentence that refuses it. A second call changes nothing
+   * more.
+   */
+  edit(now: Topology, change: Change, facts: ChangeFacts): Topology | string;
+  /** Returns a clause for each unfinished step. Returns a sentence instead if a later change has undone this one. */
+  awaited(now: Topology, change: Change, facts: ChangeFacts): readonly string[] | string;
 }

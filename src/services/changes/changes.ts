@@ -1,7 +1,7 @@
-// Lists the wishes that operators can send, and turns each into an edit of the map.
+// Lists the changes that operators can send, and turns each into an edit of the topology.
 //
-// A wish travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `ChangeKind`, and
-// add it to `TopologyChange` and `KINDS`.
+// A change travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `ChangeKind`,
+// and add it to `TopologyChange` and `KINDS`.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
@@ -41,20 +41,20 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'merge-zone': mergeZone,
 };
 
-/** Throws `InvalidInputError` for anything that this release doesn't know as a wish. */
+/** Throws `InvalidInputError` for anything that this release doesn't know as a change. */
 export function parseChange(input: unknown): TopologyChange {
   const kind = typeof input === 'object' && input !== null && 'kind' in input ? String(input.kind) : '';
   if (!Object.hasOwn(KINDS, kind)) throw new InvalidInputError(`this release doesn't know the change "${kind}"`);
   return kindOf(kind as TopologyChange['kind']).schema.parse(input, 'change');
 }
 
-export function withChange(now: Topology, wish: TopologyChange, facts: ChangeFacts): Topology | string {
-  return kindOf(wish.kind).edit(now, wish, facts);
+export function withChange(now: Topology, change: TopologyChange, facts: ChangeFacts): Topology | string {
+  return kindOf(change.kind).edit(now, change, facts);
 }
 
 /** See `ChangeKind.awaited`. */
-export function awaitedBy(now: Topology, wish: TopologyChange, facts: ChangeFacts): readonly string[] | string {
-  return kindOf(wish.kind).awaited(now, wish, facts);
+export function awaitedBy(now: Topology, change: TopologyChange, facts: ChangeFacts): readonly string[] | string {
+  return kindOf(change.kind).awaited(now, change, facts);
 }
 
 function kindOf(kind: TopologyChange['kind']): ChangeKind<TopologyChange> {

@@ -1,7 +1,7 @@
-// Takes nodes out of a map: `bluemarble node drain`.
+// Takes nodes out of a topology: `bluemarble node drain`.
 //
-// The wish marks the nodes, and gives each of their logs a goal without them. `drain-finisher.ts` removes a marked node
-// once nothing needs it.
+// The change marks the nodes, and gives each of their logs a goal without them. `drain-finisher.ts` removes a marked
+// node once nothing needs it.
 // Invariant: a replacement never puts more members of a log on one machine than the drained node's machine had.
 // A log that survived the loss of any machine still does, if running nodes on three machines are left.
 import type { NodeId } from '../../base/id.ts';
@@ -102,7 +102,7 @@ export function withoutDrained(now: Topology, ids: readonly NodeId[], salt: stri
   return afterRemoval({ ...withRevoked(now, revoked), nodes, drained }, gone, salt);
 }
 
-/** Says what the drain of these nodes leaves to the operator. `now` has the wish. */
+/** Says what the drain of these nodes leaves to the operator. `now` has the change. */
 export function drainWarnings(now: Topology, names: readonly string[], isApart: boolean): readonly string[] {
   const leaving = now.nodes.filter(({ name }) => names.includes(name));
   const early = leaving.filter(({ losesCertificate }) => losesCertificate !== true);

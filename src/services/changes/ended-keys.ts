@@ -36,7 +36,7 @@ export function afterLateRevocation(now: Topology, next: Topology, { renewal }: 
   if (renewal === undefined) return next;
   const { isKeyShared, salt } = renewal;
   const names = (next.revoked ?? []).flatMap(({ name, below }) => (below === validGeneration(now, name) ? [] : [name]));
-  // The map has forgotten the node's role. Only in an older world can a data node have left without a revocation.
+  // The topology has forgotten the node's role. Only in an older world can a data node have left without a revocation.
   const ended = names.map((name) =>
     isKeyShared && validGeneration(now, name) === 0 ? 'older-keys' : ofGateway(now, name, isKeyShared),
   );

@@ -1,6 +1,6 @@
-// Gives a node a new identity in a world with a map: `bluemarble replace`.
+// Gives a node a new identity through the topology's log: `bluemarble replace`.
 //
-// The wish names the old ID, which is never used again. So a second wish for the same ID changes nothing.
+// The change names the old ID, which is never used again. So a second change for the same ID changes nothing.
 // It never waits for an unfinished change, because that change may need the new node for its majority.
 import { nodeId } from '../../base/id.ts';
 import { integer, nullable, object, oneOf, text } from '../../wire/schema.ts';

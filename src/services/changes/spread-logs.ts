@@ -15,7 +15,7 @@ export interface SpreadLogs {
 
 export const spreadLogs: ChangeKind<SpreadLogs> = {
   schema: object({ kind: oneOf(['spread-logs']) }),
-  edit(now, _wish, { running }) {
+  edit(now, _change, { running }) {
     let next: Topology | string = now;
     for (const log of crowdedLogs(now)) {
       next = withMembers(next, log, spreadNodes(next, goalOf(log), { site: log.site, running }));

@@ -1,4 +1,4 @@
-// Gets the world's map from any other node, for a node whose own map is too old to find the map's log.
+// Gets the topology from any other node, for a node whose own topology is too old to find the topology's log.
 //
 // `links/node-links.ts` has one. A node that reaches none of its relays tries all other nodes that it knows, in turn.
 // Each new link brings the other end's revision. If the log hasn't brought that revision soon after, the other end
@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../../runtime/ports.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
-import { MAP_PIECE_BYTES_MAX, type NewsOf } from '../../wire/peers/link-news.ts';
+import { TOPOLOGY_PIECE_BYTES_MAX, type NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { Timers } from '../timers.ts';
@@ -58,9 +58,9 @@ export class TopologyCopies {
     // The addresses of external services may hold passwords, and each machine has its own.
     const { engines: _, ...shared } = this.#o.topology();
     const all = new TextEncoder().encode(JSON.stringify(shared));
-    for (let at = 0; at * MAP_PIECE_BYTES_MAX < all.length; at++) {
-      const end = (at + 1) * MAP_PIECE_BYTES_MAX;
-      const bytes = all.subarray(at * MAP_PIECE_BYTES_MAX, end);
+    for (let at = 0; at * TOPOLOGY_PIECE_BYTES_MAX < all.length; at++) {
+      const end = (at + 1) * TOPOLOGY_PIECE_BYTES_MAX;
+      const bytes = all.subarray(at * TOPOLOGY_PIECE_BYTES_MAX, end);
       this.#o.sender.send(from, linkFrame({ kind: 'map-piece', at, isLast: end >= all.length, bytes }));
     }
   }
@@ -74,8 +74,8 @@ export class TopologyCopies {
     this.#asked = undefined;
     const decoder = new TextDecoder();
     const json = asked.pieces.map((piece) => decoder.decode(piece, { stream: true })).join('');
-    const [now, theirs] = [this.#o.topology(), parseTopology(parsedJson(json, 'map'))];
-    if (theirs.world !== now.world) throw new InvalidInputError('the map is of another world');
+    const [now, theirs] = [this.#o.topology(), parseTopology(parsedJson(json, 'topology'))];
+    if (theirs.world !== now.world) throw new InvalidInputError('the topology belongs to another world');
     const { revision = 0 } = theirs;
     if (revision > this.#revision) this.#o.adopt(withParts(now, changedParts(theirs, now), revision));
   }

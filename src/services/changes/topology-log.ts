@@ -1,9 +1,10 @@
-// Keeps a node's topology in step with the world's map, and changes that map.
+// Keeps a node's topology in step with the log, and writes changes to that log.
 //
-// `node.ts` has one. Any part of a node may change the map, for an operator or to record that a step is finished.
-// 1. A world without a map gets no message and no timer from here.
-// 2. A change is made from the latest map, or not at all. The log refuses it if another change came first.
-// 3. A node adopts only what the log has committed. If the log has lost revisions, the node writes its own map back.
+// `node.ts` has one. Any part of a node may change the topology, for an operator or to record that a step is finished.
+// 1. Until the topology is in the log, this sends no message and sets no timer.
+// 2. A change is made from the latest topology, or not at all. The log refuses it if another change came first.
+// 3. A node adopts only what the log has committed. If the log has lost revisions, the node writes its own topology
+//    back.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -120,7 +121,9 @@ export class TopologyLog {
     if (revision > (this.#o.topology().revision ?? 0)) this.#follow();
   }
 
-  /** Changes the map. The first change of a world creates its map. This node has the new topology when it resolves. */
+  /**
+   * Changes the topology. A world's first change puts it into the log. This node has the new topology when it resolves.
+   */
   change(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult> {
     if (this.#changesWaiting >= CHANGES_WAITING_MAX) return Promise.resolve({ kind: 'unavailable' });
     this.#changesWaiting += 1;
@@ -236,10 +239,10 @@ export class TopologyLog {
     return false;
   }
 
-  /** Creates the map, or writes it back after the log has lost revisions. */
+  /** Writes the whole topology: the first time, or after the log has lost revisions. */
   async #writeWhole(from: number, topology: Topology): Promise<void> {
     if ((await this.#ask('command', JOIN, TOPOLOGY_FEATURE)).kind !== 'done') return;
-    // The map keeps its revision. Another node may have a later map, which must then still be the later one.
+    // The topology keeps its revision. Another node may have a later topology, which must then still be the later one.
     const to = topology.revision ?? 1;
     let rest = changedParts(withFounding(topology));
     while (rest.length > 0) {
@@ -290,7 +293,7 @@ export class TopologyLog {
   }
 }
 
-/** Makes a service's call in the log that keeps the map. */
+/** Makes a service's call in the log that keeps the topology. */
 export function askWorldGroup<Args, Value>(
   way: Pick<TopologyLogOptions, 'topology' | 'route'>,
   mode: 'command' | 'query',
@@ -311,7 +314,7 @@ export function askWorldGroup<Args, Value>(
   });
 }
 
-/** Adds what a world records when it gets its map. */
+/** Adds what a world records when its topology enters the log. */
 function withFounding(topology: Topology): Topology {
   return isInLog(topology) ? topology : { ...topology, highest: highestOf(topology), store: storeCopies(topology) };
 }

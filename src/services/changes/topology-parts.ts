@@ -1,7 +1,7 @@
-// Turns a topology into the parts that the world's map stores, and applies changed parts to a topology.
+// Turns a topology into the parts that the log stores, and applies changed parts to a topology.
 //
-// `world-map.ts` calls it. The map leaves out what differs between machines or must change without a majority: engines,
-// lost members and rewinds. A log's features count only for a log that the reader doesn't know yet.
+// `topology-log.ts` calls it. The log leaves out what differs between machines or must change without a majority:
+// engines, lost members and rewinds. A log's features count only for a log that the reader doesn't know yet.
 import { tileName } from '../../base/zone-tiles.ts';
 import { type TopologyPart, SALTS_PART } from '../../wire/topology/topology-calls.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
@@ -23,7 +23,7 @@ export function changedParts(next: Topology, now?: Topology): readonly TopologyP
   ];
 }
 
-/** Returns the parts of a whole map, and removes each part of `now` that it lacks. */
+/** Returns the parts of a whole topology, and removes each part of `now` that it lacks. */
 export function withOthersRemoved(whole: readonly TopologyPart[], now: Topology): readonly TopologyPart[] {
   const keys = new Set(whole.map(({ key }) => key));
   return [...whole, ...[...partsOf(now).keys()].filter((key) => !keys.has(key)).map((key) => ({ key, json: null }))];

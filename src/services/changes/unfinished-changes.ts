@@ -1,4 +1,4 @@
-// Reads from a map which changes aren't finished, and names nodes and logs for operators.
+// Reads from a topology which changes aren't finished, and names nodes and logs for operators.
 //
 // `status` shows these clauses, and commands wait until theirs are gone.
 import type { NodeId } from '../../base/id.ts';
@@ -78,7 +78,7 @@ export function isDrained(topology: Topology, { id, isDraining, handsOver }: Nod
   return isDraining === true && handsOver === undefined && logsNeeding(topology, id).length === 0;
 }
 
-/** Whether no log of a world with a map counts on this node yet. */
+/** Whether the topology is in the log, and no log counts on this node yet. */
 export function isSpare(topology: Topology, { id }: NodePlan): boolean {
   return isInLog(topology) && logsOf(topology).every((log) => !confirmedOf(log).includes(id));
 }

@@ -28,12 +28,12 @@ export const splitZone: ChangeKind<SplitZone> = {
     map: nullable(takenMap),
     nonce: integer(0, Number.MAX_SAFE_INTEGER),
   }),
-  edit: (now, wish, { code, running }) =>
-    code === undefined ? "Only a node knows the world's features." : withZoneSplit(now, wish, { code, running }),
-  awaited(now, wish) {
-    const zone = zoneOfSplit(now, wish);
+  edit: (now, change, { code, running }) =>
+    code === undefined ? "Only a node knows the world's features." : withZoneSplit(now, change, { code, running }),
+  awaited(now, change) {
+    const zone = zoneOfSplit(now, change);
     if (zone === undefined || zone.isMerging === true) return 'Another command has merged the new zone meanwhile.';
-    return zone.isSpare === true ? `${noTiles(wish)} ${staysSpare(zone)}` : clausesOf(now, zone);
+    return zone.isSpare === true ? `${noTiles(change)} ${staysSpare(zone)}` : clausesOf(now, zone);
   },
 };
 

@@ -1,4 +1,4 @@
-// Writes the goals and the progress of zones into the world's map.
+// Writes the goals and the progress of zones into the topology.
 //
 // `zone split` and `zone merge` write the goals, and `tile-mover.ts` records each finished step. Each edit may run again
 // after it has been made, and then changes nothing.
@@ -23,7 +23,7 @@ export interface ZoneSplit {
   readonly around: TakenArea['around'];
   /** In a world with maps, it names the map that the zone takes. */
   readonly map?: string | null;
-  /** Tells a repeat of this wish from a wish for another zone. */
+  /** Distinguishes a repeat of this request from a request for another zone. */
   readonly nonce: number;
 }
 
@@ -34,7 +34,7 @@ export interface SplitFacts {
   readonly running: readonly string[];
 }
 
-/** Returns the zone that this wish has made, or the one that runs on its node already. */
+/** Returns the zone that this change has made, or the one that runs on its node already. */
 export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): RegionPlan | undefined {
   const source = now.regions.find(({ name }) => name === from);
   const zones =
@@ -44,24 +44,24 @@ export function zoneOfSplit(now: Topology, { from, on, nonce }: ZoneSplit): Regi
   return zones.find((zone) => zone.nonce === nonce) ?? zones.find((zone) => isInUse(zone) && zone.copies[0] === home);
 }
 
-/** Returns the map with a zone that takes tiles, or a sentence that says why there can't be one. */
-export function withZoneSplit(now: Topology, wish: ZoneSplit, { code, running }: SplitFacts): Topology | string {
-  if (zoneOfSplit(now, wish) !== undefined) return now;
-  const source = now.regions.find(({ name, isSpare }) => name === wish.from && isSpare !== true);
+/** Returns the topology with a zone that takes tiles, or a sentence that says why there can't be one. */
+export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running }: SplitFacts): Topology | string {
+  if (zoneOfSplit(now, change) !== undefined) return now;
+  const source = now.regions.find(({ name, isSpare }) => name === change.from && isSpare !== true);
   const region = source && regionOf(now, source);
-  if (source === undefined || region === undefined) return noSuchLog(now, wish.from);
+  if (source === undefined || region === undefined) return noSuchLog(now, change.from);
   const { features, faults } = zonedFeatures(featuresNow(code), region.features);
   if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
-  const obstacle = mapSplitFault(source, wish, featuresNow(code));
+  const obstacle = mapSplitFault(source, change, featuresNow(code));
   if (obstacle !== undefined) return obstacle;
   const [busy] = movingZones(now, region.number);
   if (busy !== undefined) return stillMoving(busy);
   if (region.wantedSite !== undefined)
     return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
   const free = freeNodes(now, region, running);
-  const home = free.find(({ name }) => name === (wish.on ?? name));
-  if (home === undefined) return noFreeNode(wish.on, free, region);
-  const goal = { takes: { from: source.number, around: wish.around, map: wish.map ?? null }, nonce: wish.nonce };
+  const home = free.find(({ name }) => name === (change.on ?? name));
+  if (home === undefined) return noFreeNode(change.on, free, region);
+  const goal = { takes: { from: source.number, around: change.around, map: change.map ?? null }, nonce: change.nonce };
   const spare = zonesOf(now, region.number).find(({ copies, wanted }) => copies[0] === home.id && wanted === undefined);
   if (spare !== undefined) return withZone(now, spare.number, ({ isSpare: _, ...zone }) => ({ ...zone, ...goal }));
   if (usableNodes(now, region, running).length < ZONE_COPIES)
@@ -78,7 +78,9 @@ export function withZoneSplit(now: Topology, wish: ZoneSplit, { code, running }:
   return { ...now, regions: [...now.regions, zone] };
 }
 
-/** Returns the map in which a zone gives all tiles back to its region. That also stops a split that isn't finished. */
+/**
+ * Returns the topology in which a zone gives all tiles back to its region. That also stops a split that isn't finished.
+ */
 export function withZoneMerged(now: Topology, name: string): Topology | string {
   const zone = now.regions.find((plan) => plan.name === name);
   if (zone === undefined) return noSuchLog(now, name);
@@ -100,7 +102,7 @@ export function withChosenTiles(now: Topology, number: number, tiles: readonly Z
   return withZone({ ...now, moves }, number, ({ takes: _, ...zone }) => ({ ...zone, ...mark }));
 }
 
-/** Records the tiles that a log has opened. The map takes only higher generations. */
+/** Records the tiles that a log has opened. The topology takes only higher generations. */
 export function withOwners(now: Topology, region: number, opened: readonly TileOwner[]): Topology {
   const owners = opened.reduce((known, news) => known.with(news), tileOwnersOf(now, region));
   const others = (now.tiles ?? []).filter((tile) => tile.region !== region);

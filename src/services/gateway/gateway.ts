@@ -1,4 +1,4 @@
-// The players' door of a region node: every link, the player on it, and the notices of groups for that player.
+// Serves the players of a region node: it holds their links, and passes on the groups' notices to them.
 //
 // The WebSocket adapter calls it as its listener, `node.ts` hands in notices. One player has one link
 // here: a later log-in or resume takes the place of an earlier one.
@@ -31,7 +31,7 @@ export interface GatewayOptions extends GatewayParts {
   readonly visits?: Visits | undefined;
   /** Tells relays whose pushes this gateway wants. */
   readonly subscriptions?: Subscriptions | undefined;
-  /** Whether the map says that this node is leaving the world. */
+  /** Whether the topology says that this node is leaving the world. */
   readonly isDraining?: () => boolean;
 }
 

@@ -121,15 +121,15 @@ export class LiveQueries {
     }
   }
 
-  #watch(watcher: Watcher, { as, state, edits, ...wish }: Infer<typeof watchArgs>, settle: Settle): void {
-    const read = this.#requests.read(watcher.player, wish);
+  #watch(watcher: Watcher, { as, state, edits, ...wanted }: Infer<typeof watchArgs>, settle: Settle): void {
+    const read = this.#requests.read(watcher.player, wanted);
     // A watch that has worked before a break goes on: the next published file may take its arguments again.
     const goesOn = !('refused' in read) || (state !== null && read.refused.reason === BAD_ARGUMENTS);
     if (!goesOn) return settle(rejected(read.refused.reason, read.refused.detail ?? undefined));
     const former = this.#watches.get(watcher)?.get(as);
-    if (former !== undefined && (former.read.key !== read.key || former.wish.region !== wish.region))
+    if (former !== undefined && (former.read.key !== read.key || former.wanted.region !== wanted.region))
       return settle(refused('already-watched', `this link watches another query as ${as}: use another number`));
-    const asked = this.#requests.requestFor({ watcher, wish, read });
+    const asked = this.#requests.requestFor({ watcher, wanted, read });
     if (asked === undefined) return settle({ kind: 'unavailable', retryAfterMs: LOOK_MS });
     // A repeat begins again with the whole result, since changes to the stated one may be on their way.
     const knows = former === undefined && state !== null ? longNameOf(state) : null;
@@ -138,7 +138,7 @@ export class LiveQueries {
     if (mine.size >= WATCHES_MAX)
       return settle(refused('too-many-watches', `a link watches ${WATCHES_MAX} queries at most`));
     const wantsEdits = edits === true;
-    const watch: Watch = { as, wantsEdits, watcher, wish, read, asked, number: 0, knows, query: undefined, settle };
+    const watch: Watch = { as, wantsEdits, watcher, wanted, read, asked, number: 0, knows, query: undefined, settle };
     this.#watches.set(watcher, mine.set(as, watch));
     this.#join(watch, asked.key);
     this.#goOn();
@@ -175,7 +175,7 @@ export class LiveQueries {
   codeChanged(): void {
     for (const mine of this.#watches.values()) {
       for (const watch of mine.values()) {
-        watch.read = this.#requests.read(watch.watcher.player, watch.wish);
+        watch.read = this.#requests.read(watch.watcher.player, watch.wanted);
         this.#review(watch);
       }
     }

@@ -6,7 +6,7 @@
 // 2. Then they get the changes since the result that they have, or the whole new one if that is shorter.
 import type { Outcome } from '../../base/errors.ts';
 import { ChangeFrames, frameOf, type Result, resultOf, type Shown, type WholeResult } from './live-frames.ts';
-import type { Detour, QueryRequest, ReadWish, RefusedRequest, Watcher, WatchWish } from './live-requests.ts';
+import type { Detour, QueryRequest, ParsedRequest, RefusedRequest, Watcher, WatchRequest } from './live-requests.ts';
 import type { Seen } from './live-source.ts';
 
 /** A newer result replaces an older one, so there is no use in a long line of them. */
@@ -19,11 +19,11 @@ export interface Watch {
   /** The client reads the short form of changes. */
   readonly wantsEdits: boolean;
   readonly watcher: Watcher;
-  readonly wish: WatchWish;
+  readonly wanted: WatchRequest;
   /** A log has said that the player lives in this shard. */
   shard?: number;
   zone?: Detour;
-  read: ReadWish | RefusedRequest;
+  read: ParsedRequest | RefusedRequest;
   asked: QueryRequest;
   /** The gateway's number for it. Frames with changes name only this one, so two watches of a link never share it. */
   number: number;

@@ -24,14 +24,14 @@ export interface Watcher {
 }
 
 /** A watch as the client has spelled it. */
-export interface WatchWish {
+export interface WatchRequest {
   readonly call: string;
   readonly args: unknown;
   readonly region: string | null;
 }
 
-/** A wish as today's calls read it. */
-export interface ReadWish {
+/** A watch request, parsed with the world's current calls. */
+export interface ParsedRequest {
   readonly call: GroupCall;
   readonly look: GroupCall;
   readonly changes: GroupCall;
@@ -40,7 +40,7 @@ export interface ReadWish {
   readonly key: string;
 }
 
-export interface AskedRequest extends ReadWish {
+export interface AskedRequest extends ParsedRequest {
   readonly source: LiveSource;
 }
 
@@ -55,8 +55,8 @@ export type QueryRequest = AskedRequest | RefusedRequest;
 
 interface WatchedBy {
   readonly watcher: Watcher;
-  readonly wish: WatchWish;
-  readonly read: ReadWish | RefusedRequest;
+  readonly wanted: WatchRequest;
+  readonly read: ParsedRequest | RefusedRequest;
   readonly shard?: number;
   readonly zone?: Detour;
 }
@@ -89,7 +89,7 @@ export class LiveRequests {
   }
 
   /** The answer holds until the world has other calls. */
-  read(player: PlayerId, { call: name, args: said, region }: WatchWish): ReadWish | RefusedRequest {
+  read(player: PlayerId, { call: name, args: said, region }: WatchRequest): ParsedRequest | RefusedRequest {
     const { calls, survey, regionFor } = this.#o;
     const call = calls.find(name);
     const refusal = refusedToPlayers(call);
@@ -121,13 +121,13 @@ export class LiveRequests {
    * if nobody knows yet in which region the player will be.
    */
   requestFor(watch: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
-    const { watcher, wish, read, shard, zone } = watch;
+    const { watcher, wanted, read, shard, zone } = watch;
     if ('refused' in read) return read;
     const { call, look, changes } = read;
     const barred = watcher.barredFrom?.(call);
     if (barred !== undefined) return refusedRequest(barred.reason, barred.detail ?? null);
     const isRegional = call.group === undefined;
-    if (isRegional && wish.region === null && this.#o.isBetweenRegions?.(watcher.player) === true) return undefined;
+    if (isRegional && wanted.region === null && this.#o.isBetweenRegions?.(watcher.player) === true) return undefined;
     const first = isRegional ? this.firstLogOf(watch) : shard;
     const isDetoured = zone !== undefined && zone.first === first;
     const log = isDetoured ? zone.log : first;
@@ -144,11 +144,11 @@ export class LiveRequests {
   }
 
   /** Returns the log of a region or zone that a regional watch goes to, unless a log has sent it on. */
-  firstLogOf({ watcher: { player }, wish, read }: WatchedBy): number | undefined {
-    const region = this.#o.regionFor(player, wish.region);
+  firstLogOf({ watcher: { player }, wanted, read }: WatchedBy): number | undefined {
+    const region = this.#o.regionFor(player, wanted.region);
     return region === undefined || 'refused' in read
       ? region
-      : (this.#o.zoneFor?.(region, read.call, player, wish.args) ?? region);
+      : (this.#o.zoneFor?.(region, read.call, player, wanted.args) ?? region);
   }
 }
 

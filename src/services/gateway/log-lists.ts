@@ -1,4 +1,4 @@
-// Opens the parts of a gateway that list the world's logs, so that their lists follow the map.
+// Opens the parts of a gateway that list the world's logs, so that their lists follow the topology.
 //
 // `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
 import { RegionCalls, type RegionCallsOptions } from '../calls/region-calls.ts';

@@ -1,8 +1,9 @@
-// Opens the groups that the map gives to this node, and closes those that it takes away.
+// Opens the groups that the topology gives to this node, and closes those that it takes away.
 //
-// `global-node.ts` has one. In a world without a map, it opens the node's groups at the start and does nothing else.
+// `global-node.ts` has one. Until the topology is in the log, it opens the node's groups at the start and does nothing
+// else.
 // 1. A node opens a group of which it has no entry only after enough other nodes have written its folder down.
-// 2. A node deletes a group's data only after the latest map has confirmed that the node has left.
+// 2. A node deletes a group's data only after the latest topology has confirmed that the node has left.
 // 3. It keeps its term, its vote and the length that its log had. If it returns, it doesn't vote before it has as much again.
 import type { Recovered } from '../../protocols/raft/messages.ts';
 import type { OperatedGroup } from '../../runtime/group.ts';
@@ -73,7 +74,7 @@ export class HeldGroups {
     return this.#setting.topology.groups.filter(({ number }) => !this.groups.has(number) && this.#holds(number));
   }
 
-  /** The node has started, its map has changed, or another node has confirmed its folder. */
+  /** The node has started, its topology has changed, or another node has confirmed its folder. */
   adopt(): void {
     if (this.#timers.isStopped) return;
     if (this.#openNew()) this.#o.changed();

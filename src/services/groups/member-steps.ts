@@ -1,7 +1,8 @@
-// Works out the next step that takes a group's members to those in the map.
+// Works out the next step that takes a group's members to those in the topology.
 //
 // `group-changes.ts` takes the step on the group's leader. The function is pure.
-// 1. The map names a node before the group's log does. So every voter keeps the group open, whatever happens to `wanted`.
+// 1. The topology names a node before the group's log does. So every voter keeps the group open, whatever happens to
+//    `wanted`.
 // 2. A step adds one member, removes one, or swaps one for another. The newcomer is a learner until it has caught up.
 // 3. No step leaves a group whose running members are less than a majority.
 import type { NodeId } from '../../base/id.ts';
@@ -29,7 +30,7 @@ export type MemberStep =
   /** Writes the node into the group's `admitted`. */
   | { readonly kind: 'admit'; readonly node: NodeId }
   | { readonly kind: 'reconfigure'; readonly voters: readonly NodeId[] }
-  /** Records in the map that the group has arrived. */
+  /** Records in the topology that the group has arrived. */
   | { readonly kind: 'confirm' };
 
 type Planned = Pick<GroupPlan, 'members' | 'wanted' | 'admitted'>;

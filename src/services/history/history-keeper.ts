@@ -4,7 +4,7 @@
 // 1. A holder fills its gaps from the other holders, and from former ones.
 // 2. A former holder removes its files once all holders have their lines, because it hears of no more erasures.
 // 3. A drain ends only when most holders have the lines. If the node is silent, one holder must have a whole history.
-// 4. Operators give members up outside the map, so the map's leader records that afterwards.
+// 4. Operators give members up without a log entry, so the leader of the topology's group records that afterwards.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { AuditHistory } from '../../runtime/ports.ts';
@@ -150,7 +150,7 @@ export class HistoryKeeper {
     return isDone && this.#release(own);
   }
 
-  /** The leader of the map's group acts for draining nodes that don't answer. */
+  /** The leader of the topology's group acts for draining nodes that don't answer. */
   async #releaseSilent(problems: string[]): Promise<boolean> {
     const { topology } = this.#setting;
     const role = this.#roleInWorldGroup();

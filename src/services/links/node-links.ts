@@ -101,7 +101,7 @@ export class NodeLinks {
   }
 
   heard(from: NodeId, news: LinkNews): void {
-    // The sender has got the world's first map a moment before this node.
+    // The sender has learnt that the topology is in the log a moment before this node.
     if (this.#neighbours === undefined && news.kind === 'relay') {
       this.#relay.adopt(neighboursIn(this.#o.known.now, this.#o.self));
     }
@@ -134,7 +134,7 @@ export class NodeLinks {
     for (const part of [this.subscriptions, this.search, this.topologyCopies]) part.stop();
   }
 
-  /** A relay whose map lacks the group stays silent, and the question is repeated. */
+  /** A relay whose topology lacks the group stays silent, and the question is repeated. */
   #answer(to: NodeId, question: NewsOf<'seek'>): void {
     if (this.#neighbours?.groups.has(question.group) !== true) return;
     this.#sender.send(to, linkFrame(this.#relay.find(question)));

@@ -1,4 +1,4 @@
-// What a Maelstrom workload is, and the doors that it is given.
+// What a Maelstrom workload is, and the ports that it is given.
 //
 // `maelstrom-node.ts` opens one when the harness has said who the nodes are, and hands it the requests.
 import type { NodeId } from '../../base/id.ts';

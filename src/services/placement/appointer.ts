@@ -1,6 +1,6 @@
 // A region node's contact with one placement group: its heartbeats, its lease, and its questions.
 //
-// `appointers.ts` has one for each such group. Without a map or sites, it asks for all regions, and the topology names
+// `appointers.ts` has one for each such group. Without panels, it asks for all regions, and the topology names
 // the witnesses. Otherwise it asks only for changes, and the group's log names the witnesses.
 // Invariant: after an interruption, the lease counts only once the node has all of the group's changes.
 import type { Outcome } from '../../base/errors.ts';
@@ -10,7 +10,7 @@ import { Lease } from '../../protocols/liveness/lease.ts';
 import type { Timing } from '../../protocols/liveness/timing.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
-import { type NodeStanding, type PlacedRegion, readMap } from '../../wire/topology/placement.ts';
+import { type NodeStanding, type PlacedRegion, readPlacement } from '../../wire/topology/placement.ts';
 import {
   type Panel,
   type PlacementChanges,
@@ -148,7 +148,7 @@ export class Appointer {
     this.#isBehind = false;
     const question = this.#lease.asks();
     if (this.#o.hasPanels()) return this.#askForChanges(question);
-    this.calls.serve('placement.map', readMap, null, (outcome) => {
+    this.calls.serve('placement.map', readPlacement, null, (outcome) => {
       if (outcome.kind === 'done') {
         this.#keep(outcome.value.nodes);
         this.#o.mapped(outcome.value.regions);

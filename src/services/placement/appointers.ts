@@ -33,7 +33,7 @@ export interface AppointersOptions {
   readonly calls: PlacementCalls;
   /** All global nodes, as they are at each moment. */
   readonly witnesses: readonly NodeId[];
-  /** It's absent only in tests of a world without a map or sites. */
+  /** It's absent only in tests of a world without panels. */
   readonly groups?: { topology(): Topology; callsTo(group: number): PlacementCalls };
 }
 
@@ -217,7 +217,7 @@ export class Appointers {
     const [known, appointer] = [this.#appointed.region(number), this.#all.get(group)];
     if (known === undefined || known.epoch <= epoch || this.#groupOf(number) !== group) return;
     const plan = this.#o.groups && findRegion(this.#o.groups.topology(), number);
-    // The map must list every copy that placement counts.
+    // The topology must list every copy that placement counts.
     if (plan === undefined || ![this.#o.self, ...known.copies].every((node) => holdersOf(plan).includes(node))) return;
     appointer?.calls.serve('placement.recall', recallRegion, known, ({ kind }) => {
       if (kind !== 'done' && kind !== 'rejected') appointer.forgetStamp();

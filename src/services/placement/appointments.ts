@@ -210,7 +210,7 @@ export class Appointments {
     else this.#promise(copy, region, region.fence);
   }
 
-  /** Asks the copy to promise, and tells placement when it has; again with each look at the map. */
+  /** Asks the copy to promise, and tells placement when it has; again whenever it reads the appointments. */
   #promise(copy: PlacedCopy, region: PlacedRegion, fence: NonNullable<PlacedRegion['fence']>): void {
     const { self } = this.#o;
     const { number, primary } = region;

@@ -38,12 +38,12 @@ export interface WitnessOptions {
   readonly calls: Pick<GroupCalls, 'serve'>;
   /** What the topology says of witnesses and regions. */
   readonly foundation: Foundation;
-  /** They take the place of `foundation` once the world has a map or sites. */
+  /** They take the place of `foundation` once the world has panels. */
   readonly pages?: readonly FollowedPage[] | undefined;
   /** Who ought to beat. */
   readonly nodes: readonly NodeId[];
   readonly limits?: DetectorLimits;
-  /** It's `undefined` until the world has a map or sites. */
+  /** It's `undefined` until the world has panels. */
   readonly mandate?: Pick<Mandate, 'covers'> | undefined;
 }
 

@@ -1,6 +1,6 @@
 // The witnesses of one global node: one for the group `world`, and one for its site's group if it's a member.
 //
-// `global-node.ts` has one. Until a world has a map or sites, every global node is a witness of `world`. From then on,
+// `global-node.ts` has one. Until a world has panels, every global node is a witness of `world`. From then on,
 // the log of each placement group names its witnesses (`mandate.ts`).
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum } from '../../base/quorum.ts';
@@ -94,7 +94,7 @@ export class Witnesses {
     return hasQuorum({ incoming, outgoing: [] }, (witness) => doors.peers.connected(witness));
   }
 
-  /** Passes on an operator's wish for a region's primary. */
+  /** Passes on an operator's request for a region's primary. */
   promote({ kind, group: name, nodes: [to] }: Operation): void {
     const { topology, doors } = this.#setting;
     const plan = topology.regions.find((region) => region.name === name);

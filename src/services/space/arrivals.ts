@@ -33,7 +33,7 @@ export interface ArrivalsOptions {
   /** Returns `undefined` unless this node is the primary. */
   readonly standing: () => Standing | undefined;
   /** Whether the region has zones, and this log sees the player in any of them. */
-  readonly isNextDoor?: (player: number) => boolean;
+  readonly isInNeighbour?: (player: number) => boolean;
 }
 
 export class Arrivals {
@@ -71,7 +71,7 @@ export class Arrivals {
     if (!this.#hasVisits) return undefined;
     const { player = 0, call = '' } = readable(bytes, decodeCommand) ?? {};
     if (!this.#lacksJoined(player, call)) return undefined;
-    if (this.#o.isNextDoor?.(player) !== true) return this.#joinMs(player);
+    if (this.#o.isInNeighbour?.(player) !== true) return this.#joinMs(player);
     if (this.#callers.size < REPORTED_MAX) this.#callers.add(player);
     this.#reportSoon();
     return JOIN_MS;
@@ -134,7 +134,7 @@ export class Arrivals {
     this.#callers.clear();
     return {
       players: callers.length === 0 ? players : new Set([...callers, ...players]),
-      has: (player) => has(player) || this.#o.isNextDoor?.(player) === true,
+      has: (player) => has(player) || this.#o.isInNeighbour?.(player) === true,
       isComplete,
     };
   }

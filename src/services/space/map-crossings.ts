@@ -120,7 +120,7 @@ export class MapCrossings {
     const to = this.#logOf(player, zone);
     if (to !== zone.number)
       return toGateway(gateway, { kind: 'map-elsewhere', player, epoch: entry.epoch, to, back: { lat, lon } });
-    // The gateway must ask this log for things, before the world's map tells it so.
+    // The gateway must ask this log for things, before the topology says so.
     const owner = zone.owners.newestAround(tileAt({ lat, lon }, TILE_SHIFT_MIN));
     if (owner !== undefined) toGateway(gateway, { kind: 'owners', from: to, serial: 0, owners: [owner] });
     this.#gone.delete(player);

@@ -53,14 +53,14 @@ export interface Standing {
   readonly place: Place;
 }
 
-export function mapViewsOf(watched: WatchedMaps, { wantsList, wishes }: MapsQuestion): MapViews {
+export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQuestion): MapViews {
   const { terrain } = watched;
   const playersOn = Map.groupBy(watched.players, ({ place }) => terrain.mapAt(place)?.id);
   const open = [...terrain.all()];
-  const scenes = wishes.map((wish) => {
-    const map = wish.map === null ? terrain.stayOf(wish.player).map : open.find(({ id }) => id === wish.map);
-    const scene = map === undefined ? null : sceneOf(map, playersOn.get(map.id) ?? [], wish, watched);
-    return { kind: 'scene', wish, map: scene } as const;
+  const scenes = requests.map((request) => {
+    const map = request.map === null ? terrain.stayOf(request.player).map : open.find(({ id }) => id === request.map);
+    const scene = map === undefined ? null : sceneOf(map, playersOn.get(map.id) ?? [], request, watched);
+    return { kind: 'scene', wish: request, map: scene } as const;
   });
   return { list: wantsList ? listOf(open, playersOn, watched) : undefined, scenes };
 }
@@ -90,21 +90,23 @@ function listOf(
   return { kind: 'maps', kinds, instancesMax: INSTANCES_MAX };
 }
 
-function sceneOf(map: OpenMap, players: readonly Standing[], wish: SceneRequest, watched: WatchedMaps): SceneMap {
+function sceneOf(map: OpenMap, players: readonly Standing[], request: SceneRequest, watched: WatchedMaps): SceneMap {
   const { id, name, isInstance, hash, metresPerTile, tiles } = map;
   const { width, height } = tiles.grid;
   const middle = tiles.placeOf({ x: width / 2, y: height / 2 });
   const things = watched.things.within(middle, (Math.max(width, height) * metresPerTile) / 2);
   const shownThings = things.slice(0, SCENE_THINGS_MAX);
-  const selectedFirst = players.toSorted((a, b) => Number(b.player === wish.player) - Number(a.player === wish.player));
+  const selectedFirst = players.toSorted(
+    (a, b) => Number(b.player === request.player) - Number(a.player === request.player),
+  );
   const shownPlayers = selectedFirst.slice(0, SCENE_PLAYERS_MAX);
   const selected = [
-    ...(wish.thing === null ? [] : things.filter((thing) => numberOf(thing) === wish.thing)),
-    ...(shownPlayers[0]?.player === wish.player ? watched.things.movingWith(playerId(wish.player)) : []),
+    ...(request.thing === null ? [] : things.filter((thing) => numberOf(thing) === request.thing)),
+    ...(shownPlayers[0]?.player === request.player ? watched.things.movingWith(playerId(request.player)) : []),
   ];
   return {
     ...{ id, name, isInstance, hash, width, height, metresPerTile },
-    ...pageOf(map, wish.tilesFrom),
+    ...pageOf(map, request.tilesFrom),
     doors: firstWithin([...map.doors], SCENE_DOORS_MAX, 'listed-rows', 'the dashboard').map((tile) => [
       tile,
       map.closed.has(tile),

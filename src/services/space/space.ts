@@ -90,7 +90,7 @@ export class Space {
     this.#options = options;
     this.#claims = new NewcomerClaims(
       options.claim ?? ((_, done) => done(true)),
-      (player) => options.lacksRowsOf?.(player) === true && this.#edges?.isShownNextDoor(player) === false,
+      (player) => options.lacksRowsOf?.(player) === true && this.#edges?.isShownByNeighbour(player) === false,
     );
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);

@@ -1,4 +1,4 @@
-// Servers that a studio already runs and a world uses, by the door behind which each stands.
+// Lists the studio's own servers that a world uses, by purpose.
 //
 // A topology names them under `engines`; where it names none the world does without, or with what is built in.
 import { parseArchiveAddress, parseEngineAddress, postgresServers, type TlsFiles } from '../../base/engine-address.ts';
@@ -19,54 +19,61 @@ export interface Engines {
   readonly log?: string;
 }
 
-/** The files that an address behind each door names. They throw `InvalidInputError` for one that is none. */
-const DOORS: Readonly<Record<keyof Engines, (address: string, subject: string) => TlsFiles>> = {
+/** Each returns the TLS files that an address names, or throws `InvalidInputError` for an invalid address. */
+const TLS_FILES: Readonly<Record<keyof Engines, (address: string, subject: string) => TlsFiles>> = {
   archive: parseArchiveAddress,
   events: (address, subject) => parseEngineAddress('kafka', address, subject).files,
   cache: (address, subject) => parseEngineAddress('redis', address, subject).files,
   log: (address, subject) => parseEngineAddress('etcd', address, subject).files,
 };
 
-export type Door = keyof typeof DOORS;
-export const doors: readonly Door[] = Object.keys(DOORS) as Door[];
+export type EnginePurpose = keyof typeof TLS_FILES;
+export const enginePurposes: readonly EnginePurpose[] = Object.keys(TLS_FILES) as EnginePurpose[];
 
 const address: Schema<string> = text(0, ADDRESS_MAX);
-const described: Schema<Record<Door, string>> = object({ archive: address, events: address, cache: address, log: address });
+const described: Schema<Record<EnginePurpose, string>> = object({
+  archive: address,
+  events: address,
+  cache: address,
+  log: address,
+});
 
-/** With nothing for the doors that it does not name. Throws `InvalidInputError`. */
+/** Leaves out the purposes without an address. Throws `InvalidInputError`. */
 export const engines: Schema<Engines> = {
   ...described,
   parse(input, path) {
-    const none = Object.fromEntries(doors.map((door) => [door, NONE]));
+    const none = Object.fromEntries(enginePurposes.map((purpose) => [purpose, NONE]));
     const isObject = typeof input === 'object' && input !== null && !Array.isArray(input);
     const all = described.parse(isObject ? { ...none, ...input } : (input ?? none), path);
-    const used = doors.filter((door) => all[door] !== NONE);
-    for (const door of used) DOORS[door](all[door], `${path}.${door}`);
-    return Object.fromEntries(used.map((door) => [door, all[door]]));
+    const used = enginePurposes.filter((purpose) => all[purpose] !== NONE);
+    for (const purpose of used) TLS_FILES[purpose](all[purpose], `${path}.${purpose}`);
+    return Object.fromEntries(used.map((purpose) => [purpose, all[purpose]]));
   },
 };
 
 /** The files that these name, for whoever wants to look at them early. Throws `InvalidInputError` for an address that is none. */
 export function engineFiles(used: Engines): readonly TlsFiles[] {
-  return doors.flatMap((door) => {
-    const given = used[door] ?? NONE;
-    return given === NONE ? [] : [DOORS[door](given, `The address for ${door}`)];
+  return enginePurposes.flatMap((purpose) => {
+    const given = used[purpose] ?? NONE;
+    return given === NONE ? [] : [TLS_FILES[purpose](given, `The address for ${purpose}`)];
   });
 }
 
-/** `archive=sqlite:` and the like, as an option names them; `none` for a door: the world does without from now on. */
+/** Parses options such as `archive=sqlite:`. The address `none` removes that engine from the world. */
 export function enginesIn(words: readonly string[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     words.map((word) => {
-      const [door = '', ...rest] = word.split('=');
+      const [purpose = '', ...rest] = word.split('=');
       const given = rest.join('=');
-      if (!doors.some((known) => known === door) || given === '') {
+      if (!enginePurposes.some((known) => known === purpose) || given === '') {
         // What was given may have a password in it.
-        throw new InvalidInputError(`An engine is named as DOOR=ADDRESS or DOOR=none, with ${doors.join(', ')} for DOOR`);
+        throw new InvalidInputError(
+          `An engine is named as DOOR=ADDRESS or DOOR=none, with ${enginePurposes.join(', ')} for DOOR`,
+        );
       }
       // A world that has another one keeps it: its archive says what is wrong, and all else goes on.
-      if (/^postgres(?:ql)?:/.test(given)) postgresServers(given, `The address for ${door}`);
-      return [door, given === 'none' ? NONE : given];
+      if (/^postgres(?:ql)?:/.test(given)) postgresServers(given, `The address for ${purpose}`);
+      return [purpose, given === 'none' ? NONE : given];
     }),
   );
 }

@@ -15,7 +15,7 @@ import { FORGEABLE } from './salts.ts';
 export const TILES_MAX = 100_000;
 const AROUND_METRES_MAX = 300_000;
 export const MOVES_MAX = 512;
-/** A map remembers the names of this many drained nodes, and forgets the oldest. */
+/** A topology remembers the names of this many drained nodes, and forgets the oldest. */
 export const DRAINED_MAX = 256;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);

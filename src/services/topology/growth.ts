@@ -5,7 +5,7 @@ import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
 const LOG_NAME_MAX = 32;
 
-/** Whether the world keeps its map in a log. All its nodes then run this release or a later one. */
+/** Whether the world keeps its topology in a log. All its nodes then run this release or a later one. */
 export function isInLog({ revision }: Pick<Topology, 'revision'>): boolean {
   return revision !== undefined;
 }
@@ -50,7 +50,7 @@ export function zonesOf({ regions }: Pick<Topology, 'regions'>, region: number):
   return regions.filter(({ zoneOf }) => zoneOf === region);
 }
 
-/** Returns the owners of a region's tiles, as far as the map knows them. */
+/** Returns the owners of a region's tiles, as far as the topology knows them. */
 export function tileOwnersOf({ tiles = [] }: Pick<Topology, 'tiles'>, region: number): TileOwners {
   return new TileOwners(
     region,

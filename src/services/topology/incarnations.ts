@@ -10,9 +10,10 @@
 // 2. What is written down never changes, save that a settled incarnation takes the place of one that is not.
 // 3. Whoever is confirmed by others has heard by the same words whom they know: the memory outlives those who
 //    are replaced.
-// 4. In a world with a map, any global node may become a member, so all are remembered. A node that is settled asks again
-//    before it opens a group of which it has no entry. If exactly half of the other members confirm it, a majority of the
-//    map's group breaks the tie. Any two such quorums still share a node, so a group of three opens without one founder.
+// 4. Once the topology is in the log, any global node may become a member, so all are remembered. A node that is
+//    settled asks again before it opens a group of which it has no entry. If exactly half of the other members confirm
+//    it, a majority of the topology's group breaks the tie. Any two such quorums still share a node, so a group of
+//    three opens without one founder.
 // Limit: an old copy of the same folder that is put back has its incarnation, and is not told apart.
 // Other nodes without a group are not remembered: a copy of a region that lost its disk says so itself, and
 // `docs/internals/regions.md` tells why that is enough there. But a world that began from a backup lists the folders of the

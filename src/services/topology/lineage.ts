@@ -44,7 +44,10 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   return { kind: added.length > 0 ? 'later' : 'earlier' };
 }
 
-/** Members are given up without the map's log, so a topology may be ahead in one of the two and behind in the other. */
+/**
+ * Members are given up without the topology's log, so a topology may be ahead in one of the two and behind in the
+ * other.
+ */
 function loggedLineage(revisions: number, more: { readonly retired: number; readonly lost: number }): Lineage {
   if (revisions * more.retired < 0) return { kind: 'other', at: 'retired' };
   const ahead = more.lost || revisions || more.retired;
@@ -54,7 +57,7 @@ function loggedLineage(revisions: number, more: { readonly retired: number; read
 
 /**
  * The topology with what the logs of the same world have in `before`, and began with. It keeps the later rewind, and the
- * later map.
+ * later topology.
  */
 export function withHistory(given: Topology, before: Topology): Topology {
   const isRevisionOlder = (given.revision ?? 0) < (before.revision ?? 0);
@@ -81,18 +84,26 @@ export function withHistory(given: Topology, before: Topology): Topology {
   };
 }
 
-/** Whether `old` has a map from before the other world was restored from a backup. Their revisions don't compare then. */
+/**
+ * Whether `old` has a topology from before the other world was restored from a backup. Their revisions don't compare
+ * then.
+ */
 export function predatesRestore(old: Topology, restored: Topology): boolean {
   const { rewind } = restored;
   return isInLog(old) && rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
 }
 
-/** Whether a restore lies between two running worlds. Neither may take the other's map, which describes other logs. */
+/**
+ * Whether a restore lies between two running worlds. Neither may take the other's topology, which describes other logs.
+ */
 export function isAcrossRestore(one: Topology, other: Topology): boolean {
   return predatesRestore(one, other) || predatesRestore(other, one);
 }
 
-/** Gives a topology from another machine the engines of this one. The map doesn't hold them, so its revision says nothing. */
+/**
+ * Gives a topology from another machine the engines of this one. The log doesn't hold them, so its revision says
+ * nothing.
+ */
 export function withEnginesOf(mine: Topology, taken: Topology): Topology {
   if (!isInLog(mine)) return taken;
   const { engines: _, ...rest } = taken;
@@ -198,7 +209,7 @@ export class KnownTopology {
     return gone;
   }
 
-  /** Only in a world with a map does a node open a log while it runs. It must replay that log from its first rules. */
+  /** A running node opens a log only once the topology is in the log. It must replay that log from its first rules. */
   #completed(topology: Topology): Topology {
     if (this.#live === undefined) return topology;
     const begun = isInLog(topology) ? withFoundings(topology, this.#foundings) : topology;

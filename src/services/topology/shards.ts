@@ -1,7 +1,8 @@
 // Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
-// `up --shards` calls it for a stopped world without a map, and `shard add` for others. The first shard, the hub, has all
-// features that use holdings. The others have only holdings, trade and the features that every log has.
+// `up --shards` calls it for a stopped world whose topology isn't in the log, and `shard add` for others. The first
+// shard, the hub, has all features that use holdings. The others have only holdings, trade and the features that every
+// log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/economy/journeys.ts';
@@ -30,7 +31,10 @@ export interface AddedShards {
   readonly code?: WorldCode | undefined;
 }
 
-/** The edit of the map that adds shards to a running world. It changes nothing if the world has `count` shards already. */
+/**
+ * The edit of the topology that adds shards to a running world. It changes nothing if the world has `count` shards
+ * already.
+ */
 export function withShardAdded(topology: Topology, { count, members, code }: AddedShards): Topology | string {
   try {
     const further = furtherShards(topology, count, members);

@@ -1,6 +1,6 @@
 // Checks that each site of a topology can run its regions by itself. Returns each fault as a sentence.
 //
-// `validateTopology` calls it, so no change of the map can strand a site's region either.
+// `validateTopology` calls it, so no change of the topology can strand a site's region either.
 import type { NodeId } from '../../base/id.ts';
 import type { Feature } from '../../world/feature.ts';
 import { holdersOf } from './growth.ts';

@@ -18,7 +18,7 @@ export function groupOfSite(topology: Pick<Topology, 'groups'>, site: string | u
   return topology.groups.find((group) => group.site === site && group.features.includes(PLACEMENT));
 }
 
-/** The map lives in the group that appoints the world's primaries. */
+/** The topology lives in the group that appoints the world's primaries. */
 export function worldGroupOf(topology: Pick<Topology, 'groups'>): GroupPlan | undefined {
   return groupOfSite(topology, undefined);
 }

@@ -10,7 +10,10 @@ import type { Topology } from './topology.ts';
 
 export const STORE_NAME = 'store';
 
-/** Returns the nodes with a copy of a region, by ID, so that each region has a copy nearby. A map names the nodes itself. */
+/**
+ * Returns the nodes with a copy of a region, by ID, so that each region has a copy nearby. A topology from the log
+ * names the nodes itself.
+ */
 export function storeCopies({ regions, store }: Pick<Topology, 'regions' | 'store'>): readonly NodeId[] {
   return store ?? [...new Set(namedRegions({ regions }).flatMap(({ copies }) => copies))].sort((a, b) => a - b);
 }

@@ -91,7 +91,8 @@ export function addressFaults({ nodes, engines = {} }: Topology): readonly strin
   return [
     ...hosts,
     ...open.map(
-      ([door]) => `The address of ${door} in "engines" has a template that nobody filled in: write the address itself.`,
+      ([purpose]) =>
+        `The address of ${purpose} in "engines" has a template that nobody filled in: write the address itself.`,
     ),
   ];
 }

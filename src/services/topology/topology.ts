@@ -73,7 +73,7 @@ export interface NodePlan {
   readonly isGateway?: boolean;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
-  /** Whether the map, and so the audit log, has recorded that this node is in `lost`. */
+  /** Whether the topology's log, and so the audit log, has recorded that this node is in `lost`. */
   readonly isGivenUp?: boolean;
   /** Whether the end of the drain revokes the node's certificate. */
   readonly losesCertificate?: boolean;
@@ -81,7 +81,7 @@ export interface NodePlan {
   readonly endsKeys?: Forgeable;
   /** The logs whose audit history this draining node has yet to hand over. */
   readonly handsOver?: readonly number[];
-  /** The last IDs that this node had before `replace`, once the world has a map. */
+  /** The last IDs that this node had before `replace`, once the topology is in the log. */
   readonly replaces?: readonly NodeId[];
 }
 
@@ -115,7 +115,7 @@ export interface GroupPlan {
   readonly wanted?: readonly NodeId[];
   /** The nodes besides `members` that the group's log may name during a change. Only the group's leader writes it. */
   readonly admitted?: readonly NodeId[];
-  /** Whether this shard came after the world got its map. The hub then learns of it by an entry. */
+  /** Whether this shard came after the topology entered the log. The hub then learns of it by an entry. */
   readonly isAdded?: boolean;
   /** Whether this shard has yet to start. It gets no players until then. */
   readonly isOpening?: boolean;
@@ -151,7 +151,7 @@ export interface RegionPlan {
   readonly sightMetres?: number;
   /**
    * Where players can appear and own land: on the Earth's `land` (the default), or `everywhere` for a game with its own
-   * map.
+   * topology.
    */
   readonly ground?: 'land' | 'everywhere';
   /** The copies that the region is changing to. Only commands write it. */
@@ -206,7 +206,7 @@ export interface Topology {
   readonly engines?: Engines;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
-  /** Counts the changes of the world's map. It's absent until a command such as `node add` first changes the world. */
+  /** Counts the changes of the topology. It's absent until a command such as `node add` first changes the world. */
   readonly revision?: number;
   /** The highest node ID and log number that the world ever had. Neither is used twice. */
   readonly highest?: { readonly node: number; readonly log: number };
@@ -480,7 +480,7 @@ export function withoutLost(topology: Topology): Topology {
   return { ...topology, groups: rest.filter(({ members }) => members.length > 0) };
 }
 
-/** What `placement` knows of a world without a map or sites: every global node that is not lost is a witness. */
+/** What `placement` knows of a world without panels: every global node that is not lost is a witness. */
 export function foundationOf(topology: Topology): Foundation {
   const { lost = [], nodes, revision = 0 } = topology;
   return {

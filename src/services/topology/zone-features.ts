@@ -1,6 +1,7 @@
 // Gives each zone the features that follow from those of its region.
 //
-// A publish doesn't change the map, and its host may not know every zone. So nodes never trust a zone's stored list.
+// A publish doesn't change the topology, and its host may not know every zone. So nodes never trust a zone's stored
+// list.
 import type { Feature } from '../../world/feature.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { RegionPlan, Topology } from './topology.ts';

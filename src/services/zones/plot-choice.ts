@@ -1,7 +1,7 @@
 // Chooses the plots that a region with maps hands to a zone, and refuses splits that maps don't allow.
 //
-// `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the wish. Instances open all over their plots, so a
-// zone gets new instances in proportion to its share of these plots.
+// `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the change. Instances open all over their plots,
+// so a zone gets new instances in proportion to its share of these plots.
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -28,7 +28,7 @@ export function atlasIn(features: readonly Feature[]): Atlas | undefined {
   return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
 }
 
-/** Returns a sentence if the wish doesn't fit the world's maps, or names a map in a world without any. */
+/** Returns a sentence if the change doesn't fit the world's maps, or names a map in a world without any. */
 export function mapSplitFault(
   source: RegionPlan,
   { around, map = null }: Omit<TakenArea, 'from'>,

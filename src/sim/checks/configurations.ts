@@ -2,7 +2,7 @@
 //
 // `invariants.ts` keeps one per group and feeds it each configuration entry that stands in a log: what
 // members hold for their membership is not asked. Majorities are then counted by what is known here.
-// Source: Raft (thesis), sections 4.1 and 4.3; catalogue rows 35 to 38.
+// Source: Raft (thesis), sections 4.1 and 4.3; pitfalls 35 to 38.
 import type { NodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import type { Voters } from '../../base/quorum.ts';

@@ -115,8 +115,8 @@ export class VirtualDisk implements Disk {
     }
     const file = this.#file(name);
     return {
-      write: (bytes, wished) => {
-        const offset = this.conduct.place?.(name, wished, bytes.length) ?? wished;
+      write: (bytes, requested) => {
+        const offset = this.conduct.place?.(name, requested, bytes.length) ?? requested;
         const copy = new ByteWriter(bytes.length).raw(bytes).finish();
         const change: Change = { kind: 'write', offset, bytes: copy };
         this.#begin('write', name, () => file.unsynced.push(change));

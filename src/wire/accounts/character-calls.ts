@@ -6,7 +6,7 @@ import { boolean, type Infer, integer, list, nothing, nullable, object, text } f
 
 /** The feature that keeps the characters. No studio can have a feature of this name. */
 export const CHARACTERS = '$characters';
-/** An account has at most this many slots. */
+/** The highest character limit that a world may set. */
 export const CHARACTERS_MAX = 16;
 /** An account creates at most this many characters in its life. One entry writes a sanction for all of them. */
 export const CHARACTERS_EVER_MAX = 64;
@@ -34,7 +34,10 @@ export interface CharacterList {
   readonly characters: readonly Character[];
   /** How many characters the account can create now. */
   readonly freeSlots: number;
-  /** When the slot of a deleted character is free again, in Unix milliseconds. It's `null` if none is waiting. */
+  /**
+   * When a deleted character next stops counting against the limit, in Unix milliseconds. It's `null` if none is
+   * waiting.
+   */
   readonly nextSlotAtMs: number | null;
 }
 

@@ -34,7 +34,7 @@ export type ReadBound =
   | { readonly kind: 'atMostMsOld'; readonly ms: number }
   | { readonly kind: 'copies'; readonly level: AckLevel };
 
-/** Beyond a minute a read is a wish for any state at all. */
+/** A read that accepts more than a minute of lag might as well accept any state. */
 export const BOUND_MS_MAX = 60_000;
 
 const UNSAID = 0;

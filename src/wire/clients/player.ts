@@ -166,9 +166,9 @@ export type ServerFrame =
   | { readonly kind: 'push'; readonly push: string; readonly value: unknown }
   | { readonly kind: 'error'; readonly error: string };
 
-type Wishes = Pick<PlayerFrame, 'region' | 'ack' | 'bound'>;
+type Routing = Pick<PlayerFrame, 'region' | 'ack' | 'bound'>;
 type Decided = Extract<Outcome<unknown>, { kind: 'done' | 'rejected' }>;
-type GivenWishes = { readonly [Name in keyof Wishes]: unknown };
+type GivenRouting = { readonly [Name in keyof Routing]: unknown };
 type Writable<Shape> = { -readonly [Name in keyof Shape]: Shape[Name] };
 
 /**
@@ -219,7 +219,7 @@ export function playerFrameOf(given: unknown): PlayerFrame {
     throw new InvalidInputError('answeredBelow must be an integer from 0 to 2^53-1');
   }
   const frame: Writable<PlayerFrame> = { id, call, args, commandId, answeredBelow };
-  addWishes(frame, fields);
+  addRouting(frame, fields);
   if (isSlip(slip)) frame.slip = slip;
   if (typeof calls === 'string') frame.calls = calls;
   if (fields['gateways'] === true) frame.gateways = true;
@@ -228,22 +228,22 @@ export function playerFrameOf(given: unknown): PlayerFrame {
 }
 
 /** What a regional call says besides its arguments. Throws `InvalidInputError` for what a gateway would not read. */
-export function wishesOf(given: GivenWishes): Wishes {
-  const wishes = {};
-  addWishes(wishes, given);
-  return wishes;
+export function routingOf(given: GivenRouting): Routing {
+  const routing = {};
+  addRouting(routing, given);
+  return routing;
 }
 
-function addWishes(wishes: Writable<Wishes>, given: GivenWishes): void {
+function addRouting(routing: Writable<Routing>, given: GivenRouting): void {
   const region = given.region ?? undefined;
   const ack = given.ack ?? undefined;
   const bound = given.bound ?? undefined;
   if (region !== undefined && !isShortText(region)) {
     throw new InvalidInputError(`region must be text of 1 to ${COMMAND_ID_MAX} characters`);
   }
-  if (region !== undefined) wishes.region = region;
-  if (ack !== undefined) wishes.ack = ackOf(ack);
-  if (bound !== undefined) wishes.bound = boundOf(bound);
+  if (region !== undefined) routing.region = region;
+  if (ack !== undefined) routing.ack = ackOf(ack);
+  if (bound !== undefined) routing.bound = boundOf(bound);
 }
 
 function ackOf(given: unknown): AckLevel {

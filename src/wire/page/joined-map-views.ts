@@ -41,8 +41,8 @@ function summed(list: MapList, all: readonly MapViews[]): MapList {
 }
 
 /** The log that has a map shows the most of it. A page that follows a player gets the log where they stand. */
-function weightOf({ wish, map }: MapScene): number {
+function weightOf({ wish: request, map }: MapScene): number {
   if (map === null) return -1;
-  if (map.players.some(([player]) => player === wish.player)) return Infinity;
+  if (map.players.some(([player]) => player === request.player)) return Infinity;
   return map.players.length + map.tables.length + map.doors.length;
 }

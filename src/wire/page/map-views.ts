@@ -10,8 +10,8 @@ import { integer, nullable, object, type Schema } from '../schema.ts';
 export const SCENE_PLAYERS_MAX = 2_000;
 export const SCENE_THINGS_MAX = 4_000;
 export const SCENE_DOORS_MAX = 2_000;
-/** Each open page has one wish. */
-export const WISHES_MAX = 16;
+/** Each open page has one request. */
+export const SCENES_MAX = 16;
 
 /** What one page looks at. */
 export interface SceneRequest {
@@ -99,35 +99,35 @@ export interface MapScene {
 
 export interface MapsQuestion {
   readonly wantsList: boolean;
-  readonly wishes: readonly SceneRequest[];
+  readonly requests: readonly SceneRequest[];
 }
 
 export interface MapViews {
   readonly list: MapList | undefined;
-  /** One for each wish. */
+  /** One for each request. */
   readonly scenes: readonly MapScene[];
 }
 
-/** Equal wishes get equal texts. */
+/** Equal requests get equal texts. */
 export function sceneRequestText({ map, player, thing, tilesFrom }: SceneRequest): string {
   return [map, player, thing, tilesFrom].join('.');
 }
 
 /** Writes a question as the query of an address. */
-export function mapsQuery({ wantsList, wishes }: MapsQuestion): string {
-  return [...(wantsList ? ['list'] : []), ...wishes.map(sceneRequestText)].join('&');
+export function mapsQuery({ wantsList, requests }: MapsQuestion): string {
+  return [...(wantsList ? ['list'] : []), ...requests.map(sceneRequestText)].join('&');
 }
 
 /** Throws `InvalidInputError` for a query that `mapsQuery` wouldn't write. */
 export function parseMapsQuery(query: string): MapsQuestion {
   const words = query.split('&');
   const texts = words.filter((word) => word !== 'list' && word !== '');
-  if (texts.length > WISHES_MAX) throw new InvalidInputError(`ask for ${WISHES_MAX} scenes at most`);
-  const wishes = texts.map((text) => {
+  if (texts.length > SCENES_MAX) throw new InvalidInputError(`ask for ${SCENES_MAX} scenes at most`);
+  const requests = texts.map((text) => {
     const [map, player, thing, tilesFrom] = text.split('.').map((part) => (part === '' ? null : Number(part)));
     return sceneRequest.parse({ map, player, thing, tilesFrom }, 'wish');
   });
-  return { wantsList: words.includes('list'), wishes };
+  return { wantsList: words.includes('list'), requests };
 }
 
 /** Writes a line of JSON for the list, and one for each scene. A node without the maps sends no bytes. */

@@ -11,9 +11,9 @@ import { LOG_NUMBER_MAX, NODES_MAX } from '../topology/topology-calls.ts';
 const PLAYERS_MAX = 200_000;
 /** One question asks for the gateways of this many players. */
 export const SOUGHT_MAX = 1_000;
-export const MAP_PIECE_BYTES_MAX: number = 256 * 1024;
-/** The largest map fits several times. */
-const MAP_PIECES_MAX = 256;
+export const TOPOLOGY_PIECE_BYTES_MAX: number = 256 * 1024;
+/** The largest topology fits several times. */
+const TOPOLOGY_PIECES_MAX = 256;
 /** Limits a request, and each piece of its reply. */
 export const REQUEST_BYTES_MAX: number = 512 * 1024;
 const RELAYED_BYTES_MAX: number = 128 * 1024;
@@ -49,9 +49,9 @@ const BODIES = {
   'map-asked': object({}),
   /** The pieces make up a topology as JSON. */
   'map-piece': object({
-    at: integer(0, MAP_PIECES_MAX - 1),
+    at: integer(0, TOPOLOGY_PIECES_MAX - 1),
     isLast: boolean(),
-    bytes: octets(MAP_PIECE_BYTES_MAX),
+    bytes: octets(TOPOLOGY_PIECE_BYTES_MAX),
   }),
   /** As `relay`, from a relay that can't reach these gateways. It's only for them. */
   detour: object({ ...relayed, gateways: nodes }),

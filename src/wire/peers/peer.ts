@@ -93,7 +93,7 @@ export type PeerMessage =
   | { readonly kind: 'full' }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
-  /** The sender has this revision of the world's map. Only worlds with a map send it. */
+  /** The sender has this revision of the topology. Nodes send it only once the topology is in the log. */
   | { readonly kind: 'map'; readonly revision: number }
   /** One gateway asks another how many more players it takes. `askedMs` is the asker's own time. */
   | { readonly kind: 'room-asked'; readonly askedMs: number }
@@ -123,7 +123,7 @@ const RELEASE = 42;
 const PREPARED = 43;
 const OUTCOMES = 60;
 const FULL = 61;
-const MAP = 62;
+const TOPOLOGY_REVISION = 62;
 const LINK = 70;
 const ROOM_ASKED = 90;
 const ROOM = 91;
@@ -184,7 +184,7 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
     case 'room':
       return writer.u8(ROOM).varint(message.askedMs).varint(message.room).finish();
     case 'map':
-      return writer.u8(MAP).varint(message.revision).finish();
+      return writer.u8(TOPOLOGY_REVISION).varint(message.revision).finish();
     case 'link':
       return writeLinkNews(writer.u8(LINK), message.news).finish();
     case 'full':
@@ -344,7 +344,7 @@ function decodeAboutNode(tag: number, reader: ByteReader): PeerMessage {
       return { kind: 'room-asked', askedMs: reader.varint() };
     case ROOM:
       return { kind: 'room', askedMs: reader.varint(), room: reader.varint() };
-    case MAP:
+    case TOPOLOGY_REVISION:
       return { kind: 'map', revision: reader.varint() };
     case LINK:
       return { kind: 'link', news: readLinkNews(reader) };
@@ -367,7 +367,7 @@ type LivenessMessage =
       /** Of the process that beats; a later start has a higher one. */
       readonly incarnation: number;
       readonly sequence: number;
-      /** The placement group, and the panel by which the node counts its lease. It's absent without a map or sites. */
+      /** The placement group, and the panel by which the node counts its lease. It's absent without panels. */
       readonly to?: { readonly group: number; readonly panel: number };
     }
   | {

@@ -59,7 +59,10 @@ export interface GroupStatus {
   /** How many queries this member has answered. */
   readonly reads: number;
   readonly members: readonly MemberStatus[];
-  /** The nodes that this member's log names. It's present only while the group changes its members by the map. */
+  /**
+   * The nodes that this member's log names. It's present only while the group changes its members to match the
+   * topology.
+   */
   readonly membership?: Readonly<Record<'incoming' | 'outgoing' | 'learners', readonly NodeId[]>>;
 }
 
@@ -305,7 +308,7 @@ export interface NodeStatus {
    * How many replaced or lost nodes this node knows of. It's absent in releases that learn of them only at a restart.
    */
   readonly replaced?: number | undefined;
-  /** The revision of the world's map that this node has. It's absent if the world has no map. */
+  /** The revision of the topology that this node has. It's absent until the topology is in the log. */
   readonly revision?: number | undefined;
   /** Whether this node knows that all nodes run release 0.3.0 or a later one. */
   readonly isRevised?: boolean | undefined;

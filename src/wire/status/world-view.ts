@@ -141,7 +141,7 @@ export interface WorldView {
   readonly linkFaults: readonly string[];
   /** What is being done to the members of groups: a node is replaced, for instance. */
   readonly inHand: string | undefined;
-  /** The revision of the world's map. It's absent in a world without one, and so is `unfinished`. */
+  /** The revision of the topology. It's absent until that is in the log, and so is `unfinished`. */
   readonly revision?: number;
   /** A clause for each change of nodes, logs or zones that isn't finished. */
   readonly unfinished?: readonly string[];

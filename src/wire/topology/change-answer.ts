@@ -1,9 +1,9 @@
-// A supervisor's answer to an operator who changes the world's map: types alone.
+// A supervisor's answer to an operator who changes the topology: types alone.
 //
 // `host/growth/change-desk.ts` gives it. Commands and the dashboard read it.
 
 export type ChangeAnswer =
-  /** The wish is durable in the map. `risks` names the machines that the world can't lose afterwards. */
+  /** The change is durable in the topology. `risks` names the machines that the world can't lose afterwards. */
   | {
       readonly kind: 'wished';
       readonly risks?: readonly string[];
@@ -19,6 +19,6 @@ export type ChangeAnswer =
       readonly problems: readonly string[];
       readonly zone?: string;
     }
-  /** The wish may be in the map or not. Asking again is safe. */
+  /** The change may be in the topology or not. Asking again is safe. */
   | { readonly kind: 'later'; readonly sentence: string }
   | { readonly kind: 'refused'; readonly sentence: string; readonly isUsage?: boolean };

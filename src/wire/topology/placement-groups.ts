@@ -1,7 +1,7 @@
-// Describes the calls that `placement` gains in a world with a map or with sites.
+// Describes the calls that `placement` gains in a world with panels of witnesses.
 //
 // There, each placement group has its own witnesses. A numbered set of witnesses is a panel. Panel 0 is the set of all
-// global nodes, which a world has until it gets a map. Nodes make these calls as services.
+// global nodes, which a world has until it gets panels. Nodes make these calls as services.
 import { shape } from '../calls/call-shape.ts';
 import {
   nodeId,

@@ -1,7 +1,7 @@
 // The calls of `placement`: who is primary of which region, since when, and what that may have cost.
 //
 // Witnesses and region nodes ask them as services, an operator moves primaries; players never do. The
-// map that they answer with is also what nodes are told when it changes.
+// appointments that they return are also pushed to nodes after each change.
 import type { NodeId } from '../../base/id.ts';
 import { shape } from '../calls/call-shape.ts';
 import {
@@ -18,13 +18,13 @@ import {
 } from '../schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from './topology-calls.ts';
 
-/** The name under which a changed map is told to every region node. */
+/** The name of the push that sends changed appointments to every region node. */
 export const PLACEMENT_PUSH = 'placement';
 const PLACED_REGIONS_MAX = LOGS_MAX;
 /** A node's plan remembers so many of the IDs that it has replaced. */
 export const REPLACED_IDS_MAX = 16;
 export const COPIES_MAX = 9;
-/** Only a world without a map has more witnesses than a group has members. */
+/** Only a world without panels has more witnesses than a group has members. */
 const WITNESSES_MAX: number = NODES_MAX;
 /** A statement about so many nodes takes 23 KiB. */
 const BEATING_NODES_MAX: number = NODES_MAX;
@@ -52,7 +52,7 @@ const foundedRegion = object({ number, copies: nodes(COPIES_MAX) });
 export type FoundedRegion = Infer<typeof foundedRegion>;
 
 const foundation = object({
-  /** Grows with each change of the topology. It counts replaced nodes, lost nodes and the revisions of the map. */
+  /** Grows with each change of the topology. It counts replaced nodes, lost nodes and revisions. */
   version: count,
   witnesses: nodes(RELEASED.witnessesMax),
   regions: list(foundedRegion, RELEASED.regionsMax),
@@ -189,12 +189,12 @@ export const placedRegions = list(placedRegion, PLACED_REGIONS_MAX);
 const nodeStanding = object({ node, incarnation: count, suspectedBy: count, failedBy: count });
 export type NodeStanding = Infer<typeof nodeStanding>;
 export const nodeStandings = list(nodeStanding, BEATING_NODES_MAX);
-const placementMap = object({
+const placementView = object({
   witnesses: nodes(WITNESSES_MAX),
   nodes: nodeStandings,
   regions: placedRegions,
 });
-export type PlacementMap = Infer<typeof placementMap>;
+export type PlacementView = Infer<typeof placementView>;
 
 const begunEpoch = object({ epoch: count });
 /** Why a region is not handed over. */
@@ -202,7 +202,7 @@ const stays = ['is-primary', 'has-failed', 'being-fenced'] as const;
 
 /** Makes regions known that are not yet, and exchanges replaced nodes; else it changes nothing. */
 export const foundRegions = shape(foundation, nothing, []);
-/** The same with a map or sites. It forgets closed zones, and changes known copies only for replaced nodes. */
+/** The same with panels. It forgets closed zones, and changes known copies only for replaced nodes. */
 export const followTopology = shape(followedPage, nothing, []);
 /** The primary asks for its copies in another order, with one node more, or with one node fewer. */
 export const changeCopies = shape(object({ ...ofCopy, copies: nodes(COPIES_MAX) }), begunEpoch, [
@@ -226,4 +226,4 @@ export const returnHome = shape(copyReport, begunEpoch, ['no-such-region', 'not-
 export const leaveRegion = shape(leave, begunEpoch, ['no-such-region', 'not-primary', 'not-a-copy', ...stays]);
 /** A majority of a region's copies hears each other and not its primary; the node is one that could be primary instead. */
 export const reportDesertion = shape(copyReport, begunEpoch, ['no-such-region', 'not-primary', 'not-a-copy', ...stays]);
-export const readMap = shape(nothing, placementMap, []);
+export const readPlacement = shape(nothing, placementView, []);

@@ -1,13 +1,14 @@
 // Describes the calls of `$map`, the feature that stores which nodes, logs and tiles a growing world has.
 //
-// Nodes make them as services. The map is a set of parts, such as one for each node, so a change sends only what differs.
+// Nodes make them as services. The topology is a set of parts, such as one for each node, so a change sends only what
+// differs.
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, text } from '../schema.ts';
 
 export const TOPOLOGY_FEATURE = '$map';
 /** The audit log has a row of this table for each change of the topology. */
 export const TOPOLOGY_CHANGES = 'topology.changes';
-/** A write names its author in a part with this key. Readers of the map ignore that part. */
+/** A write names its author in a part with this key. Readers of the topology ignore that part. */
 export const AUTHOR_PART = 'author';
 /** The part with the salts of signatures. The audit log shows that it changed, but not its values. */
 export const SALTS_PART = 'salts';
@@ -28,8 +29,8 @@ export type TopologyPart = Infer<typeof topologyPart>;
 const parts = list(topologyPart, PARTS_PER_PAGE_MAX);
 
 /**
- * Writes parts if the map is still at revision `from`, and brings it to `to` with the last page. Only a whole map may have
- * several pages. Its last page removes all other parts.
+ * Writes parts if the topology is still at revision `from`, and brings it to `to` with the last page. Only a whole
+ * topology may have several pages. Its last page removes all other parts.
  */
 const write = object({ from: revision, to: revision, isWhole: boolean(), isLast: boolean(), parts });
 export type TopologyWrite = Infer<typeof write>;

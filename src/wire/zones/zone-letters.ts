@@ -57,8 +57,8 @@ export const sessionFields = { session: count, expiresAtMs: count, answeredBelow
 const session = object(sessionFields);
 export type KeptSession = Infer<typeof session>;
 
-const playerSlot = object({ player: count, rows: movingRows, sessions: list(session, ANY) });
-export type PlayerSlot = Infer<typeof playerSlot>;
+const playerPartition = object({ player: count, rows: movingRows, sessions: list(session, ANY) });
+export type PlayerPartition = Infer<typeof playerPartition>;
 
 /** `taker` names the feature that still needs the event. `hops` counts how often it has missed a thing. */
 export const eventFields = { origin: count, taker: anyText, body: anyBytes, hops: count };
@@ -73,9 +73,9 @@ const bodies = {
   /** These rows have left the sender's tiles. */
   rows: movingRows,
   /** The region's log grants claims. `held` lists all their players, and `slots` those who weren't there yet. */
-  granted: object({ keys: list(anyText, ANY), held: counts, slots: list(playerSlot, ANY) }),
+  granted: object({ keys: list(anyText, ANY), held: counts, slots: list(playerPartition, ANY) }),
   /** A zone returns players to its region. `bound` names the log that they go on to, or is 0. */
-  returned: list(object({ slot: playerSlot, bound: count }), ANY),
+  returned: list(object({ slot: playerPartition, bound: count }), ANY),
   event,
   /** The sender has taken all letters up to this stamp. */
   confirmed: count,

@@ -8,7 +8,7 @@ import { tileOwner } from './zones.ts';
 
 /** One message names at most this many players. */
 export const NAMED_MAX = 2_000;
-/** One message names at most this many tiles. Nodes learn of others from the map. */
+/** One message names at most this many tiles. Nodes learn of others from the topology. */
 export const OWNERS_MAX = 512;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);

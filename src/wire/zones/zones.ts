@@ -40,7 +40,7 @@ export const sealTile = shape(object({ ...tile, to: log, players }), object({ ge
   'no-such-zone',
 ]);
 
-/** Tells a log of owners that the map has published. That never changes which tiles the log serves itself. */
+/** Tells a log of owners that the topology has published. That never changes which tiles the log serves itself. */
 export const learnOwners = shape(list(tileOwner, 512), nothing, []);
 
 /** Fetches the rows of players who stand in this log's tiles. */

@@ -4,7 +4,7 @@
 // Invariant: only the log that serves a plot runs `.opened` there. The next owner hears what has run, before it gets the plot.
 import { decodeCarried } from '../zones/carried-values.ts';
 import { playerTable, TableZoning } from '../zones/table-zoning.ts';
-import type { CarriedRow, Copying, Slot } from '../zones/zoning.ts';
+import type { CarriedRow, Copying, Partition } from '../zones/zoning.ts';
 import type { Moment } from './instances.ts';
 import type { PlotNews } from './plot-copies.ts';
 import { isPlotIn } from './plot-grid.ts';
@@ -44,11 +44,11 @@ export class PlotZoning extends TableZoning<Plots> {
     super([playerTable(STAYS, staysPlan)]);
   }
 
-  override take(plots: Plots, slot: Slot): readonly CarriedRow[] {
-    if (slot.kind !== 'player') return [];
-    plots.stays.settle(slot.player);
-    reviewSoon(plots, plots.stays.rows.get(slot.player)?.instance);
-    return super.take(plots, slot);
+  override take(plots: Plots, partition: Partition): readonly CarriedRow[] {
+    if (partition.kind !== 'player') return [];
+    plots.stays.settle(partition.player);
+    reviewSoon(plots, plots.stays.rows.get(partition.player)?.instance);
+    return super.take(plots, partition);
   }
 
   override put(plots: Plots, carried: CarriedRow): string | undefined {

@@ -10,7 +10,7 @@ import {
   type NodeStanding,
   type OpinionOf,
   type PlacedRegion,
-  type PlacementMap,
+  type PlacementView,
   placementState,
   type SoughtRegion,
   type Statement,
@@ -72,7 +72,7 @@ export class Placement {
     return this.#witnesses;
   }
 
-  /** Whether the world has a map or sites. Until then, the state has the bytes of earlier releases. */
+  /** Whether the world has panels. Until then, the state has the bytes of earlier releases. */
   get hasEnlisted(): boolean {
     return this.panels.number > 0 || this.panels.enlisted.length > 0;
   }
@@ -125,7 +125,7 @@ export class Placement {
     };
   }
 
-  map(): PlacementMap {
+  map(): PlacementView {
     return {
       witnesses: this.#witnesses,
       nodes: this.#standings(),

@@ -1,7 +1,7 @@
 // Announces the tiles that a log has opened, and waits until their former owners have shown it their players.
 //
 // `zone-edges.ts` has one. Rules don't look around a new tile before that, or a creature would forget whom it hunts.
-// The world's map tells the other nodes later. Time is the primary's monotonic clock.
+// The topology tells the other nodes later. Time is the primary's monotonic clock.
 import type { TileOwner } from '../../base/zone-tiles.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { OWNERS_MAX, type ZoneMessage } from '../../wire/zones/zone-space.ts';
@@ -41,7 +41,7 @@ export class Gains {
     return this.#gains.some((gain) => isWaiting(gain) && touches(widened(boxAt(place), metres), gain.owner));
   }
 
-  /** Of more than `OWNERS_MAX` tiles at once, the oldest are left to the map. */
+  /** Of more than `OWNERS_MAX` tiles at once, the oldest are left to the topology. */
   add(
     owner: TileOwner,
     logs: { readonly near: readonly number[]; readonly formers: readonly number[] },

@@ -56,7 +56,7 @@ interface Tracked extends Track {
   heardAtMs: number;
   cell: Cell;
   /** Its place in `cell.avatars`. */
-  slot: number;
+  indexInCell: number;
   /** The round in which this way began. */
   changedIn: number;
   /** Where rules saw him last, and when they looked. */
@@ -117,7 +117,7 @@ interface CellFeed {
 interface Sweep {
   /** The round in which it began. */
   begunIn: number;
-  /** So many avatars are left, from the slot `next` on. */
+  /** So many avatars are left, from the index `next` on. */
   left: number;
   next: number;
 }
@@ -161,7 +161,7 @@ export class Interest {
     if (known === undefined) {
       const { lat, lon, north, east, atMs } = track;
       const cell = this.#cellFor(key);
-      const slot = cell.avatars.length;
+      const indexInCell = cell.avatars.length;
       const way = { lat, lon, north, east, atMs };
       const tracked = {
         player,
@@ -169,7 +169,7 @@ export class Interest {
         ...way,
         heardAtMs: nowMs,
         cell,
-        slot,
+        indexInCell,
         changedIn: 0,
         seen: undefined,
         lookedAtMs: Number.NEGATIVE_INFINITY,
@@ -186,7 +186,7 @@ export class Interest {
     if (isElsewhere) {
       this.#takeOut(known);
       known.cell = this.#cellFor(key);
-      known.slot = known.cell.avatars.length;
+      known.indexInCell = known.cell.avatars.length;
       known.cell.avatars.push(known);
       if (!isGhost) known.cell.people += 1;
     }
@@ -399,13 +399,13 @@ export class Interest {
 
   /** The last avatar of the cell moves into the gap; an empty cell is dropped. */
   #takeOut(known: Tracked): void {
-    const { cell, slot } = known;
+    const { cell, indexInCell } = known;
     const last = cell.avatars.pop();
     invariant(last !== undefined, 'a tracked avatar stands in its cell');
     if (!known.isGhost) cell.people -= 1;
     if (last !== known) {
-      last.slot = slot;
-      cell.avatars[slot] = last;
+      last.indexInCell = indexInCell;
+      cell.avatars[indexInCell] = last;
     }
     if (cell.avatars.length > 0) return;
     this.#cells.delete(cell.key);

@@ -160,7 +160,7 @@ export class Presence {
     return Math.min(entry.askedAtMs + ENTER_REPEAT_MS, deadlineMs);
   }
 
-  /** The client wants to be there: from anywhere, at once. An earlier wish is settled as it stands. */
+  /** The client wants to be there: from anywhere, at once. An earlier request is settled as it stands. */
   enter(place: Place, nowMs: number): readonly PresenceEffect[] {
     if (this.#entry?.isAsked === true) this.#settle(unavailable());
     this.#abandonEntry();

@@ -1,6 +1,6 @@
 // Knows which log has each place of the Earth, as far as this node has heard.
 //
-// `services/space/spaces.ts` has one for its gateway and all its primaries. News come from the world's map, from the
+// `services/space/spaces.ts` has one for its gateway and all its primaries. News come from the topology, from the
 // logs that this node leads, and from other nodes.
 // Invariant: all news say that a log has opened a tile. So no player is handed to a log before the tile's rows are there.
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
@@ -31,7 +31,7 @@ export class Territory<Log extends SpaceLog = SpaceLog> {
     return this.#regions;
   }
 
-  /** Takes the world's map. News that are newer than the map stay. */
+  /** Takes the topology. Newer reports stay. */
   adopt(logs: readonly Log[], tiles: readonly Published[] = []): void {
     this.#logs = new Map(logs.map((log) => [log.number, log]));
     this.#regions = logs.filter(({ zoneOf }) => zoneOf === undefined);
@@ -49,7 +49,7 @@ export class Territory<Log extends SpaceLog = SpaceLog> {
     }
   }
 
-  /** Returns those of the news that were new. It ignores news of a log that the map doesn't have yet. */
+  /** Returns those of the news that were new. It ignores news of a log that the topology doesn't have yet. */
   learn(news: readonly TileOwner[]): readonly TileOwner[] {
     return news.filter((owner) => {
       const tiles = this.#tiles.get(this.regionOf(owner.log)?.number ?? 0);
@@ -70,7 +70,7 @@ export class Territory<Log extends SpaceLog = SpaceLog> {
     return this.#tiles.get(region)?.index;
   }
 
-  /** Whether the map has yet to name this owner. */
+  /** Whether the topology has yet to name this owner. */
   isUnpublished(owner: TileOwner): boolean {
     const published = this.#tiles.get(this.regionOf(owner.log)?.number ?? 0)?.published;
     return published !== undefined && isNews(owner, published);

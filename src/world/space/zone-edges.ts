@@ -98,7 +98,7 @@ export class ZoneEdges {
   }
 
   /** Whether another log sees this player. */
-  isShownNextDoor(player: PlayerId): boolean {
+  isShownByNeighbour(player: PlayerId): boolean {
     return this.#feed.isShown(player);
   }
 

@@ -1,9 +1,9 @@
-// Remembers the answers to players' commands of zoned features, in the slot of each player.
+// Remembers the answers to players' commands of zoned features, in the partition of each player.
 //
 // It does for these commands what `protocols/sessions.ts` does for all others, with the same limits.
-// 1. A command runs only in the log that has its caller's slot, and its answer is stored in the same entry. So a repeat
-//    may go to any log of the region, and still runs once.
-// 2. A session that has ended in one log has ended in each log that gets the slot later, whatever its clock says.
+// 1. A command runs only in the log that has its caller's partition, and its answer is stored in the same entry. So a
+//    repeat may go to any log of the region, and still runs once.
+// 2. A session that has ended in one log has ended in each log that gets the partition later, whatever its clock says.
 // 3. The region's log keeps what it answered before it had zones. A zone asks for that before it first uses an old session.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { readSession } from '../../protocols/session-table.ts';
@@ -33,7 +33,7 @@ export function hasEnded(zone: Zone, expiresAtMs: number): boolean {
   return expiresAtMs <= Math.max(zone.nowMs, zone.head.othersMs);
 }
 
-/** Returns the caller's session, or `undefined` while a zone must first ask its region. The slot must be here. */
+/** Returns the caller's session, or `undefined` while a zone must first ask its region. The partition must be here. */
 export function sessionOf(zone: Zone, command: CommandEnvelope): KeptSession | undefined {
   const { session, sessionExpiresAtMs: expiresAtMs } = command;
   const own = zone.state.sessions.get(idOf(command));
@@ -87,7 +87,7 @@ export function remember(
   store(zone.state, command.player, { ...known, answeredBelow: below, answers });
 }
 
-/** Replaces the answer of a command that has asked another log. The caller's slot must be here. */
+/** Replaces the answer of a command that has asked another log. The caller's partition must be here. */
 export function answerLate(zone: Zone, late: Caller & Pick<KeptAnswer, 'number' | 'reply'>): void {
   const { player, session, number, reply } = late;
   const { earlierUntilMs: expiresAtMs } = zone.head;
@@ -163,7 +163,7 @@ export function answerAskEarlier(zone: Zone, asked: LetterBody<'askEarlier'>, or
   post(zone, origin, 'earlier', { player, session: known });
 }
 
-/** If the slot has got this session meanwhile, it has all that this letter could say. */
+/** If the partition has got this session meanwhile, it has all that this letter could say. */
 export function takeEarlier(zone: Zone, { player, session: known }: LetterBody<'earlier'>): void {
   const { asked, held, sessions } = zone.state;
   const id = idOf({ player, session: known.session });
@@ -175,7 +175,8 @@ export function takeEarlier(zone: Zone, { player, session: known }: LetterBody<'
 
 /**
  * Makes the log's own sessions and those of `$zones` know the same answers. A region's log does this when `$zones` joins,
- * and when other features become zoned. It has all slots then. It commits as it goes, because no entry may change so many rows.
+ * and when other features become zoned. It has all partitions then. It commits as it goes, because no entry may change
+ * so many rows.
  */
 export function shareAnswers(state: ZoneState, own: Pick<SessionMachine, 'learn' | 'all'>): void {
   for (const known of [...state.sessions]) {

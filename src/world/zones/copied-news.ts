@@ -1,6 +1,7 @@
 // Carries the news by which a feature keeps the same rows in every log of a region. `$plots` records its maps so.
 //
-// Zones tell only the region's own log, which passes the news on. Players' slots take the same way, and so do stray rows.
+// Zones tell only the region's own log, which passes the news on. Players' partitions take the same way, and so do
+// stray rows.
 // Invariant: a log hears of a row before it gets a player or a row that refers to it.
 import type { ZoneTile } from '../../base/zone-tiles.ts';
 import type { LetterBody } from '../../wire/zones/zone-letters.ts';

@@ -1,13 +1,13 @@
-// Serves the claims for players in a region's own log, which knows where each player's slot is.
+// Serves the claims for players in a region's own log, which knows where each player's partition is.
 //
 // 1. A claim may move a player only if no older claim names them. So the oldest claim never waits for another, and no
 //    two logs can deadlock or starve each other.
 // 2. A claim is granted once each of its players is here or already with the claimant.
-import type { PlayerSlot } from '../../wire/zones/zone-letters.ts';
+import type { PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from './moving-rows.ts';
-import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takeSlots } from './player-moves.ts';
+import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takePartitions } from './player-moves.ts';
 import type { Claim } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 
@@ -79,22 +79,22 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   const { claims, away } = zone.state;
   introduce(zone, log);
   const granted: Claim[] = [];
-  const slots: PlayerSlot[] = [];
+  const partitions: PlayerPartition[] = [];
   let count = 0;
   for (const claim of ready) {
     if (count >= room) break;
     const here = claim.players.filter((each) => !away.has(each));
-    const taken = takeSlots(zone, here);
+    const taken = takePartitions(zone, here);
     count += taken?.reduce((sum, { rows }) => sum + rows.length, 0) ?? SENT_ROWS_PER_ENTRY_MAX;
     if (taken === undefined) break;
     claims.delete(claim.id);
     granted.push(claim);
-    slots.push(...taken);
+    partitions.push(...taken);
   }
   if (granted.length === 0) return count;
   const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
-  const stamp = post(zone, log, 'granted', { keys, held: players, slots });
-  for (const { player } of slots) away.insert({ player, at: log, stamp, isRecalled: false });
-  pointAfter(zone, slots, log, stamp);
+  const stamp = post(zone, log, 'granted', { keys, held: players, slots: partitions });
+  for (const { player } of partitions) away.insert({ player, at: log, stamp, isRecalled: false });
+  pointAfter(zone, partitions, log, stamp);
   return count;
 }

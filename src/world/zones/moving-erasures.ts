@@ -71,8 +71,8 @@ function blank(part: Part, { of, key, erased }: PersonalRow): void {
 }
 
 /**
- * Returns the player whose rows a search of the region's log must wait for. A slot that moves between two searches would
- * be missed, so the caller gathers it here.
+ * Returns the player whose rows a search of the region's log must wait for. A partition that moves between two searches
+ * would be missed, so the caller gathers it here.
  */
 export function absentPlayer(zone: Zone, search: Uint8Array): number | undefined {
   const args = zone.isRegion ? argsOf(findPersonal.args, search) : undefined;

@@ -5,14 +5,14 @@
 //    while any of their rows are kept.
 // 3. A row of newer code is kept until this log has that code. Converting it back would lose its new columns.
 import { InvalidInputError } from '../../base/errors.ts';
-import type { MovingRow, PlayerSlot } from '../../wire/zones/zone-letters.ts';
+import type { MovingRow, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature } from '../feature.ts';
 import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';
 import { point, rowId, unpoint } from './pointers.ts';
 import type { Zone } from './zone.ts';
-import type { Slot } from './zoning.ts';
+import type { Partition } from './zoning.ts';
 
 /** Rows that fit no table are tried again this often. */
 const KEPT_AGAIN_MS = 1_000;
@@ -24,9 +24,9 @@ export function versionName({ name, version }: Pick<Feature, 'name' | 'version'>
   return `${name} ${version}`;
 }
 
-export function takeRows(zone: Zone, slot: Slot): readonly MovingRow[] {
+export function takeRows(zone: Zone, partition: Partition): readonly MovingRow[] {
   return zone.zoned.flatMap(({ feature: { name: feature, version, zoning }, state }) =>
-    (zoning?.take(state, slot) ?? []).map(({ table, key, anchor, bytes }) => {
+    (zoning?.take(state, partition) ?? []).map(({ table, key, anchor, bytes }) => {
       return {
         feature,
         version,
@@ -56,7 +56,7 @@ export function putOrKeep(zone: Zone, rows: readonly MovingRow[], player: number
 }
 
 /** Keeps a player's rows out of the tables until `dueMs`, in portions that one entry can put. */
-export function setAside(zone: Zone, { player, rows }: Pick<PlayerSlot, 'player' | 'rows'>, dueMs: number): void {
+export function setAside(zone: Zone, { player, rows }: Pick<PlayerPartition, 'player' | 'rows'>, dueMs: number): void {
   for (let from = 0; from < rows.length; from += SENT_ROWS_PER_ENTRY_MAX) {
     const some = rows.slice(from, from + SENT_ROWS_PER_ENTRY_MAX);
     zone.state.kept.insert({ id: zone.nextId(), player, rows: some, why: '', dueMs });

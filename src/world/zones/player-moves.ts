@@ -1,11 +1,11 @@
-// Fetches players' slots to the log whose rules need them, and returns them to the region's log.
+// Fetches players' partitions to the log whose rules need them, and returns them to the region's log.
 //
-// A slot is a player's rows with their remembered answers. It moves only between a zone and the region's log, whose
-// `directory.ts` therefore always knows where it is.
+// A partition is a player's rows with their remembered answers. It moves only between a zone and the region's log,
+// whose `directory.ts` therefore always knows where it is.
 // 1. A claim names all players that a rule needs, also those who are here. They are granted together.
 // 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
-// 3. A slot travels in one letter. If it's large, it leaves and enters the tables in several entries.
-import type { LetterBody, PlayerSlot } from '../../wire/zones/zone-letters.ts';
+// 3. A partition travels in one letter. If it's large, it leaves and enters the tables in several entries.
+import type { LetterBody, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { putSessions, takeSessions } from './answers.ts';
 import { post } from './letters.ts';
 import { putOrKeep, SENT_ROWS_PER_ENTRY_MAX, setAside, takeRows } from './moving-rows.ts';
@@ -19,7 +19,7 @@ export const HOLD_MS = 200;
 export const IDLE_MS = 300_000;
 /** One entry sends about this many players, and the next entry goes on. */
 export const SENT_PER_ENTRY_MAX = 512;
-/** Rows of a large slot return to their tables if the slot hasn't left by then. */
+/** Rows of a large partition return to their tables if the partition hasn't left by then. */
 const LEAVING_MS_MAX = 60_000;
 
 /** Asks for each of these sets of players, in one letter. It leaves out sets that the log has asked for already. */
@@ -84,9 +84,9 @@ export function letGo({ state: { held } }: Zone, players: readonly number[], bou
   }
 }
 
-export function takeGranted(zone: Zone, { keys, held: players, slots }: LetterBody<'granted'>): void {
+export function takeGranted(zone: Zone, { keys, held: players, slots: partitions }: LetterBody<'granted'>): void {
   const { asked, held } = zone.state;
-  const arrived = new Set(slots.map(({ player }) => player));
+  const arrived = new Set(partitions.map(({ player }) => player));
   const untilMs = zone.nowMs + HOLD_MS;
   for (const player of players) {
     const row = held.get(player);
@@ -95,7 +95,7 @@ export function takeGranted(zone: Zone, { keys, held: players, slots }: LetterBo
     const isLeaving = zone.head.isSpare || row?.isLeaving === true;
     held.put({ player, untilMs, isLeaving, bound: row?.bound ?? 0, dueMs: isLeaving ? untilMs : zone.nowMs + IDLE_MS });
   }
-  putSlots(zone, slots);
+  putPartitions(zone, partitions);
   for (const key of keys) asked.delete(key);
   zone.wake('eventsMs');
 }
@@ -107,32 +107,32 @@ export function returnPlayers(zone: Zone): void {
   const returned = [];
   let room = SENT_ROWS_PER_ENTRY_MAX;
   for (let due = held.first('dueMs'); due && due.dueMs <= zone.nowMs; due = held.first('dueMs')) {
-    const [slot] = takeSlots(zone, [due.player]) ?? [];
-    if (slot === undefined) {
+    const [partition] = takePartitions(zone, [due.player]) ?? [];
+    if (partition === undefined) {
       held.update(due.player, { isLeaving: true });
       break;
     }
     held.delete(due.player);
-    room -= slot.rows.length;
-    if (returned.push({ slot, bound: due.bound }) === SENT_PER_ENTRY_MAX || room <= 0) break;
+    room -= partition.rows.length;
+    if (returned.push({ slot: partition, bound: due.bound }) === SENT_PER_ENTRY_MAX || room <= 0) break;
   }
   if (returned.length === 0) return;
-  const slots = returned.map(({ slot }) => slot);
-  pointAfter(zone, slots, zone.region, post(zone, zone.region, 'returned', returned));
+  const partitions = returned.map(({ slot: partition }) => partition);
+  pointAfter(zone, partitions, zone.region, post(zone, zone.region, 'returned', returned));
 }
 
 export function takeReturned(zone: Zone, returned: LetterBody<'returned'>): void {
-  const slots = returned.map(({ slot }) => slot);
-  putSlots(zone, slots);
-  for (const { slot, bound } of returned) {
-    zone.state.away.delete(slot.player);
-    if (bound > 0) queueFor(zone, [slot.player], bound);
+  const partitions = returned.map(({ slot: partition }) => partition);
+  putPartitions(zone, partitions);
+  for (const { slot: partition, bound } of returned) {
+    zone.state.away.delete(partition.player);
+    if (bound > 0) queueFor(zone, [partition.player], bound);
   }
   zone.wake('claimsMs');
   zone.wake('eventsMs');
 }
 
-/** The hold of a large slot begins when its last rows are in the tables. */
+/** The hold of a large partition begins when its last rows are in the tables. */
 export function holdLonger({ state: { held }, nowMs }: Zone, players: readonly number[]): void {
   const untilMs = nowMs + HOLD_MS;
   for (const player of players) {
@@ -142,37 +142,37 @@ export function holdLonger({ state: { held }, nowMs }: Zone, players: readonly n
 }
 
 /** Returns `undefined` if one entry can't take all rows. It has then set some aside, and the next entry must ask again. */
-export function takeSlots(zone: Zone, players: readonly number[]): readonly PlayerSlot[] | undefined {
+export function takePartitions(zone: Zone, players: readonly number[]): readonly PlayerPartition[] | undefined {
   let room = SENT_ROWS_PER_ENTRY_MAX;
   const taken = players.map((player) => {
     const rows = takeRows(zone, { kind: 'player', player, max: Math.max(room, 0) });
     room -= rows.length;
     return { player, rows };
   });
-  if (room > 0) return taken.map((each) => wholeSlot(zone, each));
+  if (room > 0) return taken.map((each) => wholePartition(zone, each));
   for (const each of taken) setAside(zone, each, zone.nowMs + LEAVING_MS_MAX);
   return undefined;
 }
 
 /** Rows that the log has kept travel on as they are. */
-function wholeSlot(zone: Zone, { player, rows }: Pick<PlayerSlot, 'player' | 'rows'>): PlayerSlot {
+function wholePartition(zone: Zone, { player, rows }: Pick<PlayerPartition, 'player' | 'rows'>): PlayerPartition {
   const kept = zone.state.kept.by('player', player);
   for (const { id } of kept) zone.state.kept.delete(id);
   return { player, rows: [...kept.flatMap((each) => each.rows), ...rows], sessions: takeSessions(zone, player) };
 }
 
-/** Only staff's edits follow these pointers, so a large slot does without some. */
-export function pointAfter(zone: Zone, slots: readonly PlayerSlot[], to: number, stamp: number): void {
-  point(zone, slots.flatMap(({ rows }) => rows).slice(0, 2 * SENT_ROWS_PER_ENTRY_MAX), to, stamp);
+/** Only staff's edits follow these pointers, so a large partition does without some. */
+export function pointAfter(zone: Zone, partitions: readonly PlayerPartition[], to: number, stamp: number): void {
+  point(zone, partitions.flatMap(({ rows }) => rows).slice(0, 2 * SENT_ROWS_PER_ENTRY_MAX), to, stamp);
 }
 
-function putSlots(zone: Zone, slots: readonly PlayerSlot[]): void {
+function putPartitions(zone: Zone, partitions: readonly PlayerPartition[]): void {
   let room = SENT_ROWS_PER_ENTRY_MAX;
-  for (const slot of slots) {
-    const { player, rows, sessions } = slot;
+  for (const partition of partitions) {
+    const { player, rows, sessions } = partition;
     putSessions(zone, player, sessions);
     if (rows.length > room) {
-      setAside(zone, slot, zone.nowMs);
+      setAside(zone, partition, zone.nowMs);
       continue;
     }
     putOrKeep(zone, rows, player);

@@ -104,9 +104,9 @@ export function noteDeleted(zone: Zone): void {
 
 function hasRow(zone: Zone, id: string): boolean {
   const gap = id.indexOf(' ');
-  const slot = { kind: 'row', table: id.slice(0, gap), key: id.slice(gap + 1) } as const;
+  const partition = { kind: 'row', table: id.slice(0, gap), key: id.slice(gap + 1) } as const;
   const takeBack = zone.means.mark();
-  const isHere = zone.zoned.some(({ feature, state }) => (feature.zoning?.take(state, slot).length ?? 0) > 0);
+  const isHere = zone.zoned.some(({ feature, state }) => (feature.zoning?.take(state, partition).length ?? 0) > 0);
   takeBack();
   return isHere;
 }

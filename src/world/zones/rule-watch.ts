@@ -13,7 +13,7 @@ import type { ZoneGuard } from './zoning.ts';
 export interface Needs {
   /** All players whose rows it touched. */
   readonly players: readonly number[];
-  /** Whether the slot of one of them is elsewhere. */
+  /** Whether the partition of one of them is elsewhere. */
   readonly lacksPlayers: boolean;
   /** The first pointer of a row that it looked for. */
   readonly pointer: Pointer | undefined;
@@ -28,7 +28,7 @@ export interface Needs {
   readonly knownAt: number | undefined;
 }
 
-/** A call that can be sent to another log. `caller` is the player whose slot a command needs. */
+/** A call that can be sent to another log. `caller` is the player whose partition a command needs. */
 export interface MovableCall {
   readonly mode: 'command' | 'query';
   readonly caller?: number;

@@ -1,4 +1,4 @@
-// Takes the rows of a slot out of a feature's tables, and puts them into those of another log.
+// Takes the rows of a partition out of a feature's tables, and puts them into those of another log.
 //
 // `authoring/zones` builds the `Zoning` of features with it, and so do the engine's regional features. It changes tables
 // directly, so no rule runs and no counter of `t.id` moves.
@@ -21,9 +21,12 @@ import {
   hasSameFields,
   renamesIn,
 } from './carried-values.ts';
-import type { CarriedRow, Slot, Zoning } from './zoning.ts';
+import type { CarriedRow, Partition, Zoning } from './zoning.ts';
 
-/** Says which column decides a row's slot. With `row`, the column has the key of a row in the table `of`. With `object`, it has the ID of an object of a map. */
+/**
+ * Says which column decides a row's partition. With `row`, the column has the key of a row in the table `of`. With
+ * `object`, it has the ID of an object of a map.
+ */
 export type Home =
   | { readonly kind: 'place' | 'player' | 'object'; readonly column: string }
   | { readonly kind: 'row'; readonly column: string; readonly of: string };
@@ -33,7 +36,7 @@ export interface ZonedTable {
   readonly name: string;
   readonly plan: Plan<Fields>;
   readonly home: Home;
-  /** Selects the rows that move with their slot. Without it, all do. */
+  /** Selects the rows that move with their partition. Without it, all do. */
   readonly travels?: (row: AnyRow) => boolean;
 }
 
@@ -94,10 +97,10 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     return new Map(this.#tables.map(({ name, home }) => [name, JSON.stringify(home)]));
   }
 
-  take(state: State, slot: Slot): readonly CarriedRow[] {
-    let room = slot.kind === 'player' ? (slot.max ?? Infinity) : Infinity;
+  take(state: State, partition: Partition): readonly CarriedRow[] {
+    let room = partition.kind === 'player' ? (partition.max ?? Infinity) : Infinity;
     return this.#tables.flatMap((table) => {
-      const rows = this.#rowsIn(state, table, slot)
+      const rows = this.#rowsIn(state, table, partition)
         .filter((row) => table.travels?.(row) !== false)
         .slice(0, room);
       room -= rows.length;
@@ -150,18 +153,20 @@ export class TableZoning<State extends ZonedState> implements Zoning<State> {
     return this.#tables.every((table) => storedIn(state, table).size === 0);
   }
 
-  #rowsIn(state: State, table: KnownTable, slot: Slot): readonly AnyRow[] {
+  #rowsIn(state: State, table: KnownTable, partition: Partition): readonly AnyRow[] {
     const { home, name } = table;
     const stored = storedIn(state, table);
     if (stored.size === 0) return [];
-    switch (slot.kind) {
+    switch (partition.kind) {
       case 'player':
-        return home.kind === 'player' ? rowsWith(stored, table, slot.player) : [];
+        return home.kind === 'player' ? rowsWith(stored, table, partition.player) : [];
       case 'tile':
-        if (home.kind === 'object') return [...stored].filter((row) => liesIn(placeOf(state, home, row), slot.tile));
-        return home.kind === 'place' ? rowsInTile(stored.groupedBy(table.groupOf), slot.tile) : [];
+        if (home.kind === 'object')
+          return [...stored].filter((row) => liesIn(placeOf(state, home, row), partition.tile));
+        return home.kind === 'place' ? rowsInTile(stored.groupedBy(table.groupOf), partition.tile) : [];
       case 'row': {
-        const row = home.kind !== 'player' && name === slot.table && stored.get(JSON.parse(slot.key) as Value);
+        const row =
+          home.kind !== 'player' && name === partition.table && stored.get(JSON.parse(partition.key) as Value);
         return row ? [row] : [];
       }
       case 'orphans': {
@@ -216,7 +221,7 @@ function storedIn({ tables }: ZonedState, { plan }: ZonedTable): Table<AnyRow> {
   return tables.find(({ name }) => name === plan.name) as unknown as Table<AnyRow>;
 }
 
-/** Returns the rows with this value in the column that decides their slot. */
+/** Returns the rows with this value in the column that decides their partition. */
 function rowsWith(stored: Table<AnyRow>, { plan, home, groupOf }: KnownTable, value: Value): readonly AnyRow[] {
   if (keyName(plan) === home.column) return [stored.get(value) ?? []].flat();
   if (plan.by?.includes(home.column) === true) return stored.by(home.column, value);

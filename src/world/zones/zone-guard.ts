@@ -37,7 +37,7 @@ export interface ZoneHooks {
   takesFrom(origin: number): boolean;
   /** Runs a feature's handler. Returns `undefined` if it was undone, and the event goes on or waits. */
   take<Result>(feature: string, origin: number, body: Uint8Array, run: () => Result): Result | undefined;
-  /** Stores the reply in the player's slot, which the rule under way then needs. */
+  /** Stores the reply in the player's partition, which the rule under way then needs. */
   answerLate(late: LateReply): void;
 }
 

@@ -80,7 +80,7 @@ export class ZoneLog implements ZoneHooks {
     return this.#watch.isLacking;
   }
 
-  /** Whether the caller's slot remembers this command's answer, in place of the log's own sessions. */
+  /** Whether the caller's partition remembers this command's answer, in place of the log's own sessions. */
   keepsAnswer(command: CommandEnvelope): boolean {
     const part = this.zone.parts.command(command.call)?.part;
     return part !== undefined && isPlayers(command) && this.zone.zoned.includes(part);

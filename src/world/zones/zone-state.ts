@@ -106,7 +106,10 @@ function tablesWith(undoLog: UndoLog) {
     pieces: table('pieces', { id: count, origin: count, bytes: anyBytes }, 'id', { by: ['origin'] }),
     letters: table('letters', { id: count, origin: count, bytes: anyBytes }, 'id'),
     pointers: table('pointers', pointer, 'id', { by: ['anchor'], ordered }),
-    /** Rows that fit no table yet, or, without a `why`, a portion of a large slot. `player` is 0 for rows with a place. */
+    /**
+     * Rows that fit no table yet, or, without a `why`, a portion of a large partition. `player` is 0 for rows with a
+     * place.
+     */
     kept: table('kept', { id: count, player: count, rows: movingRows, why: anyText, dueMs: count }, 'id', {
       by: ['player'],
       ordered,

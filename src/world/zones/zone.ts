@@ -126,7 +126,7 @@ export class Zone {
     this.state.peers.put({ ...this.peer(log), ...changes });
   }
 
-  /** Whether this log has the player's slot, with all their rows in its tables. */
+  /** Whether this log has the player's partition, with all their rows in its tables. */
   has(player: number): boolean {
     const { away, held, kept } = this.state;
     if (kept.size > 0 && kept.count('player', player) > 0) return false;

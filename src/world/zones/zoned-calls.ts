@@ -51,11 +51,11 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   const { command, value } = asked;
   if (!isPlayers(command)) return isPaused(zone) ? undefined : runForService(zone, watch, asked);
   if (hasEnded(zone, command.sessionExpiresAtMs)) return refusal('session-expired', zone.index);
-  const hasSlot = zone.has(command.player);
-  const session = hasSlot ? sessionOf(zone, command) : undefined;
+  const hasPartition = zone.has(command.player);
+  const session = hasPartition ? sessionOf(zone, command) : undefined;
   const known = session && replyWithoutRunning(zone, session, command, value);
   if (known !== undefined || isPaused(zone)) return known;
-  // Without the slot the rule still runs, so that a command for another log doesn't fetch its caller here.
+  // Without the partition the rule still runs, so that a command for another log doesn't fetch its caller here.
   const takeBack = zone.means.mark();
   watch.begin(zone, { mode: 'command', caller: command.player });
   let reply = asked.run();
@@ -75,7 +75,9 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   return reply;
 }
 
-/** Services have no slot. Their sessions stay in each log, so they must repeat a command where they sent it first. */
+/**
+ * Services have no partition. Their sessions stay in each log, so they must repeat a command where they sent it first.
+ */
 function runForService(zone: Zone, watch: RuleWatch, asked: ZonedCommand): Uint8Array | Way {
   const takeBack = zone.means.mark();
   // A primary's own commands have no session, and nobody takes them to another log.
@@ -125,8 +127,9 @@ function confirmedLog(zone: Zone, { pointer, placeAt }: Needs): Way {
 }
 
 /**
- * A query can't claim, so it goes to its player's slot. If it needs a thing or several players, `UNDER_WAY` lists the
- * players instead, and the gateway gathers them here. A query that has found a thing here sees the rows that left as gone.
+ * A query can't claim, so it goes to its player's partition. If it needs a thing or several players, `UNDER_WAY` lists
+ * the players instead, and the gateway gathers them here. A query that has found a thing here sees the rows that left
+ * as gone.
  */
 export function runQuery(zone: Zone, watch: RuleWatch, read: () => Uint8Array, order: number): Uint8Array {
   watch.begin(zone, { mode: 'query' });

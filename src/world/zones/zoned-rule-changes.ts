@@ -2,7 +2,8 @@
 //
 // `group-machine.ts` asks in the entry that changes the rules. So no move can come between the check and the change.
 // 1. All zoned features can be zoned, and their rules can be undone.
-// 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its slot or name.
+// 2. While a region is divided, no feature with a state becomes zoned or unzoned, and no zoned table changes its
+//    partition or name.
 import { TileOwners } from '../../base/zone-tiles.ts';
 import type { SessionMachine } from '../../protocols/sessions.ts';
 import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';

@@ -1,11 +1,12 @@
-// Says how the rows of a feature are divided into slots, and how its rules learn whether a slot is in their log.
+// Says how the rows of a feature are divided into partitions, and how its rules learn whether a partition is in their
+// log.
 //
-// A slot is the smallest thing that changes logs: a tile, a player, or one row that has left its tile. Features
+// A partition is the smallest thing that changes logs: a tile, a player, or one row that has left its tile. Features
 // implement `Zoning`, and `$zones` implements `ZoneGuard`.
 import type { LatLon } from '../../base/earth.ts';
 import type { TileOwners, ZoneTile } from '../../base/zone-tiles.ts';
 
-export type Slot =
+export type Partition =
   | { readonly kind: 'tile'; readonly tile: ZoneTile }
   /** With `max`, a feature gives up at most that many of the player's rows. */
   | { readonly kind: 'player'; readonly player: number; readonly max?: number }
@@ -27,10 +28,12 @@ export interface CarriedRow {
 export interface Zoning<State = unknown> {
   /** Has one sentence for each table that can't be zoned. No tile moves unless it's empty. */
   readonly faults: readonly string[];
-  /** Says by table which column decides a row's slot. A publish must not change that while the region has zones. */
+  /**
+   * Says by table which column decides a row's partition. A publish must not change that while the region has zones.
+   */
   readonly homes?: ReadonlyMap<string, string>;
-  /** Deletes the rows of a slot and returns them, with the rows that belong to them. No rule runs. */
-  take(state: State, slot: Slot): readonly CarriedRow[];
+  /** Deletes the rows of a partition and returns them, with the rows that belong to them. No rule runs. */
+  take(state: State, partition: Partition): readonly CarriedRow[];
   /** Inserts a row as it was. Returns a sentence instead, and changes nothing, if its key is taken or it doesn't fit. */
   put(state: State, row: CarriedRow): string | undefined;
   /** Whether this code has the row's table with exactly its columns. Otherwise `put` converts the row, as a publish does. */
@@ -57,7 +60,7 @@ export interface ZoneLink {
   /** The time of the entry under way. */
   readonly nowMs: number;
   readonly owners: TileOwners;
-  /** Whether this log has the player's slot. */
+  /** Whether this log has the player's partition. */
   has(player: number): boolean;
   /** Sends news to the feature in all other logs. The region's own log may name one zone instead. */
   tell(feature: string, news: string, to?: number): void;

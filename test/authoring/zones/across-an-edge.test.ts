@@ -159,7 +159,7 @@ test("a ghost's command fetches their visit, and the ghost doesn't count as miss
     propose: (command, answered) => answered({ kind: 'answered', reply: zone.apply(command) }),
     parts: () => split.partsIn(ZONE),
     standing: () => ({ players: [], has: () => false, isComplete: true }),
-    isNextDoor: (each) => each === ANN,
+    isInNeighbour: (each) => each === ANN,
   });
   arrivals.start();
   const [ofAnn, ofBob] = [zone.command(ANN, 'town.shout', null), zone.command(BOB, 'town.shout', null)];

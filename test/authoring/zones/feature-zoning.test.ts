@@ -10,12 +10,12 @@ import { playerId } from '../../../src/base/id.ts';
 import { tileAt } from '../../../src/base/zone-tiles.ts';
 import { t } from '../../../src/wire/columns.ts';
 import type { Feature } from '../../../src/world/feature.ts';
-import type { CarriedRow, Slot, Zoning } from '../../../src/world/zones/zoning.ts';
+import type { CarriedRow, Partition, Zoning } from '../../../src/world/zones/zoning.ts';
 import { entryContext, NOWHERE } from '../../support/entry-context.ts';
 
 const WEST = { lat: 488_000_000, lon: 23_000_000 };
 const EAST = { lat: 488_000_000, lon: 23_020_000 };
-const westTile: Slot = { kind: 'tile', tile: tileAt(WEST, 14) };
+const westTile: Partition = { kind: 'tile', tile: tileAt(WEST, 14) };
 
 const field = feature('regional', {
   beasts: table({ id: t.id, place: t.place.seen, roars: t.counter, roarsAt: t.time }),
@@ -58,8 +58,8 @@ class Side {
     this.feature.advance(this.state, nowMs, () => {}, this.#here, entryContext(1, nowMs));
   }
 
-  take(slot: Slot): readonly CarriedRow[] {
-    return this.zoning.take(this.state, slot);
+  take(partition: Partition): readonly CarriedRow[] {
+    return this.zoning.take(this.state, partition);
   }
 
   put(rows: readonly CarriedRow[]): readonly string[] {
@@ -106,7 +106,7 @@ test('tiles follow rows that walk, and changes that are undone', () => {
   assert.ok(side.zoning.isEmpty(side.state));
 });
 
-test("a player's slot has all their rows and no others, and wounds without their beast are orphans", () => {
+test("a player's partition has all their rows and no others, and wounds without their beast are orphans", () => {
   const side = new Side(2);
   const id = side.run('put', { place: WEST, roarsAt: 9 });
   side.run('hit', { beast: id });

@@ -47,8 +47,8 @@ async function releasedWorld(t: TestContext, rules: (prices: string) => string =
   writeFileSync(join(home, 'module.json'), contents.replaceAll(/"(?:place|apiLevel)": .*/g, ''));
   rmSync(join(home, 'reads.json'), { force: true });
   const start = async () => {
-    const wish = { folder, topologyFile: undefined, worldFile: file, basePort: undefined };
-    const { world: next, changes } = await planUp(wish, entropy, async ({ found }) => found);
+    const options = { folder, topologyFile: undefined, worldFile: file, basePort: undefined };
+    const { world: next, changes } = await planUp(options, entropy, async ({ found }) => found);
     publishWorld(next);
     return { digest: next.own?.digest, changes, kept: loadKept(codeFolder(folder), next.own?.digest ?? '') };
   };
@@ -146,8 +146,8 @@ test('the first start keeps the prices that released code reads, so a later edit
   const rules = (path: string): string =>
     `${RULES}import { readFileSync } from 'node:fs'; export const price = readFileSync(${path}, 'utf8');`;
   const { world, prices, digest } = await releasedWorld(t, rules);
-  const wish = { folder: world.folder, topologyFile: undefined, worldFile: undefined, basePort: undefined };
-  const plan = () => planUp(wish, entropy, async ({ found }) => found);
+  const options = { folder: world.folder, topologyFile: undefined, worldFile: undefined, basePort: undefined };
+  const plan = () => planUp(options, entropy, async ({ found }) => found);
   const first = await plan();
   assert.deepEqual([first.world.own?.digest, first.changes], [digest, []]);
   publishWorld(first.world);

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import demo from '../../../examples/demo.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import { defaultFileFor } from '../../../src/host/code/default-world.ts';
-import { type PlannedWorld, planUp, type UpWish } from '../../../src/host/up.ts';
+import { type PlannedWorld, planUp, type UpPlanOptions } from '../../../src/host/up.ts';
 import { publishWorld } from '../../../src/host/world-folder.ts';
 import { stockFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { SETUP } from '../../../src/world/world-setup.ts';
@@ -18,9 +18,9 @@ function clone(t: TestContext) {
   const [folder, defaultFile] = [join(root, 'data'), join(root, 'demo.ts')];
   copyFileSync(join(import.meta.dirname, '../../../examples/demo.ts'), defaultFile);
   mkdirSync(folder);
-  const start = async (more: Partial<UpWish>): Promise<PlannedWorld> => {
-    const wish = { folder, topologyFile: undefined, worldFile: undefined, basePort: undefined, ...more };
-    const plan = await planUp(wish, systemEntropy, () => assert.fail('one machine asks no other'));
+  const start = async (more: Partial<UpPlanOptions>): Promise<PlannedWorld> => {
+    const options = { folder, topologyFile: undefined, worldFile: undefined, basePort: undefined, ...more };
+    const plan = await planUp(options, systemEntropy, () => assert.fail('one machine asks no other'));
     publishWorld(plan.world);
     return plan;
   };

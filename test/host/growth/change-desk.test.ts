@@ -8,9 +8,9 @@ import type { RegionPlan } from '../../../src/services/topology/topology.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
 
-const wish = { kind: 'split-zone', from: 'eu', on: null, around: null, map: null, nonce: 7 } as const;
+const change = { kind: 'split-zone', from: 'eu', on: null, around: null, map: null, nonce: 7 } as const;
 
-/** No region has a player. With `zone`, the map has the zone of `wish`. */
+/** No region has a player. With `zone`, the topology has the zone of `change`. */
 function emptyWorld(zone?: Partial<RegionPlan>): GrowingWorld {
   const eu = topology.regions.find(({ name }) => name === 'eu') ?? assert.fail();
   const zones = zone === undefined ? [] : [{ ...eu, number: 105, name: 'eu-105', zoneOf: 103, nonce: 7, ...zone }];
@@ -32,13 +32,13 @@ function emptyWorld(zone?: Partial<RegionPlan>): GrowingWorld {
 }
 
 test('a split by players is refused in a region without any, unless it is a repeat', async () => {
-  const answer = await answerChange(emptyWorld(), { kind: 'wish', wish });
+  const answer = await answerChange(emptyWorld(), { kind: 'wish', wish: change });
   assert.match(answer.kind === 'refused' ? answer.sentence : '', /eu has no players to divide.*--at/);
-  assert.notEqual((await answerChange(emptyWorld({}), { kind: 'wish', wish })).kind, 'refused');
+  assert.notEqual((await answerChange(emptyWorld({}), { kind: 'wish', wish: change })).kind, 'refused');
 });
 
 test('a split names its zone, also if that stays as a spare', async () => {
-  const question = { kind: 'wish-progress', wish, revision: 1 } as const;
+  const question = { kind: 'wish-progress', wish: change, revision: 1 } as const;
   const finished = await answerChange(emptyWorld({}), question);
   assert.deepEqual(finished.kind === 'wish-progress' && [finished.awaited, finished.zone], [[], 'eu-105']);
   const empty = await answerChange(emptyWorld({ isSpare: true }), question);

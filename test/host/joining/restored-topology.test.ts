@@ -1,4 +1,5 @@
-// A world from a backup meets a map from before the restore. That map has a higher revision, and describes other logs.
+// A world from a backup meets a topology from before the restore. That topology has a higher revision, and describes
+// other logs.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,9 +18,9 @@ import { smallTopology } from '../../support/small-topology.ts';
 const FOUNDED = parseTopology(smallTopology({ basePort: 7_400, gateways: 0 }));
 const OLD: Topology = { ...FOUNDED, revision: 9 };
 /** The backups are from before the first change, and from after it. The last world was restored on other machines. */
-const RESTORED = [{}, { revision: 4 }, { revision: 1_004 }].map((map) => ({
+const RESTORED = [{}, { revision: 4 }, { revision: 1_004 }].map((topology) => ({
   ...FOUNDED,
-  ...map,
+  ...topology,
   rewind: rewindToBackup(5, 100),
 }));
 
@@ -42,21 +43,21 @@ test('machines from before and after a restore do not start beside each other', 
   }
 });
 
-test('running supervisors and nodes take no map across a restore', async () => {
+test('running supervisors and nodes take no topology across a restore', async () => {
   for (const [mine, theirs] of RESTORED.flatMap((each) => [[each, OLD] as const, [OLD, each] as const])) {
     assert.equal(await learned(mine, theirs), mine);
     assert.equal(new KnownTopology(mine, nodeId(1)).learn(theirs), undefined);
   }
 });
 
-test("a node's folder from before a restore does not bring its map back", (t) => {
+test("a node's folder from before a restore does not bring its topology back", (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-restored-'));
   t.after(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'map.json'), JSON.stringify(OLD));
   for (const restored of RESTORED) assert.equal(withKeptTopology(restored, folder), restored);
 });
 
-test('a machine that restores late takes the map of the others, and keeps its own engines', async () => {
+test('a machine that restores late takes the topology of the others, and keeps its own engines', async () => {
   const others = { ...OLD, rewind: rewindToBackup(5, 100), engines: { cache: 'redis://former:1' } };
   const late = { ...OLD, revision: 4, rewind: rewindToBackup(5, 300), engines: { cache: 'redis://own:1' } };
   for (const now of [started(late, others), await learned(late, others)])

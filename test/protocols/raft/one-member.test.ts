@@ -1,4 +1,4 @@
-// One member alone, told what others would say: rows of the catalogue that a whole group shows too seldom.
+// One member alone, told what others would say: known pitfalls that a whole group shows too seldom.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../../src/base/id.ts';
@@ -62,7 +62,10 @@ test('row 3: a candidate’s own vote is on its disk before anybody is asked, al
   const effects = candidate.collect();
   assert.deepEqual(effects.write?.hardState, { term: 5, votedFor: A });
   assert.deepEqual(effects.sendNow, []);
-  assert.deepEqual(effects.sendAfterWrite.map(({ message }) => message.kind), ['vote', 'vote']);
+  assert.deepEqual(
+    effects.sendAfterWrite.map(({ message }) => message.kind),
+    ['vote', 'vote'],
+  );
   const again = started({ hardState: { term: 5, votedFor: A }, snapshot: mark(0, 0), entries: [] });
   again.receive(B, { kind: 'vote', term: 5, lastIndex: 9, lastTerm: 4, transfer: false }, 1);
   const reply = again.collect().sendAfterWrite[0]?.message;
@@ -123,7 +126,11 @@ test('row 23: a later write that is durable covers those before it, and an older
 });
 
 test('row 24: answers in any order never lower what a member is known to hold', () => {
-  for (const order of [[4, 9, 7], [9, 4, 7], [7, 9, 4]]) {
+  for (const order of [
+    [4, 9, 7],
+    [9, 4, 7],
+    [7, 9, 4],
+  ]) {
     const progress = new Progress(1, 0);
     for (const last of [4, 7, 9]) progress.sent(last, 10);
     let known = 0;
@@ -151,7 +158,10 @@ test('row 41: a log that was compacted up to its very last entry goes on at the 
     // Behind the base nothing conflicts: it is committed.
     follower.receive(B, append(2, [2, 1], { commit: 6, entries: entries(3, 5, 1) }), 3);
     assert.equal(follower.status.last, 6);
-    assert.deepEqual(follower.committedAfter(5, 10).map(({ index }) => index), [6]);
+    assert.deepEqual(
+      follower.committedAfter(5, 10).map(({ index }) => index),
+      [6],
+    );
   }
 });
 
@@ -196,7 +206,10 @@ test('4.2.2: whoever an entry removes campaigns only while that entry may not be
     return { index, term: 1, kind: 'configuration', timeMs: 1, data: encodeMembership(now) };
   };
   const log = [entry(1, 1), names(2, [B, C, D], [A, B, C]), names(3, [B, C, D], [])];
-  for (const [commit, asked] of [[2, [B, C, D]], [3, []]] as const) {
+  for (const [commit, asked] of [
+    [2, [B, C, D]],
+    [3, []],
+  ] as const) {
     const removed = member(log, 1);
     removed.receive(B, append(1, [3, 1], { commit }), 1);
     removed.collect();
@@ -204,7 +217,10 @@ test('4.2.2: whoever an entry removes campaigns only while that entry may not be
     removed.tick(1_000);
     removed.tick(1_400);
     const preVotes = removed.collect().sendNow.filter(({ message }) => message.kind === 'pre-vote');
-    assert.deepEqual(preVotes.map(({ to }) => to), asked);
+    assert.deepEqual(
+      preVotes.map(({ to }) => to),
+      asked,
+    );
   }
 });
 

@@ -3,14 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { DIGEST_NONE } from '../../../src/protocols/raft/digests.ts';
 import { Cluster } from '../../support/raft-cluster.ts';
-import {
-  Lateness,
-  pacedElectionMs,
-  PACED_ELECTION_MS_MAX,
-  smoothed,
-} from '../../../src/protocols/raft/progress.ts';
+import { Lateness, pacedElectionMs, PACED_ELECTION_MS_MAX, smoothed } from '../../../src/protocols/raft/progress.ts';
 
-test('timeouts are ten round trips between the wished one and three seconds', () => {
+test('timeouts are ten round trips between the configured one and three seconds', () => {
   assert.equal(pacedElectionMs(150, 2), 150);
   assert.equal(pacedElectionMs(150, 110), 1_100);
   assert.equal(pacedElectionMs(150, 900), PACED_ELECTION_MS_MAX);

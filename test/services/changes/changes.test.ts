@@ -1,4 +1,4 @@
-// What operators' wishes make of a map, and that the nodes finish a drain by themselves.
+// What operators' changes make of a topology, and that the nodes finish a drain by themselves.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -29,17 +29,17 @@ const members = (log: string, nodes: string | null): TopologyChange => {
   return { kind: 'set-members', log, nodes: nodes?.split(',') ?? null };
 };
 
-function attempt(now: Topology, wish: TopologyChange, down: readonly string[] = []): Topology | string {
+function attempt(now: Topology, change: TopologyChange, down: readonly string[] = []): Topology | string {
   const running = now.nodes.map(({ name }) => name).filter((name) => !down.includes(name));
-  return withChange(now, parseChange(wish), { running });
+  return withChange(now, parseChange(change), { running });
 }
 
-/** Applies the wishes, and checks that each changes nothing when it comes twice. */
-function after(first: Topology, ...wishes: TopologyChange[]): Topology {
-  return wishes.reduce((now, wish) => {
-    const next = attempt(now, wish);
+/** Applies the changes, and checks that each changes nothing when it comes twice. */
+function after(first: Topology, ...changes: TopologyChange[]): Topology {
+  return changes.reduce((now, change) => {
+    const next = attempt(now, change);
     if (typeof next === 'string') assert.fail(next);
-    assert.deepEqual(attempt(next, wish), next);
+    assert.deepEqual(attempt(next, change), next);
     return next;
   }, first);
 }
@@ -88,13 +88,13 @@ test('a group of five shrinks if no node is free, unless most of the rest is dow
 
 test('the second of two conflicting changes is refused, and a node that never started can be drained', () => {
   const joining = after(small, add('more', 'global', { joins: ['auth'] }));
-  for (const wish of [members('auth', 'global-1,global-2,global-3'), drain('global-1')])
-    assert.match(String(attempt(joining, wish)), /Nothing was changed, because auth is adding more/);
-  for (const wish of [members('auth', null), drain('more')])
-    assert.equal(goal(after(joining, wish), 'auth'), 'global-1, global-2, global-3');
+  for (const change of [members('auth', 'global-1,global-2,global-3'), drain('global-1')])
+    assert.match(String(attempt(joining, change)), /Nothing was changed, because auth is adding more/);
+  for (const change of [members('auth', null), drain('more')])
+    assert.equal(goal(after(joining, change), 'auth'), 'global-1, global-2, global-3');
 });
 
-test('wishes that make no sense get a sentence', () => {
+test('changes that make no sense get a sentence', () => {
   const cases: readonly (readonly [TopologyChange, RegExp])[] = [
     [add('gate', 'gateway'), /Say with --host/],
     [add('gate', 'gateway', { host: '127.0.0.1' }), /can't reach 127/],
@@ -106,18 +106,18 @@ test('wishes that make no sense get a sentence', () => {
     [members('nowhere', null), /no group or region/],
     [drain('nobody'), /no node "nobody"/],
   ];
-  for (const [wish, sentence] of cases) assert.match(String(attempt(SPREAD, wish)), sentence);
+  for (const [change, sentence] of cases) assert.match(String(attempt(SPREAD, change)), sentence);
   assert.throws(() => parseChange({ kind: 'toString' }), /doesn't know the change/);
 });
 
 test('the nodes remove a drained node by themselves, although their leader stops', async () => {
   const world = new ChangingWorld();
   await world.ready();
-  for (const wish of [add('gate', 'gateway'), drain('gate')]) await world.change((now) => attempt(now, wish));
+  for (const change of [add('gate', 'gateway'), drain('gate')]) await world.change((now) => attempt(now, change));
   const leader = world.leaderOf('world');
   assert.ok(leader !== undefined);
   await world.stop(leader);
-  const map = (): Topology => world.node(nodeId(8)).topology();
-  await world.until('the node has left', () => map().nodes.length === 9, 250);
-  assert.deepEqual(attempt(map(), drain('gate')), map());
+  const topology = (): Topology => world.node(nodeId(8)).topology();
+  await world.until('the node has left', () => topology().nodes.length === 9, 250);
+  assert.deepEqual(attempt(topology(), drain('gate')), topology());
 });

@@ -35,9 +35,9 @@ function withNodes(now: Topology, kind: NodePlan['kind'], hosts: string): Topolo
   return { ...now, nodes: [...now.nodes, ...added] };
 }
 
-function wished(now: Topology, wish: TopologyChange, downHosts: string = ''): Topology {
+function changed(now: Topology, change: TopologyChange, downHosts: string = ''): Topology {
   const running = now.nodes.filter(({ host }) => !downHosts.includes(host)).map(({ name }) => name);
-  const next = withChange({ ...now, store: storeCopies(now) }, wish, { running, code: { features: stockFeatures } });
+  const next = withChange({ ...now, store: storeCopies(now) }, change, { running, code: { features: stockFeatures } });
   return typeof next === 'string' ? assert.fail(next) : next;
 }
 
@@ -89,14 +89,14 @@ test('a world that was placed by hand names its weak machine, and survives it af
   const world = worldOf(placedByHand('accabcabc'));
   assert.equal(plannedRisks(world.topology)[0], "Losing c would stop auth, na-west, eu, the store's quorum calls.");
   await world.ready();
-  await world.change((now) => wished(now, SPREAD));
+  await world.change((now) => changed(now, SPREAD));
   await world.until('the copies have moved', () => awaitedBy(world.map, SPREAD, { running: [] }).length === 0);
-  assert.deepEqual(wished(world.map, SPREAD), world.map);
+  assert.deepEqual(changed(world.map, SPREAD), world.map);
   await playWithout(world, 'c');
 });
 
 test('a spread says what it lacks', () => {
-  const next = wished(placedByHand('abcababab'), SPREAD);
+  const next = changed(placedByHand('abcababab'), SPREAD);
   assert.match(
     String(awaitedBy(next, SPREAD, { running: [] })),
     /^Can't spread na-west.*region nodes must run on three/,
@@ -111,16 +111,16 @@ test('a machine counts as needed for its witnesses, and while other nodes are do
 
 test('a zone gets a copy on a machine that is down, but most of its copies run', () => {
   const now = withNodes(THREE, 'region', 'c');
-  assert.deepEqual(plannedRisks(wished(now, SPLIT, 'a')), []);
-  assert.match(plannedRisks(wished(now, SPLIT, 'ab'))[0] ?? '', /^Losing c would stop eu-105\.$/);
+  assert.deepEqual(plannedRisks(changed(now, SPLIT, 'a')), []);
+  assert.match(plannedRisks(changed(now, SPLIT, 'ab'))[0] ?? '', /^Losing c would stop eu-105\.$/);
 });
 
 test('a drain and a new site keep every log spread', () => {
   for (const node of ['global-1', 'global-5', 'na-east', 'asia']) {
-    const drained = wished({ ...THREE, revision: 1 }, { kind: 'drain-nodes', nodes: [node] });
+    const drained = changed({ ...THREE, revision: 1 }, { kind: 'drain-nodes', nodes: [node] });
     assert.deepEqual(plannedRisks(drained), [], node);
   }
   const now = withNodes(THREE, 'global', 'aaabbc');
   const nodes = now.nodes.slice(THREE.nodes.length).map(({ name }) => name);
-  assert.deepEqual(plannedRisks(wished(now, { kind: 'add-site', name: 'eu', nodes })), []);
+  assert.deepEqual(plannedRisks(changed(now, { kind: 'add-site', name: 'eu', nodes })), []);
 });

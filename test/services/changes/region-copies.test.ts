@@ -51,7 +51,7 @@ test('a region leaves its primary for a new node, and fails back to its new firs
 });
 
 test(
-  'a region grows to five copies and shrinks to three, and a node with an old map returns',
+  'a region grows to five copies and shrinks to three, and a node with an old topology returns',
   { skip: untilNight },
   async () => {
     const { world, player } = await played(2);

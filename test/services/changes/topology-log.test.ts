@@ -1,4 +1,4 @@
-// The world's map in a log, as running nodes change and follow it.
+// The topology in a log, as running nodes change and follow it.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -52,7 +52,7 @@ test('two changes at once both count, and a node that was away catches up by its
   assert.deepEqual(world.failures, []);
 });
 
-test('a change that breaks a promise is refused, and the world gets no map', async () => {
+test('a change that breaks a promise is refused, and the topology stays as it is', async () => {
   const world = new SeedWorld();
   await world.ready();
   const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== 1) });
@@ -61,7 +61,7 @@ test('a change that breaks a promise is refused, and the world gets no map', asy
   assert.equal(world.node(REGION).status().revision, undefined);
 });
 
-test('a node writes its map back into a log that has lost it, page by page', async () => {
+test('a node writes its topology back into a log that has lost it, page by page', async () => {
   const world = new SeedWorld();
   await world.ready();
   let large: Topology = { ...world.topology, revision: 7 };
@@ -75,19 +75,23 @@ test('a node writes its map back into a log that has lost it, page by page', asy
   assert.deepEqual(world.failures, []);
 });
 
-test('a node with a later map wins over one that wrote an earlier map back first', { skip: untilNight }, async () => {
-  const world = new SeedWorld();
-  await world.ready();
-  const earlier = addGateway('a')({ ...world.topology, revision: 6 }) as Topology;
-  const later = addGateway('b')({ ...earlier, revision: 7 }) as Topology;
-  const away = nodeId(6);
-  const others = [...world.nodes.keys()].filter((id) => id !== away);
-  for (const other of others) world.network.cut(away, other);
-  world.node(away).adopt(later);
-  world.node(REGION).adopt(earlier);
-  while (others.some((id) => world.node(id).topology().revision === undefined)) await world.clock.live(1_000);
-  await world.clock.live(5_000);
-  for (const other of others) world.network.mend(away, other);
-  for (let seconds = 0; seconds < 30 && namesAt(world).length > 1; seconds++) await world.clock.live(1_000);
-  assert.deepEqual(namesAt(world), ['10 a,11 b']);
-});
+test(
+  'a node with a later topology wins over one that wrote an earlier topology back first',
+  { skip: untilNight },
+  async () => {
+    const world = new SeedWorld();
+    await world.ready();
+    const earlier = addGateway('a')({ ...world.topology, revision: 6 }) as Topology;
+    const later = addGateway('b')({ ...earlier, revision: 7 }) as Topology;
+    const away = nodeId(6);
+    const others = [...world.nodes.keys()].filter((id) => id !== away);
+    for (const other of others) world.network.cut(away, other);
+    world.node(away).adopt(later);
+    world.node(REGION).adopt(earlier);
+    while (others.some((id) => world.node(id).topology().revision === undefined)) await world.clock.live(1_000);
+    await world.clock.live(5_000);
+    for (const other of others) world.network.mend(away, other);
+    for (let seconds = 0; seconds < 30 && namesAt(world).length > 1; seconds++) await world.clock.live(1_000);
+    assert.deepEqual(namesAt(world), ['10 a,11 b']);
+  },
+);

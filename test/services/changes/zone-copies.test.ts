@@ -1,4 +1,4 @@
-// Zones that appear in the map and leave it, while their nodes run.
+// Zones that appear in the topology and leave it, while their nodes run.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 

@@ -127,25 +127,32 @@ test("a shard that doesn't run gets no players, and the hub says so", { skip: un
   await assertBalanced(world);
 });
 
-test("a gateway whose map lacks a session's shard sends its commands nowhere else", { skip: untilNight }, async () => {
-  const world = await tradingWorld(1, SEED);
-  const stale = nodeId(6);
-  const others = [...world.nodes.keys()].filter((id) => id !== stale);
-  for (const id of others) world.network.cut(stale, id);
-  await addShards(world, 2);
-  await opens(world);
-  const added = [await world.addTrader(), await world.addTrader()];
-  const [trader, [first]] = [added.find(({ token }) => shardIn(token) === 105), world.traders];
-  assert.ok(trader !== undefined && first !== undefined);
-  const gift = world.gift(trader, first, 7);
-  assert.equal((await world.decided(trader.link, gift))['kind'], 'done');
-  trader.link = world.link(stale);
-  await world.decided(trader.link, { call: 'account.resume', args: { token: trader.token } });
-  assert.equal((await trader.link.call('trade.give', gift['args'], String(gift['commandId'])))['kind'], 'unavailable');
-  for (const id of others) world.network.mend(stale, id);
-  assert.equal((await world.decided(trader.link, gift))['kind'], 'done');
-  await assertBalanced(world);
-});
+test(
+  "a gateway whose topology lacks a session's shard sends its commands nowhere else",
+  { skip: untilNight },
+  async () => {
+    const world = await tradingWorld(1, SEED);
+    const stale = nodeId(6);
+    const others = [...world.nodes.keys()].filter((id) => id !== stale);
+    for (const id of others) world.network.cut(stale, id);
+    await addShards(world, 2);
+    await opens(world);
+    const added = [await world.addTrader(), await world.addTrader()];
+    const [trader, [first]] = [added.find(({ token }) => shardIn(token) === 105), world.traders];
+    assert.ok(trader !== undefined && first !== undefined);
+    const gift = world.gift(trader, first, 7);
+    assert.equal((await world.decided(trader.link, gift))['kind'], 'done');
+    trader.link = world.link(stale);
+    await world.decided(trader.link, { call: 'account.resume', args: { token: trader.token } });
+    assert.equal(
+      (await trader.link.call('trade.give', gift['args'], String(gift['commandId'])))['kind'],
+      'unavailable',
+    );
+    for (const id of others) world.network.mend(stale, id);
+    assert.equal((await world.decided(trader.link, gift))['kind'], 'done');
+    await assertBalanced(world);
+  },
+);
 
 for (const seed of ['a', 'b', 'c']) {
   test(

@@ -1,4 +1,4 @@
-// Groups whose members follow the map, in a world of shipped nodes.
+// Groups whose members follow the topology, in a world of shipped nodes.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -73,7 +73,7 @@ test('`world` exchanges all its members, and a gateway that was away finds it', 
   await world.trade(() => world.wantMembers('world', [10, 11, 12]));
   await world.arrives('world', [10, 11, 12]);
   world.join(away, old);
-  await world.until('it has the map', () => world.node(away).topology().revision === world.map.revision);
+  await world.until('it has the topology', () => world.node(away).topology().revision === world.map.revision);
   await world.assertGold();
 });
 

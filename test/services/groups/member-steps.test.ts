@@ -7,7 +7,7 @@ import { type MemberStep, nextMemberStep } from '../../../src/services/groups/me
 
 type Lists = Partial<Record<'wanted' | 'admitted' | 'voters' | 'learners' | 'retiring' | 'down', readonly number[]>>;
 
-/** Node 1 leads a group whose map names the members 1, 2 and 3. */
+/** Node 1 leads a group whose topology names the members 1, 2 and 3. */
 function step({ wanted, admitted, voters = [1, 2, 3], learners = [], retiring = [], down = [] }: Lists): MemberStep {
   const ids = (numbers: readonly number[]) => numbers.map(nodeId);
   const isUp = (node: number): boolean => !down.includes(node);
@@ -23,7 +23,7 @@ function step({ wanted, admitted, voters = [1, 2, 3], learners = [], retiring = 
   );
 }
 
-test('the map names a node before the log does, and one node comes at a time', () => {
+test('the topology names a node before the log does, and one node comes at a time', () => {
   assert.deepEqual(step({ wanted: [1, 2, 3, 4, 5] }), { kind: 'admit', node: 4 });
   assert.deepEqual(step({ wanted: [1, 2, 3, 4, 5], admitted: [4, 5] }), { kind: 'reconfigure', voters: [1, 2, 3, 4] });
 });

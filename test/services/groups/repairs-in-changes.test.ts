@@ -83,7 +83,7 @@ test("a newcomer that hasn't opened the group doesn't hold up an accepted loss",
   await world.logIn('trader0');
 });
 
-test('a node from the side that was given up does not overwrite the map', { skip: untilNight }, async () => {
+test('a node from the side that was given up does not overwrite the topology', { skip: untilNight }, async () => {
   const world = await tradingWorld(0);
   await world.addNodes(1);
   await world.clock.live(500);
@@ -100,7 +100,7 @@ test('a node from the side that was given up does not overwrite the map', { skip
   await acceptLoss(world, 'world', [gateway]);
   await replace(world, 3);
   for (const other of near) world.network.mend(gateway, other);
-  await world.until('all have one map', () => world.node(gateway).topology().retired?.length === 1);
+  await world.until('all have one topology', () => world.node(gateway).topology().retired?.length === 1);
   assert.deepEqual(world.node(gateway).topology().nodes, world.map.nodes);
   await replace(world, 4);
 });
@@ -113,9 +113,9 @@ test('`world` learns of the copies that moved while its survivors were cut off',
   const far = [...world.nodes.keys()].filter((id) => !near.includes(id));
   for (const one of far) for (const other of near) world.network.cut(one, other);
   await world.clock.live(2_000);
-  const wish = <Plan extends { readonly name: string }>(plan: Plan): Plan =>
+  const change = <Plan extends { readonly name: string }>(plan: Plan): Plan =>
     plan.name === 'eu' ? { ...plan, wanted } : plan;
-  await world.resolved(gateway.changeMap((now) => ({ ...now, regions: now.regions.map(wish) })));
+  await world.resolved(gateway.changeMap((now) => ({ ...now, regions: now.regions.map(change) })));
   await world.until('eu has moved', () => gateway.topology().regions.some(({ copies }) => copies.join() === '8,9,10'));
   await world.clock.live(500);
   await killAll(world, [3, 4, 5]);

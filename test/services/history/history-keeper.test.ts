@@ -37,7 +37,7 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
   return {
     world,
     disk,
-    wish: (wish: TopologyChange) => world.change((now) => withChange(now, wish, { running, isRevised: true })),
+    wish: (change: TopologyChange) => world.change((now) => withChange(now, change, { running, isRevised: true })),
     has: (id: number, text: string) => JSON.stringify([...readAuditLog(join(home, String(id)))]).includes(text),
     /** The files need real time, and the nodes need virtual time. */
     async until(isSo: () => boolean): Promise<void> {
@@ -50,10 +50,10 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
 }
 
 test('a drain waits for the only node that has a history, even while that node is down', async (t) => {
-  const { world, disk, wish, has, until } = await worldWith(t, 'auth', 2);
+  const { world, disk, wish: change, has, until } = await worldWith(t, 'auth', 2);
   await world.player('annabel');
   await until(() => has(2, 'annabel'));
-  await wish({ kind: 'drain-nodes', nodes: ['global-2'] });
+  await change({ kind: 'drain-nodes', nodes: ['global-2'] });
   await until(() => unfinishedChanges(world.map).join() === 'global-2 is handing over the audit history');
   await world.kill(nodeId(2));
   const troubles = () => JSON.stringify([...world.nodes.values()].map((node) => node.status().troubles));
@@ -69,10 +69,10 @@ test('a drain waits for the only node that has a history, even while that node i
 });
 
 test('a dead node is drained if others have its history', async (t) => {
-  const { world, wish, until } = await worldWith(t, 'auth', 1);
+  const { world, wish: change, until } = await worldWith(t, 'auth', 1);
   await world.player('annabel');
   await world.kill(nodeId(2));
-  await wish({ kind: 'drain-nodes', nodes: ['global-2'] });
+  await change({ kind: 'drain-nodes', nodes: ['global-2'] });
   await until(() => world.map.drained !== undefined);
 });
 

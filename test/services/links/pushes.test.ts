@@ -1,4 +1,4 @@
-// Pushes in a world with a map and a site, while links and relays fail.
+// Pushes in a world with a site, while links and relays fail.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 

@@ -15,7 +15,7 @@ import { decodePeerMessage } from '../../../src/wire/peers/peer.ts';
 import { LOGS_MAX, NODES_MAX } from '../../../src/wire/topology/topology-calls.ts';
 import {
   addGateways,
-  changeMap,
+  changeTopology,
   countTraffic,
   gatewayPlans,
   Givers,
@@ -101,7 +101,7 @@ test('pushes reach only the gateways of their players, also after a relay has re
   assert.deepEqual(world.failures, []);
 });
 
-test('a push arrives while only its sender has the first map', async () => {
+test('a push arrives while only its sender knows that the topology is in the log', async () => {
   const world = new SeedWorld();
   await world.ready();
   const { link, session } = await world.player('ada');
@@ -123,11 +123,14 @@ test('a later connection in another region ends the earlier one, and other gatew
   assert.ok(!world.network.linksOf(C).some((node) => node === A || node === B));
 });
 
-test('a node that reaches no member of the group world gets the map from another node', async () => {
+test('a node that reaches no member of the group world gets the topology from another node', async () => {
   const world = await withGateways();
   for (const relay of RELAYS) world.network.cut(A, relay);
-  const { revision } = await changeMap(world, (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== C) }));
-  await liveUntil(world, 'the gateway has the map', () => world.node(A).topology().revision === revision);
+  const { revision } = await changeTopology(world, (now) => ({
+    ...now,
+    nodes: now.nodes.filter(({ id }) => id !== C),
+  }));
+  await liveUntil(world, 'the gateway has the topology', () => world.node(A).topology().revision === revision);
   assert.deepEqual(world.node(A).topology().nodes, world.node(REGION).topology().nodes);
 });
 

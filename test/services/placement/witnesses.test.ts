@@ -1,4 +1,4 @@
-// The witnesses of a world with a map, with shipped nodes in memory.
+// The witnesses of a world with panels, with shipped nodes in memory.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
@@ -36,7 +36,7 @@ test(
   async () => {
     const world = await smallWorldGroup();
     const former = [4, 5, 10, 11, 12];
-    // The primary learns neither of the map nor of the new witnesses.
+    // The primary learns neither of the new topology nor of the new witnesses.
     world.network.drops = isBetween(
       (node) => node === REGION,
       (node) => !former.includes(node),
@@ -47,7 +47,7 @@ test(
   },
 );
 
-test('witnesses that never learn of the map keep their say', { skip: untilNight }, async () => {
+test('witnesses that never learn of the new topology keep their say', { skip: untilNight }, async () => {
   const world = await smallWorldGroup();
   world.isolate([4, 5, 10, 11, 12, REGION].map(nodeId));
   await world.addNodes(1);
@@ -56,7 +56,7 @@ test('witnesses that never learn of the map keep their say', { skip: untilNight 
   assert.equal(world.primaryOf('eu'), REGION);
 });
 
-test('regions of a world with a map go on while `world` has no leader', { skip: untilNight }, async () => {
+test('regions of a world with panels go on while `world` has no leader', { skip: untilNight }, async () => {
   const world = await smallWorldGroup();
   await world.addNodes(1);
   await world.clock.live(3_000);

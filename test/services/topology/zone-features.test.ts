@@ -28,7 +28,7 @@ test('a publish gives a zone the zoned features of its region, even if the publi
   assert.equal(withOwnFeatures(zoned, features).regions[1], zone);
 });
 
-test('a node takes no outdated list of features from its kept map, or from the log', () => {
+test('a node takes no outdated list of features from its kept topology, or from the log', () => {
   assert.deepEqual(new KnownTopology(zoned, nodeId(8), { features, digest: '' }).now.regions[1]?.features, ['herbs']);
   const known = new KnownTopology({ ...seed, regions: [eu] }, nodeId(8), { features, digest: '' });
   known.learn({ ...zoned, revision: 1 });

@@ -33,7 +33,7 @@ function assertNobodyWasMoved({ heroes }: MapZones): void {
 
 /** Returns the list of maps, and the scene of a page that follows a player. */
 function dashboardOf({ world }: MapZones, player: number): ReturnType<typeof framesOfMapViews> {
-  const question = { wantsList: true, wishes: [{ map: null, player, thing: null, tilesFrom: null }] };
+  const question = { wantsList: true, requests: [{ map: null, player, thing: null, tilesFrom: null }] };
   const answers = [...world.nodes.values()].map((node) => encodeMapViews(node.maps?.(question)));
   return framesOfMapViews(joinedMapAnswers(answers) ?? new Uint8Array(0));
 }

@@ -1,4 +1,4 @@
-// What `zone split` and `zone merge` write into the map, and when they refuse.
+// What `zone split` and `zone merge` write into the topology, and when they refuse.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 

@@ -9,7 +9,7 @@ export interface Scenario {
   readonly invariant: Invariant;
   /** Who may die. */
   readonly parties: readonly string[];
-  /** Of these, who may die between any two calls of its doors: shipped code runs there. */
+  /** Of these, who may die between any two calls of its ports: shipped code runs there. */
   readonly shipped: readonly string[];
   play(faults: readonly InjectedFault[]): Played;
 }
@@ -83,7 +83,7 @@ export type InjectedFault =
   | { readonly step: number; readonly kind: 'dies-before' | 'dies-after'; readonly party: string }
   /** The whole world ends just before it, and starts again with other code. */
   | { readonly step: number; readonly kind: 'new-code' }
-  /** Instead of at a step: a process dies within one, at so many calls of its doors since it began. */
+  /** Instead of at a step: a process dies within one, at so many calls of its ports since it began. */
   | { readonly step: 0; readonly kind: 'dies-within'; readonly party: string; readonly calls: number };
 
 /** All that can befall one step where these take part. */
@@ -95,7 +95,7 @@ function faultsAt(step: number, parties: readonly string[]): readonly InjectedFa
 }
 
 function describeFault(fault: InjectedFault): string {
-  if (fault.kind === 'dies-within') return `${fault.party} dies at call ${fault.calls} of its doors`;
+  if (fault.kind === 'dies-within') return `${fault.party} dies at call ${fault.calls} of its ports`;
   const at = `step ${fault.step}`;
   return 'party' in fault ? `${fault.party} ${fault.kind.replace('-', ' ')} ${at}` : `${at}: ${fault.kind}`;
 }

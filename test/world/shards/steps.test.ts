@@ -106,8 +106,8 @@ test('who has no holdings yet is told so, by steps and by the events of a worksh
   shards.hub.serve('shards.settle', { player: 50, among: [SECOND] });
   assert.equal(done(shards, 1, 'stall.pay', { player: 50, gold: 1 }), 'not-open');
   assert.equal(done(shards, 2, 'stall.pay', { player: 51, gold: 1 }), 'not-open');
-  const wish = encodeEvent(consumeItem, { player: 50, job: 1, item: 1, kind: 'rope' });
-  shards.deliver({ origin: EU, to: HUB, events: [{ number: 1, body: wish }] });
+  const request = encodeEvent(consumeItem, { player: 50, job: 1, item: 1, kind: 'rope' });
+  shards.deliver({ origin: EU, to: HUB, events: [{ number: 1, body: request }] });
   assert.equal(shards.pending(HUB, SECOND), undefined, 'nobody looks for goods where there are none');
   assert.equal(shards.pending(HUB, EU)?.events.length, 1);
 });

@@ -155,7 +155,7 @@ test('an erasure keeps the other rows of an edit that a moving row has stopped',
   );
 });
 
-test("a search for a player's rows waits for their slot, and a player in a zone has played", () => {
+test("a search for a player's rows waits for their partition, and a player in a zone has played", () => {
   const { all, region, east, settle } = zoned(zoneGame);
   all.shapes.set(FIND_PERSONAL, findPersonal).set(FIND_PLAYED, findPlayed);
   region.append('field.open', { player: 1 });

@@ -189,12 +189,12 @@ export function incarnationFile(folder: string): {
   };
 }
 
-/** Returns the JSON of the last map that a node has kept, or `undefined` if it has none. */
+/** Returns the JSON of the last topology that a node has kept, or `undefined` if it has none. */
 export function keptTopologyIn(folder: string): unknown {
   return jsonIn(folder, KEPT_TOPOLOGY_FILE);
 }
 
-/** The map is durable when this returns. */
+/** The topology is durable when this returns. */
 export function keepTopology(folder: string, topology: object): void {
   publishJson(folder, KEPT_TOPOLOGY_FILE, topology);
 }

@@ -98,10 +98,10 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
     socket.setTimeout(IDLE_MS_MAX);
   });
   server.on('connect', (request) => answerAnyway(server, request));
-  const door = options.certificate === undefined ? server : frontOf(server, options.certificate);
-  door.maxConnections = limits.linksMax + SPARE_CONNECTIONS;
+  const front = options.certificate === undefined ? server : frontOf(server, options.certificate);
+  front.maxConnections = limits.linksMax + SPARE_CONNECTIONS;
   const setting = options.isPublic === true ? '--players-port' : 'httpPort in the topology';
-  const port = await listen(door, { ...options, setting });
+  const port = await listen(front, { ...options, setting });
   const players = listener && new Players({ listener, logger, limits, proxies: options.proxies });
   if (players !== undefined) {
     server.on('upgrade', (request, socket, head) => {
@@ -112,14 +112,14 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
     });
   }
   const rare = rareLogger(logger);
-  door.on('error', (cause) => {
+  front.on('error', (cause) => {
     rare.log('error', 'http-accept-failed', { cause: cause.message });
   });
   return {
     port,
     async close() {
       const ended = Promise.withResolvers<void>();
-      door.close(() => ended.resolve());
+      front.close(() => ended.resolve());
       await players?.close();
       server.closeAllConnections();
       await ended.promise;

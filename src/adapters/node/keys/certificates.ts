@@ -1,8 +1,8 @@
 // By what a process proves to the other machines of its world who it is, and believes them.
 //
-// Nodes open theirs for their links, supervisors for their doors. The files lie in `certs` beside the world's topology
-// file: the authority's certificate, and one with its key for each node that runs here. `bluemarble certs` makes them.
-// Renewed files are taken up by the next connection.
+// Nodes open theirs for their links, supervisors for their servers. The files lie in `certs` beside the world's
+// topology file: the authority's certificate, and one with its key for each node that runs here. `bluemarble certs`
+// makes them. Renewed files are taken up by the next connection.
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)?Z?$/;
 /** A plan has 400 characters for its cause. */
 const RANGES_CHARS_MAX = 120;
 
-export interface CauseWish {
+export interface CauseOptions {
   readonly call?: string | undefined;
   readonly from?: string | undefined;
   readonly to?: string | undefined;
@@ -41,7 +41,10 @@ export function momentOf(text: string, nowMs: number): number | undefined {
 }
 
 /** Returns the cause, or a sentence that says what is wrong with it. */
-export function causeOf({ call, from, to, item, entries, rightful, once }: CauseWish, nowMs: number): Cause | string {
+export function causeOf(
+  { call, from, to, item, entries, rightful, once }: CauseOptions,
+  nowMs: number,
+): Cause | string {
   if (call === undefined && item === undefined && entries === undefined)
     return 'Name the call that went wrong, as FEATURE.CALL, or use --item or --entries.';
   if (call !== undefined && !/^[^.\s]+\.[^.\s]+$/.test(call))

@@ -12,7 +12,7 @@ import type { MachineAnswer } from '../../machines/machine-questions.ts';
 import { findWorld, type World } from '../../world-folder.ts';
 import { ArchivedLines } from '../../audit/archived-lines.ts';
 import { type LinesPage, type LinesQuestion, openAuditLogs } from '../../audit/audit-logs.ts';
-import { type CauseWish, causeOf, describeCause } from './cause.ts';
+import { type CauseOptions, causeOf, describeCause } from './cause.ts';
 import { EarlierLosses, type EarlierPlan } from './earlier-losses.ts';
 import { follow, type Followed } from './follow.ts';
 import { describeAfter, overlappingPlans } from './overlapping-plans.ts';
@@ -20,7 +20,7 @@ import { NotDone, SavedPlans } from './saved-plans.ts';
 import { lossLines, lossOf } from './shown-plan.ts';
 
 export async function investigate(
-  wish: CauseWish,
+  request: CauseOptions,
   { folder, isJson }: AskOptions,
   { terminal, clock }: CommandPorts,
 ): Promise<number> {
@@ -31,7 +31,7 @@ export async function investigate(
     );
     return EXIT_NOT_DONE;
   }
-  const cause = causeOf(wish, clock.wallMs());
+  const cause = causeOf(request, clock.wallMs());
   if (typeof cause === 'string') {
     terminal.note(`${cause}\n`);
     return EXIT_USAGE;
@@ -64,7 +64,7 @@ export async function investigate(
     '',
     ...lossLines(losses, names),
     ...(rest.length === 0 ? [] : ['', ...rest]),
-    ...(plan === undefined ? [] : ['', ...nextSteps(plan, wish.call, losses)]),
+    ...(plan === undefined ? [] : ['', ...nextSteps(plan, request.call, losses)]),
   ];
   const { made, kept, lost, guilds, lines: entries } = found;
   const overlaps = approved.map((each) => each.plan);

@@ -22,7 +22,7 @@ const TEXT = 'This came from a fault in the game, which is now undone.';
 const HELD_TEXT = 'Staff are undoing a fault in the game.';
 const PREVIEWED_AT_ONCE = 8;
 
-export type PlanWish =
+export type PlanAction =
   | { readonly kind: 'show' }
   /** `5=guilty,16=innocent,others=innocent` */
   | { readonly kind: 'judge'; readonly verdicts: string }
@@ -49,24 +49,29 @@ export function listPlans(options: AskOptions, doors: CommandPorts): Promise<num
   });
 }
 
-export function workOnPlan(number: number, wish: PlanWish, options: AskOptions, doors: CommandPorts): Promise<number> {
+export function workOnPlan(
+  number: number,
+  request: PlanAction,
+  options: AskOptions,
+  doors: CommandPorts,
+): Promise<number> {
   return atDesk(options, doors, async (desk) => {
     const plan = await desk.plans.find(number);
     if (plan === undefined)
       return complain(desk, `There is no plan ${number}: \`bluemarble undo\` lists those that there are.`);
-    switch (wish.kind) {
+    switch (request.kind) {
       case 'show':
         return show(desk, plan);
       case 'judge':
-        return judge(desk, plan, wish.verdicts);
+        return judge(desk, plan, request.verdicts);
       case 'preview':
         return preview(desk, plan);
       case 'hold':
-        return hold(desk, plan, wish);
+        return hold(desk, plan, request);
       case 'do':
-        return perform(desk, plan, wish);
+        return perform(desk, plan, request);
       case 'give-back':
-        return giveBack(desk, plan, wish);
+        return giveBack(desk, plan, request);
     }
   });
 }
@@ -182,7 +187,7 @@ async function preview({ plans, options, doors }: PlanContext, plan: Plan): Prom
 async function hold(
   desk: PlanContext,
   { plan }: Plan,
-  { forMs, text: reason = HELD_TEXT }: Extract<PlanWish, { kind: 'hold' }>,
+  { forMs, text: reason = HELD_TEXT }: Extract<PlanAction, { kind: 'hold' }>,
 ): Promise<number> {
   const losses = (await desk.plans.allLosses(plan)).filter(({ verdict }) => verdict !== 'cleared');
   const refused: number[] = [];
@@ -218,7 +223,7 @@ async function hold(
 async function perform(
   desk: PlanContext,
   plan: Plan,
-  { why = plan.why, text = TEXT }: Extract<PlanWish, { kind: 'do' }>,
+  { why = plan.why, text = TEXT }: Extract<PlanAction, { kind: 'do' }>,
 ): Promise<number> {
   if (!plan.isApproved) {
     if (why === '') return complain(desk, 'Say with --why for what reason: the audit log keeps it.');
@@ -272,7 +277,7 @@ function linesOf(plan: number, { gold, items, stacks, players, waiting, failed }
 async function giveBack(
   desk: PlanContext,
   { plan }: Plan,
-  { name, why }: Extract<PlanWish, { kind: 'give-back' }>,
+  { name, why }: Extract<PlanAction, { kind: 'give-back' }>,
 ): Promise<number> {
   if (why === undefined) return complain(desk, 'Say with --why for what reason: the audit log keeps it.');
   const found = await playerMeant(desk.world, name, desk.doors);

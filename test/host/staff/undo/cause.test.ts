@@ -5,7 +5,7 @@ import { causeOf, describeCause, momentOf } from '../../../../src/host/staff/und
 import { causeDescribed } from '../../../../src/services/outside/plan-causes.ts';
 
 const NOW_MS = Date.parse('2026-01-03T11:00:00Z');
-const wish = { rightful: 0, once: false };
+const request = { rightful: 0, once: false };
 
 test('a time of day is the latest that was, in UTC', () => {
   const read = (text: string): string | undefined => {
@@ -32,12 +32,12 @@ test('each mistake gets a sentence that says what to write', () => {
     [{ entries: 'economy/9-1' }, /no entry/],
     [{ entries: 'economy/1-900000' }, /more than 100000/],
   ];
-  for (const [given, sentence] of refused) assert.match(String(causeOf({ ...wish, ...given }, NOW_MS)), sentence);
+  for (const [given, sentence] of refused) assert.match(String(causeOf({ ...request, ...given }, NOW_MS)), sentence);
 });
 
 test('a time that began today and ends later today ends now', () => {
   const endOf = (from: string, to: string): string => {
-    const cause = causeOf({ ...wish, call: 'quests.claim', from, to }, NOW_MS);
+    const cause = causeOf({ ...request, call: 'quests.claim', from, to }, NOW_MS);
     return typeof cause === 'string' ? cause : new Date(cause.toMs).toISOString();
   };
   assert.equal(endOf('10:00', '11:30'), '2026-01-03T11:00:00.000Z');
@@ -48,7 +48,7 @@ test('a time that began today and ends later today ends now', () => {
 
 test('a cause is described by what was wrong, and when', () => {
   const described = (given: object): string => {
-    const cause = causeOf({ ...wish, ...given }, NOW_MS);
+    const cause = causeOf({ ...request, ...given }, NOW_MS);
     return typeof cause === 'string' ? cause : describeCause(cause);
   };
   assert.equal(
@@ -62,14 +62,14 @@ test('a cause is described by what was wrong, and when', () => {
 });
 
 test('a description is read back as a cause that covers the same lines', () => {
-  const wishes = [
+  const requests = [
     { call: 'quests.claim', from: '10:00', to: '10:30', rightful: 50, once: true },
     { call: 'shop.buy', item: 'red, "old" crown', from: '1h' },
     { item: 'a.crown', from: '1h' },
     { call: 'quests.claim', entries: 'economy/5,economy-2/7-9' },
   ];
-  for (const given of wishes) {
-    const cause = causeOf({ ...wish, ...given }, NOW_MS);
+  for (const given of requests) {
+    const cause = causeOf({ ...request, ...given }, NOW_MS);
     assert.ok(typeof cause !== 'string');
     assert.deepEqual(causeDescribed(describeCause(cause)), { ...cause, toMs: cause.toMs + 999 });
   }
