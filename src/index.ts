@@ -46,6 +46,7 @@ export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';
 export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';
+export { type Positions, positions } from './authoring/positions.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
 export { reject } from './authoring/reject.ts';
 export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/request-types.ts';

@@ -3,6 +3,7 @@ import type { Shown } from '../wire/columns.ts';
 import type { Surroundings } from '../world/feature.ts';
 import type { Capability } from './capability.ts';
 import type { ChangingCopy, Crdt } from './crdt.ts';
+import type { Positions } from './positions.ts';
 import type { Event, Push, ToldValue } from './push.ts';
 import type { Ask } from './request-types.ts';
 import type { OwnSight, Sight } from './sight.ts';
@@ -27,7 +28,7 @@ export interface Other<K = string, P = unknown> {
   readonly guarantee: K;
   readonly parts: P;
 }
-export type Part = Table | Push | Event | Capability<unknown, string> | Crdt | Other | Removed;
+export type Part = Table | Push | Event | Capability<unknown, string> | Crdt | Other | Positions | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
 

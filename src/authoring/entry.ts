@@ -14,6 +14,7 @@ import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.t
 import { plain } from './answer.ts';
 import type { Answered } from './call.ts';
 import type { CallUnderWay, RuleAuthor } from './capability.ts';
+import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
@@ -86,6 +87,8 @@ function throwFirst(faults: Iterable<(() => Error) | undefined>): void {
 type Context = Readonly<Record<string, unknown>>;
 /** What each entry has anew. Features may have parts with these names, which are younger than some of them. */
 const YOUNGER = ['order', 'origin', 'here', 'standsAt'];
+/** It isn't enumerable, so a rule can still copy its context. */
+const UNDECLARED_POSITION: PropertyDescriptor = { enumerable: false, get: () => lacksPositions('standsAt') };
 
 /**
  * The call under way: what its rule gets, and what it sends. The log sends that once the entry is safe. Each state has one for all
@@ -106,6 +109,7 @@ export class Call implements CallUnderWay {
   zoned: ZonedRules | undefined;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
+  #refusesStandsAt = false;
   #o: RuleOptions | undefined;
   #context: Record<string, unknown> = {};
   /** The parts, if one of them has a younger name. */
@@ -117,11 +121,12 @@ export class Call implements CallUnderWay {
   sees(parts: Context, reach: Reach): void {
     const { tell, tellRegion, send, trySend } = this;
     const sight = sightWithin(reach, () => this.#now);
+    this.#refusesStandsAt = reach === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = flatCopy({
       order: 0,
       origin: undefined,
       here: undefined,
-      standsAt: undefined,
+      ...(this.#refusesStandsAt ? {} : { standsAt: undefined }),
       ...sight,
       tellRegion,
       trySend,
@@ -152,12 +157,14 @@ export class Call implements CallUnderWay {
     context['order'] = entry.order;
     context['origin'] = entry.origin;
     context['here'] = entry.here;
-    context['standsAt'] = entry.at;
+    if (!this.#refusesStandsAt) context['standsAt'] = entry.at;
     context['player'] = entry.player;
     context['now'] = entry.nowMs;
     context['random'] = entry.chance;
     if (this.#renamed !== undefined) for (const name of YOUNGER) context[name] = this.#renamed[name] ?? context[name];
-    return o.isStock ? context : flatCopy(context);
+    if (o.isStock) return context;
+    const own = flatCopy(context);
+    return this.#refusesStandsAt ? Object.defineProperty(own, 'standsAt', UNDECLARED_POSITION) : own;
   }
 
   /** Tables of another feature are changed in this call, too: `call` is that feature's. */

@@ -37,6 +37,7 @@ import type {
   SomeFeature,
   TakenRun,
 } from './plan.ts';
+import { checkPositions } from './positions.ts';
 import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './takes.ts';
@@ -253,6 +254,7 @@ export function feature<const K extends Guarantee, P extends Parts>(
 ): Feature<K, P, FirstCommands<P>, None> {
   const calls = { commands: {}, queries: {}, callers: {}, left: [], due: [], taken: [] };
   if (guarantee !== 'regional') refuseSeen(guarantee, mustBeParts(parts));
+  checkPositions(guarantee, mustBeParts(parts));
   // A copy tells features apart that are made of the same parts.
   const plan = {
     ...calls,
@@ -337,7 +339,7 @@ export type ContextOf<F> = F extends { readonly guarantee: infer K; readonly par
   ? CommandContext<K, P>
   : never;
 
-const KINDS = ['table', 'push', 'event', 'capability', 'crdt', 'feature', 'removed'];
+const KINDS = ['table', 'push', 'event', 'capability', 'crdt', 'feature', 'positions', 'removed'];
 /** A dot stands between the names of a feature, a table and a column; tables that no author sees begin with a dollar. */
 const NAME = /^[^.$][^.]*$/;
 

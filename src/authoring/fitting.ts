@@ -2,6 +2,7 @@
 import type { Capability } from './capability.ts';
 import type { Guarantee, Merging, Other } from './context.ts';
 import type { Crdt } from './crdt.ts';
+import type { Positions } from './positions.ts';
 import type { Event } from './push.ts';
 import type { Table } from './table.ts';
 
@@ -11,19 +12,23 @@ type Reserved = 'player' | 'now' | 'random' | 'tell' | 'send';
 /** Why a part can't be in a feature with this guarantee; `never` where it can. */
 type Fault<K extends Guarantee, Name, Part> = Name extends Reserved
   ? `"${Name}" means something else in every call: give it another name`
-  : Part extends Capability<unknown, infer Needs>
-    ? K extends Needs
+  : Part extends Positions
+    ? K extends 'regional'
       ? never
-      : `${Name & string} is ${Needs}: a ${K} feature is in another log, and can't change it in one step`
-    : K extends Merging
-      ? MergingFault<K, Part>
-      : Part extends Crdt
-        ? `${Name & string} merges copies, but a ${K} feature has one order: make it a table`
-      : Part extends Other<infer Theirs, unknown>
-        ? K extends Theirs
-          ? never
-          : `${Name & string} is ${Theirs & string}: a ${K} feature is in another log, and can't read it. Send an event`
-        : ShownFault<K, Part>;
+      : 'players stand in regions: make the feature regional'
+    : Part extends Capability<unknown, infer Needs>
+      ? K extends Needs
+        ? never
+        : `${Name & string} is ${Needs}: a ${K} feature is in another log, and can't change it in one step`
+      : K extends Merging
+        ? MergingFault<K, Part>
+        : Part extends Crdt
+          ? `${Name & string} merges copies, but a ${K} feature has one order: make it a table`
+          : Part extends Other<infer Theirs, unknown>
+            ? K extends Theirs
+              ? never
+              : `${Name & string} is ${Theirs & string}: a ${K} feature is in another log, and can't read it. Send an event`
+            : ShownFault<K, Part>;
 /** Places are in regions. */
 type ShownFault<K extends Guarantee, Part> = K extends 'regional'
   ? never
@@ -37,12 +42,12 @@ type MergingFault<K extends Merging, Part> = Part extends Other
   : Part extends Event
     ? `a ${K} feature has no log that could send events`
     : Part extends Table<unknown, unknown, unknown, unknown, infer Marks>
-    ? Marks extends `auto:${infer Column}`
-      ? `copies of a ${K} feature change apart, so none can count "${Column}" up: choose a key that players bring`
-      : Marks extends `unique:${infer Column}`
-        ? `copies of a ${K} feature change apart, so none can guarantee that "${Column}" is unique`
-        : ShownFault<K, Part>
-    : never;
+      ? Marks extends `auto:${infer Column}`
+        ? `copies of a ${K} feature change apart, so none can count "${Column}" up: choose a key that players bring`
+        : Marks extends `unique:${infer Column}`
+          ? `copies of a ${K} feature change apart, so none can guarantee that "${Column}" is unique`
+          : ShownFault<K, Part>
+      : never;
 
 export type Faults<K extends Guarantee, P> = { [Name in keyof P]: Fault<K, Name, P[Name]> }[keyof P];
 /** The parts, with a sentence in place of each that does not fit. */

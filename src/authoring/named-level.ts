@@ -1,13 +1,24 @@
 // Applies the API level that a world file names: `world({ … }, { apiLevel: 3 })`.
 //
 // `world.ts` calls it before it builds the features. So a test and a server give the same file the same level.
-import { API_LEVEL, loadingApiLevel, NAMED_API_LEVEL, needApiLevel, NEWEST_API_LEVEL } from '../base/api-level.ts';
+import {
+  API_LEVEL,
+  loadingApiLevel,
+  NAMED_API_LEVEL,
+  needApiLevel,
+  NEWEST_API_LEVEL,
+  supports,
+} from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
+import type { Feature } from '../world/feature.ts';
+import { promisesIdle, vouched } from '../world/idle-promise.ts';
 import type { SomeFeature } from './plan.ts';
 
 interface GivenWorld {
   readonly features: Readonly<Record<string, SomeFeature>>;
   readonly options: unknown;
+  /** The features that write their own bytes. */
+  readonly others: readonly Feature[];
 }
 
 /** Returns the features at the named level, and the other options. Throws `InvalidInputError`. */
@@ -21,7 +32,24 @@ export function takeNamedLevel(given: GivenWorld): GivenWorld {
     name,
     feature?.['~plan'] === undefined ? feature : { ...feature, '~plan': { ...feature['~plan'], apiLevel } },
   ]);
-  return { features: Object.fromEntries(levelled), options: Object.keys(others).length === 0 ? undefined : others };
+  return {
+    features: Object.fromEntries(levelled),
+    options: Object.keys(others).length === 0 ? undefined : others,
+    others: supports({ apiLevel }, 'uniform-advance') ? given.others.map(withUniformAdvance) : given.others,
+  };
+}
+
+/** Logs pass only as much as `advance.length` asks for, so `advance(...args)` would get no context and no timer. */
+function withUniformAdvance(feature: Feature): Feature {
+  const isLogged = feature?.promise === 'linearizable' || feature?.promise === 'regional';
+  // A later check refuses an `advance` that is missing or asynchronous.
+  if (!isLogged || Object.prototype.toString.call(feature.advance) !== '[object Function]') return feature;
+  // oxlint-disable-next-line eslint/max-params -- logs count these parameters
+  const advance: Feature['advance'] = (state, nowMs, tell, here, context) =>
+    feature.advance(state, nowMs, tell, here, context);
+  const members = Object.getOwnPropertyDescriptors({ ...feature, advance });
+  const uniform = Object.create(feature, members) as Feature;
+  return promisesIdle(feature) && !promisesIdle(uniform) ? vouched(uniform) : uniform;
 }
 
 function readLevel(named: unknown): number {

@@ -1,6 +1,6 @@
 // Finds the rules of a feature that may read or take players' goods without bringing them from other shards.
 //
-// It reads each rule's source, and errs towards naming a rule. One that hands its context or `holdings` to a helper counts.
+// From API level 3 it names every rule without `spends`. Below, it reads each rule's source, and leaves out harmless rules.
 // The result only warns an operator. `absent-goods.ts` catches the rules that really lack goods.
 import { supports } from '../base/api-level.ts';
 import type { FeaturePlan, Run } from './plan.ts';
@@ -16,29 +16,42 @@ const NAME = /([\w$]+)(?=(?:\s*\??\.\s*([\w$]+))?)/g;
 const COMMENT_LINE = /^\s*\/\/.*$/gm;
 
 export function rulesWithoutSpends(feature: string, plan: FeaturePlan): readonly string[] {
+  const rules = undeclaredRules(feature, plan);
+  return (supports(plan, 'declared-spends') ? rules : suspectsBySource(rules, plan)).map(({ name }) => name);
+}
+
+interface NamedRule {
+  readonly name: string;
+  readonly run: object;
+  /** The event, if the rule handles one. */
+  readonly event?: string;
+}
+
+function undeclaredRules(feature: string, plan: FeaturePlan): readonly NamedRule[] {
+  const calls = Object.entries({ ...plan.commands, ...plan.requests }).filter(([, { spends }]) => spends === undefined);
+  const handlers = plan.taken.filter(({ spends }) => spends === undefined || !supports(plan, 'spending-events'));
+  return [
+    ...calls.map(([call, run]) => ({ name: `${feature}.${call}`, run })),
+    ...Object.entries(plan.queries).map(([call, run]) => ({ name: `the query ${feature}.${call}`, run })),
+    ...plan.due.map(({ at, run }) => ({ name: `${feature} at ${at}`, run })),
+    ...handlers.map(({ event, run }) => ({ name: `${feature} on ${event}`, run, event })),
+    ...plan.joined.map((run) => ({ name: `${feature} joined`, run })),
+    ...plan.left.map((run) => ({ name: `${feature} left`, run })),
+  ];
+}
+
+/** Errs towards keeping a rule. A rule that hands its context or `holdings` to a helper stays. */
+function suspectsBySource(rules: readonly NamedRule[], plan: FeaturePlan): readonly NamedRule[] {
   const parts = Object.entries(plan.parts).flatMap(([name, part]) =>
     part.kind === 'capability' && part.of === 'holdings' ? [name] : [],
   );
-  const calls = Object.entries({ ...plan.commands, ...plan.requests });
-  const sources = [...calls.map(([, run]) => run), ...[...plan.due, ...plan.taken].map(({ run }) => run)].map(sourceOf);
+  const calls = Object.values({ ...plan.commands, ...plan.requests });
+  const sources = [...calls, ...[...plan.due, ...plan.taken].map(({ run }) => run)].map(sourceOf);
   const bringing = sources.filter((source) => /\.bring\s*\(/.test(source));
   const isBrought = (event: string): boolean => bringing.some((source) => source.split(/['"`]/).includes(event));
-  const handlers = plan.taken.filter(
-    ({ event, spends }) => (spends === undefined || !supports(plan, 'spending-events')) && !isBrought(event),
-  );
-  const rules: readonly (readonly [string, object])[] = [
-    ...calls
-      .filter(([, { spends }]) => spends === undefined)
-      .map(([call, run]) => [`${feature}.${call}`, run] as const),
-    ...Object.entries(plan.queries).map(([call, run]) => [`the query ${feature}.${call}`, run] as const),
-    ...plan.due.map(({ at, run }) => [`${feature} at ${at}`, run] as const),
-    ...handlers.map(({ event, run }) => [`${feature} on ${event}`, run] as const),
-    ...plan.joined.map((run) => [`${feature} joined`, run] as const),
-    ...plan.left.map((run) => [`${feature} left`, run] as const),
-  ];
   return rules
-    .filter(([, run]) => !bringing.includes(sourceOf(run)) && mayNeedGoods(sourceOf(run), parts))
-    .map(([name]) => name);
+    .filter(({ event }) => event === undefined || !isBrought(event))
+    .filter(({ run }) => !bringing.includes(sourceOf(run)) && mayNeedGoods(sourceOf(run), parts));
 }
 
 function sourceOf(run: object & Pick<Run, 'written'>): string {

@@ -14,6 +14,7 @@ import type { Parts } from './context.ts';
 import { asksForPlayers } from './looks.ts';
 import { atlasesIn } from './maps/world-maps.ts';
 import type { FeaturePlan, Run } from './plan.ts';
+import { declaresPositions } from './positions.ts';
 import type { Row } from './rows.ts';
 import type { Reach } from './sight.ts';
 import type { Table } from './table.ts';
@@ -86,21 +87,22 @@ export function mustHaveOneKey(parts: Parts, at: string): void {
   );
 }
 
-/**
- * Returns what a feature's rules can ask about places. The primary adds the caller's position before a rule runs, and makes
- * newcomers wait for it. So a feature without places gets positions only if the source of a command names them.
- */
+/** Returns what a feature's rules can ask about places. */
 export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
   if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
   if (atlasesIn(parts).length > 0) return 'all';
   if (guarantee !== 'regional' || !supports({ apiLevel }, 'nearness')) return 'none';
+  if (declaresPositions(parts) || Object.values(commands).some(asksForPlayers)) return 'caller';
+  if (supports({ apiLevel }, 'positions')) return 'undeclared';
+  return Object.values(commands).some((run) => mentionsPositions(run, parts)) ? 'caller' : 'none';
+}
+
+/** API level 2 searches a command's source. Don't change the search, or old entries replay differently. */
+function mentionsPositions(run: Run, parts: Parts): boolean {
   const names = ['isNear', 'standsAt'].filter((name) => !Object.hasOwn(parts, name));
-  const asks = (run: Run): boolean =>
-    asksForPlayers(run) ||
-    String(run.written ?? run)
-      .split(/\W+/)
-      .some((word) => names.includes(word));
-  return Object.values(commands).some(asks) ? 'caller' : 'none';
+  return String(run.written ?? run)
+    .split(/\W+/)
+    .some((word) => names.includes(word));
 }
 
 function keyIn(table: Stored, key: Parameters<Stored['factOf']>[0]): unknown {

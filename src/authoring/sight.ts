@@ -10,6 +10,7 @@ import type { NearPlayer } from '../wire/space/turns.ts';
 import type { Tell } from '../world/feature.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
 import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';
+import { lacksPositions } from './positions.ts';
 
 /** A player that `near` has found. */
 export interface Near {
@@ -46,7 +47,7 @@ export interface Sight {
   move(player: number, to: Spot): void;
 }
 
-/** Adds the caller's own position to `Sight`. Players' commands in regional features get it. */
+/** Adds the caller's own position to `Sight`. A regional feature's commands get it if it has `positions`, places or maps. */
 export interface OwnSight extends Sight {
   /** Where the player stands, or `undefined` if the player isn't in this region. */
   readonly standsAt: Place | undefined;
@@ -104,7 +105,7 @@ const withoutCaller = (): never => {
     'no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself',
   );
 };
-/** Of a feature without places. */
+/** A feature without positions gets these methods. */
 const NO_SIGHT: Omit<OwnSight, 'standsAt' | 'placeOf'> = {
   near: withoutPlaces,
   walk: withoutPlaces,
@@ -112,12 +113,16 @@ const NO_SIGHT: Omit<OwnSight, 'standsAt' | 'placeOf'> = {
   isNear: withoutCaller,
 };
 
-/** A feature's rules can ask about all places, only about the caller's, or about none. */
-export type Reach = 'all' | 'caller' | 'none';
+/**
+ * A feature's rules can ask about all places, only about the caller's, or about none. From API level 3, `undeclared`
+ * replaces `none`: reading `standsAt` then throws too.
+ */
+export type Reach = 'all' | 'caller' | 'none' | 'undeclared';
 
 /** Returns the methods for a feature's rules. Those beyond its reach throw. `entry`: that of the rule under way. */
 export function sightWithin(reach: Reach, entry: () => Seen): Omit<OwnSight, 'standsAt'> {
   const placeOf: Sight['placeOf'] = (player) => placeIn(entry(), player, reach);
+  if (reach === 'undeclared') return { ...NO_SIGHT, isNear: () => lacksPositions('isNear'), placeOf };
   if (reach === 'none') return { ...NO_SIGHT, placeOf };
   const sight = sightOf(entry);
   if (reach === 'all') return { ...sight, placeOf };
@@ -137,6 +142,7 @@ function placeIn(
   if (player === null || player === undefined) return undefined;
   const isCaller = player === caller;
   if (isCaller && at !== undefined) return { ...at };
+  if (isCaller && reach === 'undeclared') lacksPositions('placeOf(player)');
   if (look === undefined && (!isCaller || reach === 'none')) {
     throw new InvalidInputError(
       'this rule asks where a player stands, but names nobody: say { locates: (context, args) => [player] } behind it',

@@ -52,8 +52,8 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
   options?: WorldOptions<Listed> | LevelAlone | Feature,
   ...others: readonly Feature[]
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
-  const all = takeNamedLevel(takeMadeStock(features, options));
-  return worldFrom(all.features, all.options, others) as World<WithMadeStock<F, Listed>, Listed['name']>;
+  const all = takeNamedLevel({ ...takeMadeStock(features, options), others });
+  return worldFrom(all.features, all.options, all.others) as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 
 function worldFrom(features: Features, options: unknown, others: readonly Feature[]): readonly Feature[] {

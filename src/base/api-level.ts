@@ -51,6 +51,10 @@ export const FIRST_LEVELS = {
   'stock-options': 2,
   /** A feature declares that it needs positions. */
   positions: 3,
+  /** `shard add` judges rules by their `spends` alone, and doesn't read their source. */
+  'declared-spends': 3,
+  /** A log treats a hand-written `advance` alike, however many parameters it names. */
+  'uniform-advance': 3,
   /** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
   'strict-tables': 3,
   /** A rule can't read the goods of a player on another shard, even those that it has just given. */

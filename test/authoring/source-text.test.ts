@@ -1,0 +1,82 @@
+// At API level 3, a feature declares what it needs. How its functions are written changes nothing.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type ContextOf, feature, holdings, positions, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+import type { Feature } from '../../src/world/feature.ts';
+import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+
+const STALL = { lat: 488_566_000, lon: 23_522_000 };
+const LEVEL_3 = { apiLevel: 3, stock: [] };
+const bare = feature('regional', {});
+const isAtStall = ({ isNear }: ContextOf<typeof bare>) => isNear(STALL, 5);
+
+test('a feature that lists positions may ask for them in a helper', async () => {
+  for (const apiLevel of [2, 3]) {
+    const stall = feature('regional', { positions }).commands({ buy: (context) => isAtStall(context) });
+    await simulate(world({ stall }, { apiLevel, stock: [] }), {}, async (game) => {
+      const ann = await game.player('ann');
+      await ann.position.enter(STALL);
+      assert.equal(await ann.stall.buy().orThrow(), true);
+    });
+  }
+});
+
+test('without positions, each way to ask for them fails with advice', () => {
+  const shop = feature('linearizable', {}).requests({ sell: () => 1 });
+  const stall = feature('regional', {}).commands({
+    near: ({ isNear }) => isNear(STALL, 5),
+    where: ({ standsAt }) => standsAt,
+    own: ({ placeOf, player }) => placeOf(player),
+    copy: ({ ask, ...rest }) => (rest.player > 0 ? ask(shop, 'sell') : 0),
+  });
+  return simulate(world({ shop, stall }, LEVEL_3), {}, async (game) => {
+    const ann = await game.player('ann');
+    assert.equal(await ann.stall.copy().orThrow(), 1);
+    for (const call of ['near', 'where', 'own'] as const)
+      await assert.rejects(async () => ann.stall[call](), /write feature\('regional', \{ positions \}\)/);
+  });
+});
+
+test('only a regional feature can list positions', () => {
+  // @ts-expect-error -- players stand in regions
+  assert.throws(() => feature('linearizable', { positions }), /make it regional/);
+});
+
+test('a comment gives a feature positions at level 2, but not at level 3', () => {
+  const stall = bare.commands({ buy: (context) => /* isNear */ isAtStall(context) });
+  const sees = (apiLevel: number) => world({ stall }, { apiLevel }).some(({ seesPlaces }) => seesPlaces === true);
+  assert.deepEqual([sees(2), sees(3)], [true, false]);
+});
+
+test('a comment hides no rule from `shard add`', () => {
+  const shop = feature('linearizable', { holdings }).commands({
+    buy: (context) => /* .bring( */ context.holdings.spend(context.player, 5),
+  });
+  assert.deepEqual(missingSpends(world({ shop }, LEVEL_3)), ['shop.buy']);
+});
+
+test('a hand-written `advance` with a rest parameter runs in an idle log, and gets its context', () => {
+  const orders = new Set<number | undefined>();
+  const clock: Feature = {
+    name: 'clock',
+    promise: 'linearizable',
+    version: 1,
+    needs: [],
+    commands: {},
+    queries: {},
+    create: () => ({}),
+    save() {},
+    *load() {
+      yield;
+      return {};
+    },
+    advance: (...words) => void orders.add(words[4]?.order),
+  };
+  return simulate(world({}, LEVEL_3, clock), {}, async (game) => {
+    await game.player('ann');
+    orders.clear();
+    await game.pass('5 s');
+    assert.ok(orders.size >= 4 && !orders.has(undefined), [...orders].join());
+  });
+});
