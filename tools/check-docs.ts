@@ -77,7 +77,7 @@ const OWN_PROJECT_PAGE = 'docs/build/map-game.md';
 function staleListings(tree: Tree): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [path, text] of tree) {
-    if (!/^docs\/(?:build\/|quickstart)/.test(path) || path === OWN_PROJECT_PAGE) continue;
+    if (!/^docs\/(?:build|scale)\//.test(path) || path === OWN_PROJECT_PAGE) continue;
     for (const { 1: name = '', 2: source, index } of text.matchAll(/^```ts\n\/\/ ([a-z.-]+\.ts)\n([^]*?)^```$/gm)) {
       if (tree.get(`examples/${name}`)?.replace(/^.*\n/, '') === source) continue;
       const line = text.slice(0, index).split('\n').length;

@@ -16,7 +16,8 @@ export async function packInto(folder: string): Promise<string> {
   const stage = mkdtempSync(join(tmpdir(), 'bluemarble-pack-'));
   try {
     const manifest = publishedManifest();
-    for (const path of ['README.md', 'LICENSE', ...manifest.files.filter((each) => each !== 'dist')]) {
+    const sources = manifest.files.filter((each) => each !== 'dist' && !each.startsWith('!'));
+    for (const path of ['README.md', 'LICENSE', ...sources]) {
       cpSync(join(ROOT, path), join(stage, path), { recursive: true });
     }
     writeFileSync(join(stage, 'package.json'), JSON.stringify(manifest, undefined, 2));

@@ -15,7 +15,9 @@ const PAGES = [
   'README.md',
   ...filesIn('docs', '.md'),
   ...filesIn('docs/build', '.md'),
+  ...filesIn('docs/learn', '.md'),
   ...filesIn('docs/operate', '.md'),
+  'docs/scale/zones.md',
 ];
 const WORKING = [...filesIn('test/manual', '.ts'), ...filesIn('examples', '.ts')];
 

@@ -36,10 +36,10 @@ export default [auction, ...waves, { ...auction, name: 'market', promise: 'regio
 /** A studio's folder with the package and the listings of the guide, whose lots outlast any machine. */
 function studio(t: TestContext): string {
   const folder = studioFolder(t);
-  const pages = ['docs/reference/feature-interface.md', 'docs/quickstart.md'].map((page) =>
-    readFileSync(join(ROOT, page), 'utf8'),
-  );
-  for (const [, name = '', source = ''] of pages.join('').matchAll(/^```ts\n\/\/ ([a-z-]+\.ts)\n([^]*?)^```$/gm)) {
+  const page = readFileSync(join(ROOT, 'docs/reference/feature-interface.md'), 'utf8');
+  for (const name of ['waves.ts', 'wave.ts'])
+    writeFileSync(join(folder, name), readFileSync(join(ROOT, 'examples', name)));
+  for (const [, name = '', source = ''] of page.matchAll(/^```ts\n\/\/ ([a-z-]+\.ts)\n([^]*?)^```$/gm)) {
     writeFileSync(join(folder, name), source.replace('OPEN_MS = 3_000', 'OPEN_MS = 3_600_000'));
   }
   writeFileSync(join(folder, 'market.ts'), MARKET);

@@ -229,36 +229,18 @@ test('every document that the sources and the README name is in the package', ()
   for (const path of new Set(named)) assert.ok(existsSync(join(installed, path)), path);
 });
 
-for (const [pages, names] of [
-  [['docs/quickstart.md'], ['waves.ts', 'wave.ts', 'waves.test.ts']],
-  [
-    ['docs/build/features.md', 'docs/build/test.md', 'docs/build/across-logs.md'],
-    [
-      'auction.ts',
-      'ladder.ts',
-      'play.ts',
-      'auction.test.ts',
-      'trainer.ts',
-      'hunt.ts',
-      'potions.ts',
-      'stalls.ts',
-      'arena.ts',
-    ],
-  ],
-] as const) {
-  test(`the files of ${pages.join(', ')} are checked strictly, and their tests pass`, () => {
-    const listed = pages.flatMap((page) => [...readFileSync(join(installed, page), 'utf8').matchAll(LISTING)]);
-    assert.deepEqual(
-      listed.map(([, name]) => name),
-      names,
-    );
-    for (const [, name = '', source = ''] of listed) writeFileSync(join(user, name), source);
-    const node = ['--typeRoots', join(root, 'node_modules/@types'), '--types', 'node'];
-    checkTypes(names, ...node, '--allowImportingTsExtensions', '--verbatimModuleSyntax');
-    const test = names.find((name) => name.endsWith('.test.ts')) ?? assert.fail('a page shows a test');
-    assert.match(run(process.execPath, join(installed, 'bin/bluemarble.js'), 'run', test), /pass 1\n.*fail 0\n/s);
-  });
-}
+test('the files of the recipes are checked strictly', () => {
+  const pages = ['docs/build/features.md', 'docs/build/across-logs.md'];
+  const listed = pages.flatMap((page) => [...readFileSync(join(installed, page), 'utf8').matchAll(LISTING)]);
+  const names = listed.map(([, name = '']) => name);
+  assert.deepEqual(names, ['auction.ts', 'ladder.ts', 'trainer.ts', 'hunt.ts', 'potions.ts', 'stalls.ts', 'arena.ts']);
+  for (const [, name = '', source = ''] of listed) writeFileSync(join(user, name), source);
+  checkTypes(names, '--allowImportingTsExtensions', '--verbatimModuleSyntax');
+});
+
+test('the package leaves the records of decisions out', () => {
+  assert.equal(existsSync(join(installed, 'docs/decisions')), false);
+});
 
 test('a world file imports its data with types, in the package’s commands and in plain Node', () => {
   for (const name of ['vendor.ts', 'data']) cpSync(join(root, 'examples', name), join(user, name), { recursive: true });

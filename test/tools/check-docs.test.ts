@@ -39,20 +39,38 @@ test('what a node tells operators and no document explains is found', () => {
 
 test('a listing that differs from its example is found', () => {
   const page = 'words\n```ts\n// waves.ts\nexport const one = 1;\n```\n';
-  const stale = found({ 'docs/quickstart.md': page, 'examples/waves.ts': '// A counter.\nexport const one = 2;\n' });
-  assert.match(stale, /^docs\/quickstart\.md:2 lists a waves\.ts that differs /);
-  assert.equal(found({ 'docs/quickstart.md': page, 'examples/waves.ts': '// A counter.\nexport const one = 1;\n' }), '');
+  const stale = found({ 'docs/build/waves.md': page, 'examples/waves.ts': '// A counter.\nexport const one = 2;\n' });
+  assert.match(stale, /^docs\/build\/waves\.md:2 lists a waves\.ts that differs /);
+  assert.equal(
+    found({ 'docs/build/waves.md': page, 'examples/waves.ts': '// A counter.\nexport const one = 1;\n' }),
+    '',
+  );
 });
 
 test('what would install this package by its name is found, and archives and git addresses are not', () => {
   const name = 'bluemarble';
-  const faults = [`npm install ${name}`, `npm i -g ${name}@latest`, `npm create ${name} my-game`, `npx --yes ${name} new my-game`, `"${name}": "^0.1.0"`];
-  for (const line of faults) assert.match(found({ 'deploy/start.sh': `cd game\n${line}\n` }), /^deploy\/start\.sh:2 installs /, line);
-  const right = ['npm install ./bluemarble-0.1.0.tgz', 'npm install ../bluemarble/bluemarble-0.1.0.tgz', 'npx bluemarble status', '"bluemarble": "file:bluemarble-0.1.0.tgz"'];
+  const faults = [
+    `npm install ${name}`,
+    `npm i -g ${name}@latest`,
+    `npm create ${name} my-game`,
+    `npx --yes ${name} new my-game`,
+    `"${name}": "^0.1.0"`,
+  ];
+  for (const line of faults)
+    assert.match(found({ 'deploy/start.sh': `cd game\n${line}\n` }), /^deploy\/start\.sh:2 installs /, line);
+  const right = [
+    'npm install ./bluemarble-0.1.0.tgz',
+    'npm install ../bluemarble/bluemarble-0.1.0.tgz',
+    'npx bluemarble status',
+    '"bluemarble": "file:bluemarble-0.1.0.tgz"',
+  ];
   assert.equal(found({ 'deploy/start.sh': right.join('\n') }), '');
 });
 
 test('a sentence that begins with "Who" is found, and a question is not', () => {
-  assert.match(found({ 'docs/start.md': 'Players wait. Who is alone gets no frames.\n' }), /^docs\/start\.md:1 has a sentence that begins with "Who"/);
+  assert.match(
+    found({ 'docs/start.md': 'Players wait. Who is alone gets no frames.\n' }),
+    /^docs\/start\.md:1 has a sentence that begins with "Who"/,
+  );
   assert.equal(found({ 'docs/start.md': 'A player who is alone gets no frames. Who decides that?\n' }), '');
 });

@@ -50,7 +50,7 @@ const AUTHORITY_KEY_FILE = 'authority.key';
 export const GATEWAY_KEY_FILE = 'gateway.key';
 const OLD_KEY =
   "This world's key is from before 0.3.0, so a gateway's folder can still make staff keys with it. " +
-  'To end that, see "Limit the gateways of an older world" in docs/operate/security.md.\n';
+  'To end that, see "Limit the gateways of an older world" in docs/upgrade/0.3.0.md.\n';
 const DAY_MS = 86_400_000;
 /** The authority lasts longer than any world will need it. */
 const AUTHORITY_DAYS = 7_300;

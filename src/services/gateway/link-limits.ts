@@ -1,6 +1,6 @@
 // The limits of one player's link: how fast they may call, and how much they may leave unread.
 //
-// `player-session` applies them. `docs/reference/protocol.md` states them for people who write a client.
+// `player-session` applies them. `docs/reference/limits.md` states them for people who write a client.
 import type { BucketLimits } from './token-bucket.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
