@@ -360,7 +360,6 @@ export class Cluster {
         return view;
       },
       latest: () => this.watch,
-      isFirst: () => true,
       membersOf: (group) => this.watch.membersOf(group),
       nodeControl: (name) => this.supervisor.nodeControl(name),
       adopt: (topology, retired) => this.#local.adoptReplaced(topology, [retired]),

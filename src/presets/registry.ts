@@ -4,7 +4,7 @@
 import { invariant } from '../base/errors.ts';
 import { listedWilds } from '../demo/wilds.ts';
 import { characters } from '../system/characters.ts';
-import { defaultFeatureNames } from '../system/released-features.ts';
+import { defaultFeatureNames } from '../system/frozen/released-features.ts';
 import { systemFeatures } from '../system/system-features.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import type { Feature } from '../world/feature.ts';

@@ -3,7 +3,7 @@
 // `releases.ts` sends and reads it. In a world with a map, nodes may know different logs for a moment. They then compare
 // only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with the world.
 import { InvalidInputError } from '../base/errors.ts';
-import { sameCallsAs } from '../system/released-features.ts';
+import { sameCallsAs } from '../system/frozen/released-features.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import {
   areSameVersions,
@@ -21,7 +21,7 @@ import type { GroupPlan, Topology } from './topology/topology.ts';
 type Entry = readonly [number, FeatureVersions];
 type Log = Pick<GroupPlan, 'number' | 'features'>;
 
-/** What a log may ask for by itself. Under a number that no log has, where the former release reads it and passes it over. */
+/** The rules that any log may ask for, under a number that no log has. The handshake recognises 0.2.0 by them. */
 const OF_ANY_LOG: Entry = [0, LOG_RULES.map((name) => versionOfFeature({ name, version: 1 }))];
 /** Marks a text that leaves out logs. No log has this number. */
 const SHORTENED: number = STORE + 1;
@@ -93,8 +93,8 @@ function allLogs(source: RulesSource): readonly Log[] {
 }
 
 /**
- * An earlier release refuses all calls of a feature whose version it doesn't know, log-ins too. So it hears the version that
- * has the same calls. The true versions follow under the log's negative number, which that release passes over.
+ * Lists a log as 0.2.0 does, because that release compares whole texts. The first entry has the versions from before
+ * 0.2.0 that have the same calls. The true versions follow under the log's negative number.
  */
 function entriesOf(log: number, wanted: FeatureVersions): readonly Entry[] {
   const known = wanted.map((rule) =>

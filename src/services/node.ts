@@ -238,7 +238,7 @@ function sharedParts(
   const doors = { ...given.doors, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, troubles, release: version });
   const preparations = preparationsFor(doors, { self: node, known, releases });
-  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles, releases });
+  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles });
   // Only global nodes hold what every new player adds to.
   const toGateways = nodePlan(known.now, node).kind === 'global' ? links.toGateways.bind(links) : undefined;
   const playerRoom = new PlayerRoom({ ...doors, troubles, toGateways });
@@ -365,17 +365,11 @@ function preparationsFor(
 
 function outcomeChecksFor(
   { clock, fail, logger, openOutcomes: openDisk, peers }: NodeSetting['doors'],
-  {
-    self,
-    known,
-    troubles,
-    releases,
-  }: Pick<NodeSetting, 'troubles' | 'releases'> & { readonly self: NodeId; readonly known: KnownTopology },
+  { self, known, troubles }: Pick<NodeSetting, 'troubles'> & { readonly self: NodeId; readonly known: KnownTopology },
 ): OutcomeChecks {
   const holders = (log: number): readonly NodeId[] => holdersIn(known.now, log);
   const nameOf = (id: NodeId): string => nodeName(known.now, id);
-  const canRead = (id: NodeId): boolean => releases?.isLike(id) ?? true;
-  return new OutcomeChecks({ canRead, self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
+  return new OutcomeChecks({ self, clock, fail, logger, openDisk, peers, troubles, holders, nameOf });
 }
 
 function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[] {

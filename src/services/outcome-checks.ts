@@ -28,8 +28,6 @@ export interface OutcomeChecksOptions {
   readonly openDisk: (() => Disk) | undefined;
   /** The nodes that hold a copy of the log now. */
   readonly holders: (log: number) => readonly NodeId[];
-  /** Earlier releases can't read checksums, so they are sent none. */
-  readonly canRead: (node: NodeId) => boolean;
   readonly nameOf: (node: NodeId) => string;
 }
 
@@ -116,7 +114,7 @@ export class OutcomeChecks {
   }
 
   #exchange(log: ComparedLog): void {
-    const nodes = this.#o.holders(log.number).filter((node) => node !== this.#o.self && this.#o.canRead(node));
+    const nodes = this.#o.holders(log.number).filter((node) => node !== this.#o.self);
     // After a failover, a region's copy may go back to an earlier entry.
     const sentTo = (node: NodeId): number => Math.min(otherCopy(log, node).sentIndex, log.checked.lastIndex);
     // Usually all copies lack the same outcomes, so one frame serves them all.

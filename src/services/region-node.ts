@@ -225,7 +225,7 @@ function openSpaces(
   }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
   probe: RegionProbe,
 ): Spaces {
-  const { topology, node: self, doors, releases } = setting;
+  const { topology, node: self, doors } = setting;
   const { clock, logger } = doors;
   const options: SpacesOptions = {
     self,
@@ -247,7 +247,6 @@ function openSpaces(
     mapLog: (region) => copies.mapLogs.get(region),
     workTimes: doors.machine.workTimes,
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],
-    isAlike: (node) => node === self || releases?.isLike(node) !== false,
     // A single region settles by itself which connection has a player.
     gateways: () => (setting.topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
     search: setting.links?.search,

@@ -31,7 +31,7 @@ import {
   withCountedAudit,
   type WithTables,
 } from '../world/counting.ts';
-import type { Names1 } from './names-1.ts';
+import type { Names1 } from './frozen/names-1.ts';
 import { formsOf, isSpelledAlike, namesAlike } from '../world/names/name-forms.ts';
 import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';
 import { keyedRow, PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';

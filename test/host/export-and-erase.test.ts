@@ -26,9 +26,8 @@ async function exportWith(world: StaffedWorld, log: string, answer: StaffAnswer)
 }
 
 async function explainsRefusals(world: StaffedWorld): Promise<void> {
-  // The store of 418a08b gives the first answer, and its gateway the second.
   for (const reason of ['unknown-call', 'bad-arguments'])
-    assert.match(await exportWith(world, STORE_AS_LOG, rejected(reason)), /not complete\. Finish the upgrade/);
+    assert.match(await exportWith(world, STORE_AS_LOG, rejected(reason)), /not complete\. Repeat it/);
   const lacking = await exportWith(world, 'auth', rejected('faulty-call', 'copy the code'));
   assert.match(lacking, /auth refused, so this export is not complete: copy the code/);
 }

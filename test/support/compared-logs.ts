@@ -5,7 +5,7 @@
 // `test/released/README.md`.
 import assert from 'node:assert/strict';
 import type { AuditLine, Fact } from '../../src/wire/staff/audit-log.ts';
-import { formerFeatures, sameCallsAs } from '../../src/system/released-features.ts';
+import { formerFeatures, sameCallsAs } from '../../src/system/frozen/released-features.ts';
 import { stockFeatures as todaysFeatures } from '../../src/presets/registry.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Surroundings } from '../../src/world/feature.ts';

@@ -37,8 +37,6 @@ export class Planet {
   onFrame: (from: NodeId, to: NodeId) => void = () => {};
   /** Frames between two nodes are lost while this returns `true`. */
   isCut: (from: NodeId, to: NodeId) => boolean = () => false;
-  /** These nodes are of an earlier release. */
-  readonly oldNodes: Set<NodeId> = new Set();
   readonly #network: MemoryNetwork = new MemoryNetwork(this.clock);
   readonly #ends = new Map<NodeId, Peers>();
   readonly #random: Random;
@@ -60,9 +58,8 @@ export class Planet {
     const { clock, logger, regions } = this;
     const sender = new BatchedSender(clock, peers);
     const maps = { hasMaps: () => this.mapLog !== undefined, mapLog: () => this.mapLog };
-    const gateways = (): readonly NodeId[] => (this.oldNodes.has(self) ? [] : NODES);
-    const isAlike = (node: NodeId): boolean => !this.oldNodes.has(node);
-    const connections = { gateways, isAlike, seesQuitters: () => !maps.hasMaps() };
+    const gateways = (): readonly NodeId[] => NODES;
+    const connections = { gateways, seesQuitters: () => !maps.hasMaps() };
     const spaces = new Spaces(
       this.#tuned({ self, clock, logger, sender, regions, isLand: () => true, ...maps, ...connections }),
     );

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { BOUND_SESSIONS, decodeReply, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { encodeWith } from '../../src/wire/schema.ts';
-import { formerFeatures, foundingVersions } from '../../src/system/released-features.ts';
+import { formerFeatures, foundingVersions } from '../../src/system/frozen/released-features.ts';
 import { changeRules, RULES_CHANGE, versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { accounts } from '../../src/system/accounts.ts';

@@ -5,7 +5,7 @@ import { playerId } from '../../src/base/id.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { names } from '../../src/system/names.ts';
-import { Names1 } from '../../src/system/names-1.ts';
+import { Names1 } from '../../src/system/frozen/names-1.ts';
 import { createVersionedMachine } from '../../src/world/group-machine.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
 import { SERVICE_OUTSTANDING_MAX } from '../../src/wire/calls/command.ts';
-import { foundingVersions } from '../../src/system/released-features.ts';
+import { foundingVersions } from '../../src/system/frozen/released-features.ts';
 import { accounts } from '../../src/system/accounts.ts';
 import { CALLS_MAX, RESERVE_SHARE, staff, staff1, WAITING_MAX, WAITING_SHARE } from '../../src/system/staff.ts';
 import { START_MS } from '../support/asked-group.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { type ByteReader, ByteReader as Reader, ByteWriter } from '../../src/base/bytes.ts';
 import { atOnce } from '../../src/base/slices.ts';
-import { formerFeatures } from '../../src/system/released-features.ts';
+import { formerFeatures } from '../../src/system/frozen/released-features.ts';
 import { stockFeatures } from '../../src/presets/registry.ts';
 import { isDescribed } from '../../src/world/feature-versions.ts';
 import { Faults } from '../../src/world/faults.ts';

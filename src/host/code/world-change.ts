@@ -15,7 +15,7 @@ import {
   worldFeatures,
 } from '../../presets/registry.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
-import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
+import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isHandedOver } from '../../world/handed-over.ts';
 import { areSameVersions, type FeatureVersions, isDescribed, versionOfFeature } from '../../world/feature-versions.ts';

@@ -11,7 +11,6 @@ import type { WorldView } from '../status/view.ts';
 export interface FinishableWorld extends ChangeableWorld {
   /** Returns the result of the latest poll, without sending requests. */
   latest(): { readonly view: WorldView; readonly statuses: Statuses };
-  isFirst?(): boolean;
 }
 
 export class ReplacementDriver {

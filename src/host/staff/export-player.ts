@@ -176,13 +176,8 @@ async function printRows(
   return undefined;
 }
 
-/** An earlier release refuses the call: its store doesn't know it, and its gateway knows no such log. */
-const OF_EARLIER_RELEASES: readonly string[] = ['unknown-call', 'bad-arguments'];
-
 function hindranceAt(log: string, outcome: StaffAnswer): string {
   const incomplete = 'so this export is not complete';
-  if (outcome.kind === 'rejected' && OF_EARLIER_RELEASES.includes(outcome.reason))
-    return `A node of an earlier release can't list the rows of ${log}, ${incomplete}. Finish the upgrade on every machine, then repeat the export.`;
   if (outcome.kind === 'rejected' && outcome.detail !== undefined)
     return `${log} refused, ${incomplete}: ${outcome.detail}. Then repeat the export.`;
   return `${log} doesn't answer, ${incomplete}. Repeat it once \`bluemarble status\` shows no problem.`;

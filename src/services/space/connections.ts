@@ -20,8 +20,6 @@ export interface ConnectionsOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly sender: BatchedSender;
-  /** Whether that node is of this release: others would not read what is new. */
-  isAlike?(node: NodeId): boolean;
   /** Returns the gateways that must hear of each player who enters. Without it, none does. */
   gateways?(): readonly NodeId[];
   /** Finds the few gateways that have a player, in a sparse world. */
@@ -120,7 +118,6 @@ export class Connections {
   #send(to: NodeId, news: ConnectionNews): void {
     const { self, sender } = this.#o;
     if (to === self) return this.#hear(self, news);
-    if (this.#o.isAlike?.(to) === false) return;
     sender.send(to, encodePeerMessage({ kind: 'space', region: NO_REGION, body: encodeWith(connectionNews, news) }));
   }
 

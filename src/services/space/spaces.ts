@@ -77,8 +77,6 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   readonly workTimes?: OverloadOptions['workTimes'] | undefined;
   /** Returns why the features of a region can't be zoned, if they can't. */
   zoneFault?(region: RegionPlan): string | undefined;
-  /** Whether that node is of this release: others would not read what is new. */
-  isAlike?(node: NodeId): boolean;
 }
 
 export class Spaces {
@@ -117,9 +115,9 @@ export class Spaces {
       territory,
       toRegion: (region, message) => {
         const primary = this.#primaries.get(region);
-        if (primary !== undefined) this.#toAlike(primary, region, message);
+        if (primary !== undefined) this.#send(primary, region, message);
       },
-      toGateway: (gateway, region, message) => this.#toAlike(gateway, region, message),
+      toGateway: (gateway, region, message) => this.#send(gateway, region, message),
       standsIn: (region, player) => this.#spaces.get(region)?.placeOf(player),
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
@@ -360,9 +358,7 @@ export class Spaces {
       spawnFor: (place) => options.spawnFor?.(number, place),
       keptAt: (player, place) => options.keptAt?.(number, player, place),
       mapLog: () => (this.presences.mapsRegion?.number === region.number ? options.mapLog?.(number) : undefined),
-      // A gateway of an earlier release gets no answer for a player who waits, so it asks again.
-      toGateway: (gateway, message) =>
-        message.kind === 'wait' ? this.#toAlike(gateway, number, message) : this.#send(gateway, number, message),
+      toGateway: (gateway, message) => this.#send(gateway, number, message),
       toRegion: (region, message) => this.#toPrimary(region, message),
     });
   }
@@ -392,11 +388,6 @@ export class Spaces {
   #toPrimary(region: number, message: SpaceMessage): void {
     const primary = this.#primaries.get(region);
     if (primary !== undefined) this.#send(primary, region, message);
-  }
-
-  /** A message that earlier releases can't read. */
-  #toAlike(to: NodeId, region: number, message: SpaceMessage): void {
-    if (this.#options.isAlike?.(to) !== false) this.#send(to, region, message);
   }
 
   #send(to: NodeId, region: number, message: SpaceMessage): void {

@@ -5,7 +5,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { LogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers } from '../../wire/calls/world-description.ts';
 import { characters } from '../../system/characters.ts';
-import { formerFeatures, foundingVersions } from '../../system/released-features.ts';
+import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
 import { systemFeatures } from '../../system/system-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import {

@@ -4,7 +4,7 @@
 // entry. So the answers depend on the code that decides the entry, and not on the world's newest code.
 import { invariant } from '../../base/errors.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
-import { defaultFeatureNames } from '../../system/released-features.ts';
+import { defaultFeatureNames } from '../../system/frozen/released-features.ts';
 import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
 import { regionAt, within } from '../../world/space/region-map.ts';

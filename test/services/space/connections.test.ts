@@ -108,16 +108,6 @@ test('both connections play while their gateways are cut apart, and the earlier 
   assert.deepEqual(planet.standing(), { asia: 1 });
 });
 
-test('a node of an earlier release gets no claim', () => {
-  const planet = new Planet();
-  planet.oldNodes.add(EU);
-  const receivers = new Set<NodeId>();
-  planet.onFrame = (_from, to) => void receivers.add(to);
-  entered(planet, ASIA, IN_ASIA);
-  planet.clock.advance(2_000);
-  assert.deepEqual([receivers.has(NA_WEST), receivers.has(EU)], [true, false]);
-});
-
 test('rules see a player who has quit for ten seconds, among the others by distance', () => {
   const planet = new Planet();
   const quitter = entered(planet, NA_WEST, IN_EU);

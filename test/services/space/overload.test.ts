@@ -6,7 +6,6 @@ import { tileAt } from '../../../src/base/zone-tiles.ts';
 import type { SpacesOptions } from '../../../src/services/space/spaces.ts';
 import { drawnMap, DrawnTerrain } from '../../support/drawn-terrain.ts';
 import { CROWD_PLAYERS, type SpaceStatus } from '../../../src/wire/status/status.ts';
-import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
 import { REMEMBERED_MS } from '../../../src/world/space/region.ts';
 import { ASIA, NA_EAST, NA_WEST, Planet, Traveller } from '../../support/planet.ts';
 import { east, ZONE, ZonedPlanet } from '../../support/zoned-planet.ts';
@@ -100,18 +99,6 @@ test('newcomers to the crowd wait in order, and enter as room returns; those to 
     [1, 'done', 'done', 'done', 'done', 'done'],
   );
   assert.equal(city.status.stage, 'newcomers-wait');
-});
-
-test('a gateway of an earlier release gets no new message, and its player is told to try again', () => {
-  const city = overloaded();
-  city.planet.oldNodes.add(ASIA);
-  const ann = city.newcomer(1);
-  city.enter(ann);
-  assert.equal(ann.outcome, undefined);
-  city.work(1, ENTER_DEADLINE_MS);
-  assert.deepEqual(ann.outcome, { kind: 'unavailable', retryAfterMs: 500 });
-  city.work(0.7, 2_000);
-  assert.equal(city.enter(ann), 'done');
 });
 
 test('a walker waits at the edge, stays in the world, and walks in once there is room', () => {

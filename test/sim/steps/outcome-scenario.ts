@@ -75,7 +75,6 @@ class Shop {
       fail: () => void (copy.isStopped = true),
       openDisk: () => copy.disk,
       holders: () => NODES,
-      canRead: () => true,
       nameOf,
     });
     copy.checks = checks;

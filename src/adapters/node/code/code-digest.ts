@@ -3,15 +3,10 @@
 // `module-file.ts` computes it. It counts the modules, the files that they read while they load, and the API level.
 // It doesn't count where the project is, what its first file is called, or the line ends and encodings of modules.
 import { createHash } from 'node:crypto';
-import { dirname, relative, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { sep } from 'node:path';
 import { API_LEVEL, FIRST_API_LEVEL } from '../../../base/api-level.ts';
 import { decodeUnicode, encodingOf } from '../files/text-files.ts';
-
-interface Source {
-  readonly url: string;
-  readonly text: Uint8Array;
-}
+import { firstDigests, named, type Source } from './frozen/first-digests.ts';
 
 /** All digests that a world may have for the same files. */
 export interface CodeDigests {
@@ -26,15 +21,13 @@ export interface CodeDigests {
 
 /** `sources` begin with the module itself. `reads` is the mark of the files that they read. */
 export function codeDigests(sources: readonly Source[], reads: string): CodeDigests {
-  const released = [(text: Uint8Array) => text, withLineEnds('\n'), withLineEnds('\r\n')].map((convert) =>
-    releasedDigest(sources, convert),
-  );
+  const released = firstDigests(sources);
   const modules = named(sources)
     .map(({ name, text }) => `${name.replaceAll(sep, '/')}\n${sha256(plainText(text))}`)
     .toSorted();
   const byLevel = Array.from({ length: API_LEVEL }, (_, place) => {
     const level = place + 1;
-    // Machines of an earlier release must compute the same digest while they are part of the world.
+    // Worlds from before 0.2.0 have this digest, and machines of 0.2.0 compute it too.
     if (level === FIRST_API_LEVEL && reads === '') return released[0] ?? '';
     return sha256(JSON.stringify([level, modules, reads]));
   });
@@ -53,26 +46,6 @@ export function plainText(bytes: Uint8Array): Uint8Array {
 function isBinary(bytes: Uint8Array): boolean {
   const start = Buffer.from(bytes.subarray(0, 4)).toString('latin1');
   return start === '\0asm' || (encodingOf(bytes) === 'utf-8' && bytes.subarray(0, 16).includes(0));
-}
-
-function releasedDigest(sources: readonly Source[], convert: (text: Uint8Array) => Uint8Array): string {
-  const hash = createHash('sha256');
-  for (const { file, name, text } of named(sources).toSorted((a, b) => (a.file < b.file ? -1 : 1))) {
-    // Git converts the line ends of a project, and npm leaves those of packages alone.
-    const content = file.includes(`${sep}node_modules${sep}`) ? text : convert(text);
-    hash.update(`${name}\n`).update(createHash('sha256').update(content).digest());
-  }
-  return hash.digest('hex');
-}
-
-function withLineEnds(end: string): (text: Uint8Array) => Uint8Array {
-  return (text) => Buffer.from(Buffer.from(text).toString('latin1').replace(/\r?\n/g, end), 'latin1');
-}
-
-function named(sources: readonly Source[]): readonly { file: string; name: string; text: Uint8Array }[] {
-  const files = sources.map(({ url, text }) => ({ file: fileURLToPath(url), text }));
-  const folder = dirname(files[0]?.file ?? '');
-  return files.map(({ file, text }, place) => ({ file, text, name: place === 0 ? '' : relative(folder, file) }));
 }
 
 export function sha256(content: string | Uint8Array): string {

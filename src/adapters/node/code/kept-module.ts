@@ -15,6 +15,7 @@ import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
 import { plainText } from './code-digest.ts';
 import { stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
+import { asHere, asKept } from './frozen/kept-paths.ts';
 import { OURS } from './import-trace.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
 import { makeWithParents, removeFolder, setAside } from '../files/process-files.ts';
@@ -255,20 +256,6 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
         return countSteps(url, { format, source: readFileSync(join(home, name)), shortCircuit: true });
       }),
   };
-}
-
-/**
- * Returns today's path of a module of this package. Sources and builds use the same paths, with different endings.
- * Kept code names an export by its path, so add a rule here and in `asKept` whenever the file behind an export moves.
- */
-function asHere(place: string): string {
-  // Earlier releases had the file of `bluemarble/feature` in the folder `world`.
-  return place.replace(/^world\/index\./, 'feature.').replace(/\.[jt]s$/, extname(import.meta.url));
-}
-
-/** Returns the path that kept code names. It's the one of earlier releases, so that an upgrade can go back. */
-function asKept(place: string): string {
-  return place.replace(/^feature\./, 'world/index.');
 }
 
 function contentsOf(home: string): Contents {

@@ -1,13 +1,13 @@
 // Version 1 of `names`, which allowed only Latin letters, replays the logs of its time.
 //
-// The registry lists it among the former features. Never change its rules or its messages.
+// `released-features.ts` lists it among the former features. Frozen: never change its rules or its messages.
 // Invariant: a folded name has one owner, and a player has one name. So there are no more names than players.
-import { type ByteReader, ByteWriter } from '../base/bytes.ts';
-import { CowMap } from '../base/cow-map.ts';
-import { CorruptionError, type Decision, done, rejected } from '../base/errors.ts';
-import { loadedInSlices, type Loading, savedMap, type Slices } from '../base/slices.ts';
-import { integer, nothing, nullable, object, text } from '../wire/schema.ts';
-import { command, type CommandContext, type Feature, query } from '../world/feature.ts';
+import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { CowMap } from '../../base/cow-map.ts';
+import { CorruptionError, type Decision, done, rejected } from '../../base/errors.ts';
+import { loadedInSlices, type Loading, savedMap, type Slices } from '../../base/slices.ts';
+import { integer, nothing, nullable, object, text } from '../../wire/schema.ts';
+import { command, type CommandContext, type Feature, query } from '../../world/feature.ts';
 
 const latinName = text(3, 20, /^[A-Za-z0-9]+(?:[ '_-][A-Za-z0-9]+)*$/, "letters, digits, single ' _ -");
 const named = object({ name: latinName });

@@ -1,13 +1,13 @@
 // Records which features, and which versions of them, released worlds have.
 //
-// Nodes replay old entries by this record, and use it to talk to nodes of earlier releases. Only add to it.
-import type { Feature } from '../world/feature.ts';
-import { accounts1 } from './accounts.ts';
-import { hasStacks } from './item-holdings.ts';
-import { moderation1 } from './moderation.ts';
+// Nodes replay old entries by this record, and announce their rules as 0.2.0 does. Frozen: only add to it.
+import type { Feature } from '../../world/feature.ts';
+import { accounts1 } from '../accounts.ts';
+import { hasStacks } from '../item-holdings.ts';
+import { moderation1 } from '../moderation.ts';
 import { names1 } from './names-1.ts';
-import { proofs1 } from './proofs.ts';
-import { staff1 } from './staff.ts';
+import { proofs1 } from '../proofs.ts';
+import { staff1 } from '../staff.ts';
 
 /** A world file without options has these features, in this order. The list is frozen. */
 export const defaultFeatureNames: readonly string[] = [
