@@ -38,7 +38,7 @@ export class Names {
     if (known !== undefined) return known;
     const { apiLevel } = (this.#features[sender] as SomeFeature)['~plan'];
     const columns = partNamed(from.parts, event, 'event');
-    // Earlier releases end at a log in which two features take one event.
+    // Releases before 0.2.0 end at a log in which two features take one event.
     const isShared = supports({ apiLevel }, 'event-routes');
     const shape = { name, args: eventSchema(columns, apiLevel), personal: personalEvent(columns), isShared };
     this.#events.set(name, shape);

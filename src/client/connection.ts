@@ -234,7 +234,7 @@ export class Connection {
     const request = ++this.#enterRequests;
     this.#askPosition(place === null ? 'position.appear' : 'position.enter', place, (answer) => {
       this.#entering -= 1;
-      // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
+      // A gateway before 0.2.0 doesn't know the call. No world with maps has such a gateway.
       const isUnknown = place === null && answer.kind === 'rejected' && answer.reason === 'unknown-call';
       const outcome = isUnknown ? rejected('no-maps') : answer;
       const entered =
@@ -408,7 +408,7 @@ export class Connection {
     this.#afterInput();
   }
 
-  /** Once for each link. A gateway of an earlier release has none, and refuses. */
+  /** Once for each link. A gateway before 0.2.0 has none, and refuses. */
   #askForThings(): void {
     if (this.#isAskingForThings || this.session.state !== 'ready') return;
     this.#isAskingForThings = true;

@@ -52,14 +52,14 @@ function promiseOf({ promise, isRegional }: OwnCall): PromiseKind | undefined {
 // The calls of a world as its gateways have described them to this client. A world that changes its calls describes them
 // again.
 
-/** What gateways answer themselves, whatever the world. Earlier releases refuse it as unknown. */
+/** What gateways answer themselves, whatever the world. Releases before 0.2.0 refuse it as unknown. */
 const ofGateways: ReadonlyMap<string, PlayedCall> = new Map(
   [WATCH, UNWATCH].map((name) => [name, { kind: 'query', promise: 'linearizable' }]),
 );
 
 export class HeardCalls implements KnownCalls {
   #version = '';
-  /** Gateways of the first releases describe nothing, and have the stock world's calls. */
+  /** The first gateways of 0.1.0 describe nothing, and have the stock world's calls. */
   #calls: ReadonlyMap<string, PlayedCall> = knownCalls({});
 
   /** Of the latest description; empty before the first one. */

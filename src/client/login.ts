@@ -164,7 +164,7 @@ export function isSignOut(outcome: Outcome<unknown>): boolean {
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function loggedInOf(value: unknown): LoggedIn {
   const given: Partial<LoggedIn> = typeof value === 'object' && value !== null ? value : {};
-  // Gateways of earlier releases know neither guests nor devices.
+  // Gateways before 0.2.0 know neither guests nor devices.
   const { player, session, expiresAtMs, token, region, isGuest = false, isRemembered = false } = given;
   if (
     typeof player !== 'number' ||

@@ -176,7 +176,7 @@ function askOwner<World>(
 const UNKNOWN: CommonRefusal = 'unknown-call';
 /**
  * While a world is upgraded node by node, some gateways and logs know a call and others don't yet. So a call that one gateway
- * has described can be made soon, and one that gateways of earlier releases describe to nobody may be.
+ * has described can be made soon, and one that gateways before 0.2.0 describe to nobody may be.
  */
 const NOT_YET: Outcome<never> = { kind: 'unavailable', retryAfterMs: 1_000 };
 

@@ -10,9 +10,9 @@ import { edited } from '../wire/clients/edits.ts';
 import { UNWATCH, WATCH, type WatchedFrame } from '../wire/clients/live-queries.ts';
 import { type CommonRefusal, WATCHED_PUSH } from '../wire/clients/player.ts';
 
-/** Until a gateway is asked again that couldn't watch, or is of an earlier release. */
+/** Until a gateway is asked again that couldn't watch, or is of a release before 0.2.0. */
 const AGAIN_MS = 2_000;
-/** Gateways of earlier releases refuse a watch for these sanctions, and don't say when they end. */
+/** Gateways before 0.2.0 refuse a watch for these sanctions, and don't say when they end. */
 const PASSING: readonly string[] = ['call-closed', 'player-banned'];
 const UNKNOWN: CommonRefusal = 'unknown-call';
 const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
@@ -113,7 +113,7 @@ export class Watches {
     const { as, call, args, state = null } = watched;
     void this.#link.ask(WATCH, { as, call, args, state, ...(wantsEdits && { edits: true }) }).then((outcome) => {
       watched.isUnderWay = false;
-      // Gateways of earlier releases refuse `edits` as an unknown argument.
+      // Gateways before 0.2.0 refuse `edits` as an unknown argument.
       if (wantsEdits && outcome.kind === 'rejected' && outcome.reason === BAD_ARGUMENTS && watched.listeners.size > 0)
         return this.#ask(watched, false);
       watched.isRefused = outcome.kind === 'rejected';

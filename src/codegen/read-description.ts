@@ -58,7 +58,7 @@ function featureIn(
   const known = Object.entries(fieldsOf(calls)).flatMap(([name, given]): [string, ShownCall][] => {
     // Gateways describe `$personal`, but refuse every call of a player that begins with `$`.
     if (name.startsWith('$')) return [];
-    // Earlier releases don't report `isWatchable`. There, a query is watchable if its feature has tables.
+    // Releases before 0.2.0 don't report `isWatchable`. There, a query is watchable if its feature has tables.
     const call = callIn(fieldsOf(given), isObject(tables));
     if (call === undefined) skip(name);
     return call === undefined ? [] : [[name, call]];

@@ -66,7 +66,7 @@ export type Question =
   | { readonly kind: 'skip-undo'; readonly saga: string; readonly why: string };
 
 export type Answer =
-  /** `apiLevel`: the highest that all nodes can run; absent in earlier releases. */
+  /** `apiLevel`: the highest that all nodes can run; absent before 0.2.0. */
   | { readonly kind: 'status'; readonly view: WorldView; readonly apiLevel?: number }
   /** With the operator's key in it. */
   | { readonly kind: 'page'; readonly address: string }
@@ -125,7 +125,7 @@ const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
     status: async ({ view, machines, isRevised }) => ({
       kind: 'status',
       view: await view(),
-      // After the upgrade, a machine that is down can't come back with an earlier release.
+      // After the upgrade, a machine that is down can't come back with a release before 0.3.0.
       apiLevel: Math.max(machines?.apiLevel ?? NEWEST_API_LEVEL, isRevised?.() === true ? NAMED_API_LEVEL : 0),
     }),
     page,

@@ -140,7 +140,7 @@ function followStock(first: World): (name: string) => boolean {
   };
 }
 
-/** A world of an earlier release may run without some features, and then no log names them. */
+/** A world from before 0.2.0 may run without some features, and then no log names them. */
 function stockOf({ folder, own, topology }: World): ReadonlySet<string> {
   const logged = [...topology.groups, ...topology.regions].flatMap(({ features }) => features);
   const features = worldFeatures(own === undefined ? [] : keptFeatures(folder, own.digest));

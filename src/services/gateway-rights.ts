@@ -54,7 +54,7 @@ const OWN_COMMANDS: ReadonlySet<string> = new Set([
   TELL_VISITS,
 ]);
 
-/** Earlier releases can't read a key with a staff half, so all nodes of such a world keep to these limits. */
+/** Releases before 0.3.0 can't read a key with a staff half, so all nodes of such a world keep to these limits. */
 export function isLimitedGateway({ topology, doors }: NodeSetting, node: NodeId): boolean {
   return doors.secrets.staff !== undefined && findNode(topology, node)?.isGateway === true;
 }

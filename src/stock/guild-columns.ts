@@ -14,7 +14,7 @@ export const guild = { guild: t.int, name, leader: t.object(person), members: t.
 /** `joined` rises with each player who joins any guild. `order` rises with each change of a membership. */
 export const member = { ...person, rank: t.word(...guildRanks), joined: t.int, order: t.int };
 export const invitation = { ...person, guild: t.int, guildName: name, by: t.object(person), expiresAtMs: t.int };
-/** The treasury records the economy's answers without validation, as the logs of earlier releases did. */
+/** The treasury records the economy's answers without validation, as the logs from before 0.2.0 did. */
 export const booked: Schema<unknown> = { ...keptSchema(treasury), parse: (input) => input };
 /** `reason` says why no gold moved. It's empty on success. */
 export const moved = { guild: t.int, player: t.player, gold: t.int, reason: t.text(64) };

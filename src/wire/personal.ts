@@ -113,7 +113,7 @@ const place = nullable(
   object({ of: tableName, after: jsonText(COMMAND_BYTES_MAX, (input, path) => checkedKey(input ?? null, path)) }),
 );
 const placeAsText = jsonText<PersonalPlace | null>(COMMAND_BYTES_MAX, place.parse);
-/** The log checks it too, because a gateway of an earlier release hands on any JSON. */
+/** The log checks it too, because entries from before 0.2.0 may hold any JSON. */
 export const checkedPlace: Schema<PersonalPlace | null> = {
   ...placeAsText,
   decode: (reader) => place.parse(placeAsText.decode(reader), 'from'),

@@ -89,7 +89,7 @@ type Addressed = ReturnType<typeof addressedEvent.args.decode>;
 
 interface Takers {
   readonly byName: ReadonlyMap<string, readonly BoundTaker[]>;
-  /** If false, earlier releases may share or have written the log. They forget each event that they skip. */
+  /** If false, releases before 0.2.0 may have written the log. They forgot each event that they skipped. */
   readonly keepsSkipped: boolean;
 }
 
@@ -162,7 +162,7 @@ function deliveryCommands(takers: Takers): Feature<EventState>['commands'] {
   };
 }
 
-/** A log that earlier releases may share answers as they do. */
+/** A log from before 0.2.0 answers as it did then. */
 function skippedCommands(takers: Takers): Feature<EventState>['commands'] {
   const isUnknown = ({ skipped }: EventState): boolean => !takers.keepsSkipped && skipped.size === 0;
   return {
@@ -252,7 +252,7 @@ function withOneAnswer(context: Taking): Taking {
   return { ...context, emit };
 }
 
-/** Earlier releases end at an exception of stock features alone, so every log can keep that event. */
+/** Releases before 0.2.0 end at an exception of stock features alone, so every log can keep that event. */
 function takeOrKeep(
   { byName, keepsSkipped }: Takers,
   { skipped }: EventState,

@@ -30,7 +30,7 @@ export const SAGAS_KEEP_CODE = 'sagas end by the code that they began with';
 
 /**
  * The rule by which code of the first API level follows renames as newer code does (`handed-over.ts`). Changes without it replay as
- * earlier releases decided them.
+ * releases before 0.2.0 decided them.
  */
 export const RENAMES_FOLLOW = 'values and hidden state follow each rename';
 
@@ -55,7 +55,7 @@ export const LOG_RULES: readonly string[] = [
 /** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
 const JOINED_NAMES: readonly string[] = [TOPOLOGY_FEATURE, ZONES, HUB_MARK, ISSUED_KEYS];
 
-/** Whether this feature makes its log keep skipped events. No earlier release runs such a log. */
+/** Whether this feature makes its log keep skipped events. No release before 0.2.0 runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {
   return name === EVENTS_ARE_KEPT || name === STOCK_IS_CHECKED || name === ZONES || renaming?.isCorrected === true;
 }

@@ -3,8 +3,8 @@
 // `parts.ts` calls it when the rules change, and beforehand for what can be built until then. Nothing of the former state changes,
 // so a log that refuses the rules goes on with it.
 //
-// A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that earlier releases wrote, use the first
-// way: a table or column is found by its name, then by its `.was`.
+// A studio's tables are matched by `matched-tables.ts`. Stock features, and entries that releases before 0.2.0 wrote,
+// use the first way: a table or column is found by its name, then by its `.was`.
 import { InvalidInputError } from '../base/errors.ts';
 import { RELEASE_GOODS } from '../wire/economy/held-goods.ts';
 import type { Feature, NeededStates } from './feature.ts';

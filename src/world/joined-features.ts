@@ -1,7 +1,8 @@
 // Lists the engine's features that join a running log on demand, and then stay in it for good.
 //
 // A service sends `rules.join` once all nodes run this release. No topology and no world file names these features, so
-// worlds that don't need them keep their bytes. An older release refuses a log that has one, and names the feature.
+// worlds that don't need them keep their bytes. A release before 0.2.0 refuses a log that has one, and names the
+// feature.
 import { InvalidInputError } from '../base/errors.ts';
 import { type Shape, shape } from '../wire/calls/call-shape.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';

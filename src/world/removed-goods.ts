@@ -37,7 +37,10 @@ export function goodsOfRemoved({ disabled }: Parts, rules: Rules): readonly Held
   });
 }
 
-/** Takes a command that releases goods. Returns `undefined` in a log without any record, which earlier releases may share. */
+/**
+ * Takes a command that releases goods. Returns `undefined` in a log without any record, so that entries from
+ * before 0.2.0 replay.
+ */
 export function releaseIn({ args: bytes }: CommandEnvelope, parts: Parts, rules: Rules): Release | undefined {
   const removed = parts.disabled.flatMap((each) => {
     const { goods } = codeOf(each, rules);

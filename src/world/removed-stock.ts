@@ -3,7 +3,7 @@
 // `group-machine.ts` asks in the entry that changes the rules. So no command can come between the check and the removal.
 // 1. A stock feature stays while it holds players' gold or items. It has no record by which an operator could free them.
 // 2. A stock feature and a studio's feature never take over each other's state.
-// 3. Only changes that include `STOCK_IS_CHECKED` are checked, so entries of earlier releases replay as decided.
+// 3. Only changes that include `STOCK_IS_CHECKED` are checked, so entries from before 0.2.0 replay as decided.
 import {
   type FeatureRegistry,
   type FeatureVersion,

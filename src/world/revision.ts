@@ -15,7 +15,7 @@ import type { Surroundings } from './feature.ts';
 export const REVISION = 1;
 /** It's longer than the name of a studio's feature may be. */
 const NAME = 'the revision of the engine for this log';
-/** Older releases read this as a list of one saved feature. */
+/** Releases before 0.3.0 read this as a list of one saved feature. */
 const SAVED_START = new ByteWriter().u8(2).varint(1).text(NAME).finish();
 /** They read this as that feature's code, first entry and length. */
 const SAVED_END = new ByteWriter().text('').varint(0).u32(0).finish();

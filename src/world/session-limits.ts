@@ -1,6 +1,6 @@
 // How many sessions a log remembers: one more rule of it, which all its copies change at the same entry.
 //
-// Each log begins with the limits that it always had, so that the former release can open its world. Once it has
+// Each log begins with the limits that it always had, so that entries from before 0.2.0 replay unchanged. Once it has
 // half as many sessions its leader asks for the wide ones, by a `rules.change` as for any other rule. So a log of many
 // players needs nodes of this release, and all others do not notice. `group-machine.ts` asks here.
 import { FIRST_LIMITS, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';

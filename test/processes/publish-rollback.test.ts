@@ -71,7 +71,7 @@ test('during an upgrade, no map or property is removed, and a new property has n
   const check = (maps: object, props: object) =>
     checkDuringUpgrade({ ...none, ...maps }, { kinds: none, props: { ...none, ...props } });
   assert.deepEqual(check({ changed: ['town'] }, {}), []);
-  assert.deepEqual(check({}, { added: ['wear'] }), ['a machine runs an earlier release']);
+  assert.deepEqual(check({}, { added: ['wear'] }), ['a machine runs 0.2.0']);
   assert.throws(() => check({ removed: ['cave'] }, {}), /delete players' rows with the map "cave"/);
   assert.throws(() => check({}, { removed: ['wear'] }), /can't drop the property "wear"/);
 });
@@ -82,7 +82,7 @@ test('a larger map warns that a row on a new tile prevents the rollback', async 
   assert.match(warning, /but not while:\n.*a row stands on a new tile of the map "town"/);
 });
 
-test('a start removes no map while another machine runs an earlier release', async (t) => {
+test('a start removes no map while another machine runs 0.2.0', async (t) => {
   const after = land("town: grid('...')").replace('start:', "removed: ['cave'], start:");
   const { world, next } = await tried(t, land("town: grid('...'), cave: grid('...')"), after);
   const request = {

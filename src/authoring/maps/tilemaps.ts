@@ -64,7 +64,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     names,
     options,
   );
-  // Earlier releases refuse these options, so `publish` must wait for the last machine.
+  // Releases before 0.3.0 refuse these options, so `publish` must wait for the last machine.
   for (const option of ['shifted', 'acceptedEdits']) if (option in options) needApiLevel(NAMED_API_LEVEL, option);
   const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);

@@ -5,7 +5,7 @@ import { TRIMMED, UNRECORDED } from '../../wire/staff/audit-log.ts';
 import { type LogSpan, missingFrom, uncovered } from '../../wire/staff/audit-spans.ts';
 import type { ArchivedLog, ArchiveGap } from '../../runtime/ports.ts';
 
-/** Another machine's answer. A refusal has a sentence, and an earlier release sends no spans. */
+/** Another machine's answer. A refusal has a sentence, and a release before 0.3.0 sends no spans. */
 interface Answer {
   readonly kind: string;
   readonly sentence?: string;
@@ -59,7 +59,7 @@ export function missingHistory(
     missing: sentenceOn(lost, (entries) =>
       isKnown
         ? `This history is incomplete: no audit log that was read has ${entries}. ${SEE_RUNBOOK}`
-        : `This history may lack ${entries}, because an earlier release doesn't say what it has. Finish the upgrade.`,
+        : `This history may lack ${entries}, because release 0.2.0 doesn't say what it has. Finish the upgrade.`,
     ),
     expected: [
       ...sentenceOn(trimmed, (entries) => `This history lacks ${entries}, because the audit log was trimmed.`),

@@ -228,7 +228,7 @@ async function fetchAll(
   return withRenamedCode(draft, [...fetched.values()]);
 }
 
-/** A world of an earlier release keeps its code under names that a project's compiler would check. */
+/** A world from before 0.3.0 keeps its code under names that a project's compiler would check. */
 function withRenamedCode(draft: string, files: readonly SummedFile[]): readonly SummedFile[] {
   renameKeptSources(`${draft}/${CODE}`);
   const code = filesBelow(draft, CODE).map(({ path }) => summed(draft, path));

@@ -125,8 +125,8 @@ function machinesOf({ nodes }: Topology, added: NonNullable<CertsOptions['added'
 }
 
 /**
- * Uses `0--1` for `::1`, because shell commands read `--1` as an option. A `--1` folder from an earlier release stays
- * in use.
+ * Uses `0--1` for `::1`, because shell commands read `--1` as an option. A `--1` folder from a release before 0.2.0
+ * stays in use.
  */
 function folderOf(out: string, host: string): string {
   const name = host.replaceAll(':', '-');

@@ -59,7 +59,6 @@ export type MachineQuestion =
 
 /** A request about data that only one machine has on its disks. The answer is a `MachineAnswer`. */
 export type FolderQuestion =
-  /** Earlier releases ignore `limit`. */
   | {
       readonly kind: 'books';
       readonly subject: Subject;
@@ -93,7 +92,7 @@ export type FolderQuestion =
   | { readonly kind: 'code'; readonly known: readonly string[] };
 
 export type MachineAnswer =
-  /** Earlier releases don't send `staff`, `isCut` and `spans`. */
+  /** Release 0.2.0 doesn't send `spans`. */
   | {
       readonly kind: 'books';
       readonly lines: readonly GroupAuditLine[];
@@ -123,7 +122,7 @@ export interface SharedWorld {
   readonly own?: OwnFeatures | undefined;
   readonly stock?: Readonly<Record<string, number>> | undefined;
   readonly published?: PublishedCode | undefined;
-  /** The highest API level that the machine can run; absent in earlier releases. */
+  /** The highest API level that the machine can run; absent before 0.2.0. */
   readonly apiLevel?: number | undefined;
 }
 
@@ -136,7 +135,7 @@ export interface MachineReport extends SharedWorld {
   readonly inHand?: string | undefined;
   /** The commands of 0.2.0 send the requests in `relayed-questions.ts` only to a machine that says this. */
   readonly relays?: boolean | undefined;
-  /** The hanging rules that operators have skipped. Earlier releases don't send it. */
+  /** The hanging rules that operators have skipped. Releases before 0.3.0 don't send it. */
   readonly skips?: readonly Skip[] | undefined;
   /** Says why the asker's certificate gets only a part of the report. */
   readonly limit?: 'gateway' | 'revoked' | undefined;

@@ -1,4 +1,4 @@
-// Corrects what a trial promises while a node may still run an earlier release.
+// Corrects what a trial promises while a node may still run a release before 0.3.0.
 //
 // `publish` and `up` call it. The trial decides by the newest revision, but until the upgrade ends, the logs don't.
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -13,8 +13,8 @@ export function checkDuringUpgrade(maps: MapChanges, { props }: CatalogueChanges
   ];
   if (harm !== undefined) {
     throw new StartError(
-      `Nothing was changed: a machine may still run an earlier release, which ${harm}. Keep the previous file, and publish this one when all machines are upgraded.`,
+      `Nothing was changed: a machine may still run 0.2.0, which ${harm}. Keep the previous file, and publish this one when all machines are upgraded.`,
     );
   }
-  return props.added.length + props.changed.length > 0 ? ['a machine runs an earlier release'] : [];
+  return props.added.length + props.changed.length > 0 ? ['a machine runs 0.2.0'] : [];
 }

@@ -33,7 +33,7 @@ export async function callersIn(
 async function pausedIn(world: Operated, { clock }: CommandPorts): Promise<readonly string[] | undefined> {
   const answer = await callAsOperator(world, { call: 'staff.paused', args: '{}', region: undefined }, clock);
   if (answer.kind === 'done') return answer.value as readonly string[];
-  // Earlier releases pause no keys.
+  // Releases before 0.2.0 pause no keys.
   return answer.kind === 'rejected' && answer.reason === 'unknown-call' ? [] : undefined;
 }
 

@@ -48,7 +48,7 @@ export function mostAdvancedCopies(
   return [...best.values()];
 }
 
-/** Returns the age of the oldest count. Nodes of earlier releases don't report an age. */
+/** Returns the age of the oldest count. Nodes before 0.2.0 don't report an age. */
 function ageOf(copies: readonly GroupAudit[]): number | undefined {
   const ages = copies.flatMap(({ ageMs }) => ageMs ?? []);
   return ages.length === 0 ? undefined : Math.max(...ages);

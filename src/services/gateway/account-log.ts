@@ -47,7 +47,7 @@ export class AccountLog {
     this.guard = new RewindGuard(options);
   }
 
-  /** Worlds of the first releases have accounts alone, until their last node is upgraded. */
+  /** Worlds from before 0.2.0 may have only accounts, until all their nodes have started again. */
   get hasProofs(): boolean {
     return this.#o.calls.isInForce('proofs.open');
   }

@@ -196,7 +196,7 @@ export class Accounts {
       const hashed = this.#log.hashed(device);
       const refusal = await this.#refusalOfNew(address);
       if (refusal !== undefined) {
-        // The first attempt may have made the guest. A log of an earlier release refuses the question.
+        // The first attempt may have made the guest. A log from before 0.2.0 refuses the question.
         const known = await this.#log.ask('proofs.knowsDevice', knowsDevice, { device: hashed.device });
         if (known.kind !== 'done' && known.kind !== 'rejected') return known;
         if (known.kind === 'rejected' || !known.value.isKnown) return refusal;
@@ -221,7 +221,7 @@ export class Accounts {
 
   #logInBy(ticket: Ticket, entrant: Known): Promise<Outcome<LoggedIn>> {
     const { nonce, device, address } = entrant;
-    // Clients of earlier releases send no nonce. Without a device either, only their address tells them apart.
+    // Clients before 0.2.0 send no nonce. Without a device either, only their address tells them apart.
     const marks = ['log-in', nonce, device?.key, nonce === '' && device === null ? address : undefined];
     return this.#tickets.use(ticket, { ...entrant.caller, marks }, (identity, caller) =>
       this.#logInAs(identity, { ...entrant, caller }),

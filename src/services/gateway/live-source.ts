@@ -67,7 +67,7 @@ export class LiveSource implements SourceOptions {
     if (seen !== undefined && nowMs < seen.restsUntilMs) return false;
     if (seen === undefined || seen.epoch !== this.#epoch || seen.untilMs <= nowMs) return true;
     const { order, reads = [...this.#orders.keys()] } = seen;
-    // Every query depends on the rules. Logs of earlier releases don't report them.
+    // Every query depends on the rules. Logs from before 0.2.0 don't report them.
     if ((this.#orders.get(RULES_PART) ?? 0) > order) return true;
     return reads.some((part) => (this.#orders.get(part) ?? Infinity) > order);
   }

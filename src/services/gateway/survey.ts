@@ -39,7 +39,7 @@ type ParcelAt = (place: unknown, path: string) => object;
 /** A value of the wrong shape stays as it is, and the call's schema then refuses it. */
 function surveyedWithin(value: unknown, form: Form, path: string, parcelAt: ParcelAt): unknown {
   if (value === undefined || value === null) return value;
-  // Clients of earlier releases send a whole parcel here. Only its place counts.
+  // Clients before 0.2.0 send a whole parcel here. Only its place counts.
   if (isParcel(form)) return parcelAt(typeof value === 'object' && 'place' in value ? value.place : value, path);
   if (form.kind === 'optional') return surveyedWithin(value, form.of, path, parcelAt);
   if (form.kind === 'list') {

@@ -46,7 +46,7 @@ export function readToken(secrets: Signer, token: string): TokenFacts | undefine
 
 /**
  * Returns secrets whose tags are valid for one rewind alone, so that a restore can end tokens. A world that was never
- * rewound signs as earlier releases did.
+ * rewound signs as releases before 0.2.0 did.
  */
 export function signingAfter(secrets: Signer, rewind: string | undefined): Signer {
   if (rewind === undefined) return secrets;

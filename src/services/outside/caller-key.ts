@@ -34,7 +34,7 @@ export interface ReadCallerKey extends CallerKey {
 export function makeCallerKey(secrets: Secrets, entropy: Entropy, name: string): CallerKey & { readonly text: string } {
   const secret = entropy.bytes(SECRET_BYTES);
   const number = numberOf(secrets, name, toBase64Url(secret));
-  // Earlier releases ignore the bytes after the number.
+  // Releases before 0.3.0 ignore the bytes after the number.
   const facts = new ByteWriter().u8(KEY_VERSION).text(name).varint(number).raw(secret).finish();
   return {
     name,

@@ -29,7 +29,7 @@ export class Looks {
   /** False if nobody could write it down: then nothing may be shown. */
   note(look: Look): Promise<boolean> {
     const { calls, clock } = this.#o;
-    // Worlds of the first releases have no such log until their last node is upgraded.
+    // Worlds from before 0.2.0 may lack this log until all their nodes have started again.
     if (!calls.isInForce(NOTE)) return Promise.resolve(true);
     const nowMs = clock.monotonicMs();
     const key = JSON.stringify([look.player, look.by, look.why]);

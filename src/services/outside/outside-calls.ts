@@ -144,7 +144,7 @@ export class OutsideCalls {
         retryAfterMs: FULL_RETRY_MS,
         detail: 'this world is being upgraded, and takes such keys once all its nodes are',
       };
-    // The rules of an earlier release can't pause a key whose revocation is lost.
+    // The rules of a release before 0.2.0 can't pause a key whose revocation is lost.
     if (this.#o.guard.awaitsNewRules) return { kind: 'unavailable', retryAfterMs: FULL_RETRY_MS };
     return (
       this.#paces.tooFast(name, CALLER_PACE, this.#o.clock.wallMs()) ??
@@ -156,7 +156,7 @@ export class OutsideCalls {
     const { by } = caller;
     if (asked.confirms !== undefined) return this.#confirm(asked.confirms, caller, asked);
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
-    // Nodes of earlier releases know no call of rows: their copies of a log would come to differ from others.
+    // Calls on rows need the feature `staff`, which a world from before 0.2.0 may still lack.
     const found =
       this.#o.calls.find(asked.call) ??
       (this.#staff.isThere ? this.#o.rows?.find(asked.call, asked.region) : undefined);

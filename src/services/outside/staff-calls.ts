@@ -42,7 +42,7 @@ export class StaffCalls {
     this.#o = options;
   }
 
-  /** Worlds of the first releases have no such log until their last node is upgraded. */
+  /** Worlds from before 0.2.0 may lack this log until all their nodes have started again. */
   get isThere(): boolean {
     return this.#o.calls.isInForce(`${STAFF}.record`);
   }

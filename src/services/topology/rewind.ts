@@ -12,7 +12,7 @@ export interface Rewind {
   readonly atMs: number;
   /** The sessions that the backup has. Their tokens stay valid. `null` after a loss, when nobody knows which are left. */
   readonly kept: KeptSessions | null;
-  /** Whether the keys of staff and programs go on. An earlier release promised that for its backups. */
+  /** Whether the keys of staff and programs go on. A release before 0.2.0 promised that for its backups. */
   readonly keepsKeys: boolean;
 }
 

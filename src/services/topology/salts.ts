@@ -1,7 +1,7 @@
 // Mixes random salts from the topology into all signatures, so that a drained machine's `world.key` signs nothing valid.
 //
 // `drained-nodes.ts` renews the salts in the change that removes a machine's last node. That machine never gets them.
-// A topology without salts signs as earlier releases do. A salt is useless without `world.key`.
+// A topology without salts signs as releases before 0.3.0 do. A salt is useless without `world.key`.
 import { toBase64Url } from '../../base/base64url.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import type { Entropy, Secrets } from '../../runtime/ports.ts';

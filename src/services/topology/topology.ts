@@ -198,8 +198,8 @@ export interface Topology {
   /** The IDs of members that were given up with `promote --accept-loss`. The other nodes ignore them. */
   readonly lost?: readonly NodeId[];
   /**
-   * When the world was last restored from a backup or accepted a loss. Earlier releases can't read a topology with this
-   * field.
+   * When the world was last restored from a backup or accepted a loss. Releases before 0.2.0 can't read a topology with
+   * this field.
    */
   readonly rewind?: Rewind;
   /** The addresses of external services, such as the archive or the cache. */
@@ -391,7 +391,7 @@ function parseFounded(input: unknown): Topology {
   return { ...parsed, ...plans, ...used, ...heard, ...past, ...(removed.length === 0 ? {} : { removed }) };
 }
 
-/** What never changed is not mentioned: an older release then reads the topology too. */
+/** What never changed is not mentioned: a release before 0.2.0 then reads the topology too. */
 function unchanged<Plan extends { readonly began?: FeatureVersions }>(plan: Plan): Plan {
   if (plan.began?.length !== 0) return plan;
   const { began: _, ...rest } = plan;

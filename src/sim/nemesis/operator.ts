@@ -2,7 +2,7 @@
 //
 // `nemesis.ts` and `drills.ts` call it. It asks whoever leads, looks, and asks again, as supervisors do
 // (`host/repair/finishing.ts`). A new topology is written, then each group exchanges the old identity for the new one. All other
-// nodes learn of it in the harder way, that of earlier releases: they start again in order.
+// nodes learn of it in the harder way, that of releases before 0.2.0: they start again in order.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';

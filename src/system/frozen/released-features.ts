@@ -20,7 +20,7 @@ export const defaultFeatureNames: readonly string[] = [
   'friends feats quests roster',
 ].flatMap((line) => line.split(' '));
 
-/** These features came after the first releases, and stayed at version 1 until `sessions` was added. */
+/** These features came with 418a08b, and stayed at version 1 until `sessions` was added. */
 const BEFORE_SESSIONS = [moderation1, proofs1, staff1] as readonly unknown[] as readonly Feature[];
 
 /** These earlier versions of stock features replay the log entries of their time. */

@@ -32,7 +32,7 @@ export interface OwnCall {
   readonly kind: 'command' | 'query';
   /** The guarantee of the call's feature. A `regional` call may set `region`, `ack` or `bound`. */
   readonly promise?: PromiseKind;
-  /** @deprecated Use `promise`. Lists of calls that earlier releases wrote have only this field. */
+  /** @deprecated Use `promise`. Lists of calls that releases before 0.2.0 wrote have only this field. */
   readonly isRegional: boolean;
 }
 

@@ -7,7 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Dot, DOT_BYTES, readDot, writeDot } from './watch.ts';
 
-/** Without things: supervisors of an earlier release ask for nothing else. */
+/** The layout without things. */
 const FIRST_LAYOUT = 1;
 const LAYOUT = 2;
 /** Only a world with zones has this layout, and all its supervisors can read it. */
@@ -55,7 +55,7 @@ export interface Share {
   readonly zones?: readonly ZoneCrowd[];
   /** A tick frame for each player whose surroundings were asked for; empty where they are not. */
   readonly streets: readonly Uint8Array[];
-  /** And a frame of the things there; none where nobody asked for them, or a node of an earlier release answers. */
+  /** And a frame of the things there; none where nobody asked for them. */
   readonly things: readonly Uint8Array[];
   /** Of the newest notice that this process has numbered: to be asked for those after it. */
   readonly newest: number;

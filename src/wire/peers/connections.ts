@@ -1,7 +1,7 @@
 // What region nodes tell each other about players' connections: which one is a player's latest, and that one has ended.
 //
 // `services/space/connections.ts` sends these as the body of a `space` message for `NO_REGION`. Each may be lost, doubled
-// or late. Earlier releases can't read them, and never get them.
+// or late.
 import { type Infer, integer, list, object, oneOf } from '../schema.ts';
 import { PRESENT_MAX } from '../space/space.ts';
 

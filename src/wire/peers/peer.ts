@@ -87,9 +87,9 @@ export type PeerMessage =
   | { readonly kind: 'clock'; readonly askedMs: number; readonly wallMs: number }
   /** `rules`: what each log is to have, as JSON: see `services/releases.ts`. Releases without it say nothing. */
   | { readonly kind: 'release'; readonly release: string; readonly rules: string }
-  /** Sent only to nodes that know the same rules: earlier releases can't read it. */
+  /** Sent only to nodes that know the same rules. */
   | { readonly kind: 'prepared'; readonly log: number }
-  /** The sender has no room for more players: see `services/player-room.ts`. Earlier releases can't read it. */
+  /** The sender has no room for more players: see `services/player-room.ts`. */
   | { readonly kind: 'full' }
   /** Only worlds whose links open on demand send it. */
   | { readonly kind: 'link'; readonly news: LinkNews }
@@ -261,8 +261,8 @@ function encodeAnswer(writer: ByteWriter, number: number, answer: GroupAnswer): 
 }
 
 /**
- * The lowest bit of the time says whether the log is overloaded. Earlier releases refuse a message with another field,
- * and read this one as a time that is a millisecond longer.
+ * The lowest bit of the time says whether the log is overloaded. Releases before 0.2.0 refuse a message with another
+ * field, and read this one as a time that is a millisecond longer.
  */
 function packRefusal({ retryAfterMs, isOverloaded }: Unavailable): number {
   const evenMs = 2 * Math.ceil(Math.min(retryAfterMs, RETRY_AFTER_MS_MAX) / 2);

@@ -53,7 +53,7 @@ export interface Placement {
   readonly map: string;
 }
 
-/** Only worlds with maps send these, and such a world has no node of an earlier release. */
+/** Only worlds with maps send these. */
 type MapMessage =
   // From a gateway.
   | (StayMark & { readonly kind: 'heard'; readonly serial: number })
@@ -100,7 +100,7 @@ export type SpaceMessage =
       readonly unseenMs?: number;
     })
   | (StayMark & { readonly kind: 'refused'; readonly reason: (typeof REFUSALS)[number] })
-  /** The player is a newcomer to a crowd, and has this position in its line. Earlier releases can't read it. */
+  /** The player is a newcomer to a crowd, and has this position in its line. */
   | (StayMark & { readonly kind: 'wait'; readonly position: number })
   /** No such stay here. `newest`: the highest epoch under which the player is, or lately was, here; 0 for none. */
   | (StayMark & { readonly kind: 'unknown'; readonly newest: number; readonly isHere: boolean })

@@ -76,7 +76,7 @@ export function markOf(call: typeof COVERED | typeof RESUMED, order: number, atM
 const LENGTH_BYTES = 4;
 const LOCKED = 1;
 const GOLD = 2;
-/** Only worlds with a catalogue move stacks, and no earlier release runs those. */
+/** Only worlds with a catalogue move stacks, and no release before 0.2.0 runs those. */
 const STACK = 4;
 /** No item has this number: what bears it are the facts of the line, or locked its shares, where others have their kind. */
 const NO_ITEM = 0;

@@ -50,9 +50,9 @@ export interface GroupStatus {
   /** The CRC-32C of the state at `hashedIndex`. It's equal on all members at the same index. */
   readonly stateHash: number;
   readonly hashedIndex: number;
-  /** The size of the state when it was last saved or hashed. Earlier releases don't report it. */
+  /** The size of the state when it was last saved or hashed. It's absent before 0.2.0. */
   readonly stateBytes?: number;
-  /** The log's time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
   readonly oldestMs?: number | undefined;
   /** How many commands and queries are waiting for an answer at this member. */
   readonly waiting: number;
@@ -104,7 +104,7 @@ export interface CopyStatus {
   /** The CRC-32C of the state at `hashedSequence`. It's equal on all copies at the same position. */
   readonly stateHash: number;
   readonly hashedSequence: number;
-  /** The log's time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
+  /** The log's time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
   readonly oldestMs?: number | undefined;
   readonly copies: readonly CopyPlace[];
   /** The copies that are joining or leaving. They get the log, but don't count for a majority. */
@@ -147,7 +147,7 @@ export interface StoreStatus {
   /** How many records the copy has written to its journal since it was created. */
   readonly applied: number;
   readonly checkpoint: number;
-  /** The time of the oldest state on this disk. It's absent if there is none, and in earlier releases. */
+  /** The time of the oldest state on this disk. It's absent if there is none, and before 0.2.0. */
   readonly oldestMs?: number | undefined;
   readonly waiting: number;
   /** How many reliable calls to logs are still unanswered. It includes those of other copies that this one knows of. */
@@ -183,7 +183,7 @@ export interface SpaceLoad {
 }
 
 /**
- * The players and ticks of a region whose primary this node is. The load is absent in earlier releases, and if several
+ * The players and ticks of a region whose primary this node is. The load is absent before 0.2.0, and if several
  * nodes share a process.
  */
 export interface SpaceStatus extends Partial<SpaceLoad> {
@@ -212,9 +212,9 @@ export interface GatewayStatus {
   readonly bytesIn: number;
   /** How many motion frames were skipped because a client hadn't received the earlier ones. */
   readonly framesSkipped: number;
-  /** How long players' calls took. Earlier releases don't report it. */
+  /** How long players' calls took. It's absent before 0.2.0. */
   readonly answers?: AnswerCounts;
-  /** How many players are waiting in the log-in queue. Earlier releases don't report it. */
+  /** How many players are waiting in the log-in queue. It's absent before 0.2.0. */
   readonly logInsWaiting?: number;
   /** Whether all players have left, and the features know it. Only a draining node reports it. */
   readonly isDrained?: boolean;
@@ -290,9 +290,9 @@ export interface NodeStatus {
   readonly residentBytes: number;
   /** The processor time that the process has used. It's absent if several nodes share a process. */
   readonly processorMs?: number | undefined;
-  /** The size of the JavaScript heap without garbage. Earlier releases don't report it. */
+  /** The size of the JavaScript heap without garbage. It's absent before 0.2.0. */
   readonly heapBytes?: number | undefined;
-  /** The limit of the JavaScript heap. Earlier releases don't report it. */
+  /** The limit of the JavaScript heap. It's absent before 0.2.0. */
   readonly heapBytesMax?: number | undefined;
   /** The size of the node's audit log on disk. It's absent if the disk doesn't report it. */
   readonly auditLogBytes?: number | undefined;
@@ -322,11 +322,11 @@ export interface NodeStatus {
    * releases.
    */
   readonly code?: string | undefined;
-  /** The digests of all code that the node has loaded. It's absent in earlier releases. */
+  /** The digests of all code that the node has loaded. It's absent before 0.3.0. */
   readonly loadedCode?: readonly string[] | undefined;
   /** The node is handing over its work, to load published code. */
   readonly isLoading?: boolean | undefined;
-  /** The port that serves only players. It's absent if players share the operators' port, and in earlier releases. */
+  /** The port that serves only players. It's absent if players share the operators' port, and before 0.2.0. */
   readonly playersPort?: number | undefined;
   /** The groups of which this node is a member. */
   readonly groups: readonly GroupStatus[];
@@ -361,7 +361,7 @@ export interface GroupAudit {
   readonly stateHash: number;
   /** What the features' operator queries without arguments answer, by call. */
   readonly facts: Readonly<Record<string, unknown>>;
-  /** How long ago the copy was as counted, and how long the count took. Absent in earlier releases. */
+  /** How long ago the copy was as counted, and how long the count took. Absent before 0.2.0. */
   readonly ageMs?: number;
   readonly tookMs?: number;
   /** Absent if there are none. Their facts may be older than the others. */

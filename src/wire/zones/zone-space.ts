@@ -1,4 +1,4 @@
-// Describes the space messages that only regions with zones need. Such a world has no node of an earlier release.
+// Describes the space messages that only regions with zones need.
 //
 // `space.ts` carries them among its own. All may be lost, doubled and late: `world/space/zone-edges.ts` repeats them.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';

@@ -94,11 +94,12 @@ export class DataImports {
     return { source, kept: { text, format: 'module' } };
   }
 
-  /** JSON has only one reading, so the world keeps the file itself, as earlier releases did. */
+  /** JSON has only one reading, so the world keeps the file itself, as releases before 0.2.0 did. */
   #jsonModule(path: string, file: string): DataModule {
     const bytes = readFileSync(path);
     this.#bytes += bytes.length;
-    // Earlier releases imported JSON of any size. So a world with only JSON is refused only when `dataTable` gets the list.
+    // Releases before 0.2.0 imported JSON of any size. So a world with only JSON is refused only when `dataTable` gets
+    // the list.
     const refusal = this.#bytes > DATA_BYTES_MAX ? [tooLarge(file)] : [];
     if (this.#hasParsedFile && refusal.length > 0) throw new InvalidInputError(tooLarge(file));
     const words = JSON.stringify([Buffer.from(plainText(bytes)).toString(), file, ...refusal]);

@@ -1,7 +1,8 @@
 // Describes the files of kept code, and names them so that no compiler, linter or test runner takes them for sources.
 //
-// `kept-module.ts` calls it. A world's folder and its backups may lie in the studio's project. Earlier releases kept a
-// source with its own ending, which broke that project's `tsc`. They find each file by `module.json`, so they load either name.
+// `kept-module.ts` calls it. A world's folder and its backups may lie in the studio's project. Releases before 0.3.0
+// kept a source with its own ending, which broke that project's `tsc`. They find each file by `module.json`, so they
+// load either name.
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { publishFile } from '../files/publish.ts';
@@ -19,7 +20,7 @@ export interface Contents {
 
 export interface KeptSource {
   readonly name: string;
-  /** The portable path that it had. Absent in code that an earlier release kept. */
+  /** The portable path that it had. Absent in code that a release before 0.2.0 kept. */
   readonly place?: string;
   readonly format: string | undefined;
   /** By what the import says: a kept file, or one of this package's by its path. */
@@ -30,13 +31,13 @@ export function keptName(name: string): string {
   return SOURCE_NAME.test(name) ? name + ENDING : name;
 }
 
-/** Whether the file is a source that an earlier release kept, for example in an old backup. */
+/** Whether the file is a source that a release before 0.3.0 kept, for example in an old backup. */
 export function isKeptSource(path: string): boolean {
   return SOURCE_NAME.test(basename(path)) && existsSync(join(dirname(path), CONTENTS));
 }
 
 /**
- * Renames the sources that an earlier release kept in `home`. No process may load that code meanwhile. If this is
+ * Renames the sources that a release before 0.3.0 kept in `home`. No process may load that code meanwhile. If this is
  * interrupted, the code still loads, and the next call finishes the work. `read` returns the folder's contents.
  */
 export function renameSources(home: string, read: (home: string) => Contents): void {

@@ -25,7 +25,7 @@ export interface ModuleCode {
   readonly reads: RecordedReads;
   readonly apiLevel: number;
   readonly digests: CodeDigests;
-  /** Names what the code uses of a higher level than its own. An earlier release couldn't load it. */
+  /** Names what the code uses of a higher level than its own. Release 0.2.0 couldn't load it. */
   readonly tooNew: readonly string[];
 }
 

@@ -61,7 +61,9 @@ export function checkTypes(file: string): TypeCheck {
   return { errors, stop: () => void child.kill('SIGKILL') };
 }
 
-/** Leaves out the code that an earlier release kept in a backup or a world's folder, because it isn't the project's. */
+/**
+ * Leaves out the code that a release before 0.3.0 kept in a backup or a world's folder, because it isn't the project's.
+ */
 function errorsIn(text: string, folder: string): readonly string[] {
   const isKept = (line: string): boolean => isKeptSource(join(folder, line.replace(/\(\d+,\d+\): error .*/, '')));
   const lines = text.split(/\r?\n/).filter((line) => /\berror TS\d+:/.test(line) && !isKept(line));

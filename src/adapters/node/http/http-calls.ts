@@ -122,7 +122,7 @@ const WRONG_ID: Unreadable = {
   error: `the header Idempotency-Key must have 1 to ${ID_LENGTH_MAX} characters`,
 };
 
-/** The first releases have the arguments alone in the body, and the rest in the query. */
+/** Programs for the first builds of 0.1.0 put only the arguments in the body, and the rest in the query. */
 async function readOldCall(request: IncomingMessage, call: string): Promise<OutsideCall | Unreadable> {
   const id = idOf(request);
   if (id === null) return WRONG_ID;

@@ -65,8 +65,8 @@ function partsOf(players: readonly number[]): readonly { readonly part: number; 
 }
 
 /**
- * Finds a gift that this command sent, or submitted for confirmation, in an earlier release. Returns `null` if there is
- * none. That release named a gift after its players, and `all` meant players 1 to n.
+ * Finds a gift that this command sent, or submitted for confirmation, in a release before 0.2.0. Returns `null` if
+ * there is none. That release named a gift after its players, and `all` meant players 1 to n.
  */
 async function formerGift(
   { players, rule }: { readonly players: readonly number[]; readonly rule: string | undefined },

@@ -72,7 +72,7 @@ async function allPlayers(world: World, doors: CommandPorts): Promise<AllPlayers
   if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
     return (first.kind === 'done' ? first : await callOrReport(world, asked, doors))?.value as AllPlayers | undefined;
   }
-  // Earlier releases know no ranges. They number players from 1, and remove none.
+  // Releases before 0.2.0 know no ranges. They number players from 1, and remove none.
   const counted = await callOrReport(world, { call: 'accounts.count', args: null }, doors);
   if (counted === undefined) return undefined;
   const { players: count } = counted.value as { readonly players: number };
