@@ -84,6 +84,12 @@ export interface SessionMachine extends StateMachine {
   remembered(session: number): Uint8Array | undefined;
   /** Learns what another machine remembers; throws `InvalidInputError` for bytes that are no session. */
   learn(session: Uint8Array): void;
+  /** Returns a session with only its answer to this command, for `learn`. It's `undefined` if there is none. */
+  rememberedAnswer(command: Pick<SessionHead, 'session' | 'number'>): Uint8Array | undefined;
+  /** Whether `learn` would add an answer, and there is room for its session. Throws as `learn` does. */
+  lacks(session: Uint8Array, nowMs: number): boolean;
+  /** Forgets the sessions that have ended, as each command does. */
+  expire(nowMs: number): void;
   /** What is remembered of each session, in the same order on every copy. */
   all(): Iterable<Uint8Array>;
 }
@@ -131,6 +137,29 @@ class ExactlyOnce implements SessionMachine {
     return writer.finish();
   }
 
+  rememberedAnswer({ session: id, number }: Pick<SessionHead, 'session' | 'number'>): Uint8Array | undefined {
+    const session = this.#table.find(id);
+    const answer = session && answerTo(session, number);
+    if (session === undefined || answer === undefined) return undefined;
+    const writer = new ByteWriter(32 + answer.reply.length);
+    saveSession(writer, { ...session, answers: { number, reply: answer.reply, next: undefined } });
+    return writer.finish();
+  }
+
+  lacks(bytes: Uint8Array, nowMs: number): boolean {
+    const reader = new ByteReader(bytes);
+    const { id, expiresAtMs, answers } = readSession(reader);
+    reader.end();
+    if (expiresAtMs <= nowMs) return false;
+    const session = this.#table.find(id);
+    if (session === undefined) return this.#table.size < this.#limits.sessionsMax;
+    return answers.some(({ number }) => lacksAnswer(session, number));
+  }
+
+  expire(nowMs: number): void {
+    this.#table.expire(nowMs);
+  }
+
   *all(): Iterable<Uint8Array> {
     for (const { id } of this.#table.all()) yield this.remembered(id) as Uint8Array;
   }
@@ -142,8 +171,7 @@ class ExactlyOnce implements SessionMachine {
     const session = this.#table.find(id) ?? this.#table.open(id, expiresAtMs);
     this.#table.forgetBelow(session, answeredBelow);
     for (const { number, reply } of answers) {
-      const isNews = number >= session.answeredBelow && answerTo(session, number) === undefined;
-      if (isNews) this.#table.remember(session, number, reply);
+      if (lacksAnswer(session, number)) this.#table.remember(session, number, reply);
     }
   }
 
@@ -235,4 +263,8 @@ class ExactlyOnce implements SessionMachine {
   #refuse(reason: SessionRefusal, entry: AppliedEntry): Applied {
     return { reply: this.#options.refuse(reason, entry), notices: [] };
   }
+}
+
+function lacksAnswer(session: Session, number: number): boolean {
+  return number >= session.answeredBelow && answerTo(session, number) === undefined;
 }

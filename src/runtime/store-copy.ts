@@ -45,7 +45,8 @@ const NONE: Uint8Array = new Uint8Array(0);
 const AHEAD_MS_MAX: number = 7 * 24 * 3_600_000;
 
 /** The states, as `world/convergent` keeps them. */
-export interface StoreStates extends StateMachine, Omit<ReplicaContents, 'take' | 'learn' | 'gathered' | 'isOpen'> {
+export interface StoreStates
+  extends StateMachine, Omit<ReplicaContents, 'take' | 'learn' | 'learnAnswers' | 'gathered' | 'isOpen'> {
   readonly replica: number;
   decide(
     command: Uint8Array,
@@ -60,9 +61,13 @@ export interface StoreStates extends StateMachine, Omit<ReplicaContents, 'take' 
   did(
     record:
       | { readonly kind: 'session'; readonly session: Uint8Array }
+      | { readonly kind: 'answers'; readonly answers: readonly Uint8Array[] }
       | { readonly kind: 'life'; readonly replica: number }
       | { readonly kind: 'level'; readonly isLevel: boolean },
+    timeMs?: number,
   ): Uint8Array;
+  answerTo(command: Uint8Array): Uint8Array | undefined;
+  unknownAnswers(answers: readonly Uint8Array[], timeMs: number): readonly Uint8Array[];
   /** Records that make of new states what these are. */
   records(): Iterable<Uint8Array>;
   /** The record of an update that was taken. */
@@ -86,6 +91,8 @@ export interface StoreCopyOptions {
   /** A number for this copy that it has surely never had before. */
   readonly drawReplica: () => number;
   readonly limits?: StateLimits | undefined;
+  /** Whether all other copies can read answers in a stream. By default they can. */
+  readonly sharesAnswers?: () => boolean;
   /** The states have changed, by a call here or by another copy. */
   readonly onChanged?: () => void;
   readonly onNotices: (notices: readonly Notice[]) => void;
@@ -218,7 +225,7 @@ export class StoreCopy implements Group {
     if (this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
     const { reply, notices, changed } = this.#o.states.decide(command, this.#next);
     if (changed !== undefined) this.#stage(changed.record);
-    const mark = changed && this.#gossip.changed(changed.updates);
+    const mark = changed && this.#gossip.changed(changed.updates, this.#sharedAnswerTo(command));
     if (notices.length > 0) this.#steps.push(() => this.#o.onNotices(notices));
     if (level === 'one') this.#steps.push(() => answer({ kind: 'answered', reply }));
     else if (mark === undefined) this.#ask({ request: undefined, answer, reply }, { level });
@@ -335,6 +342,17 @@ export class StoreCopy implements Group {
     return isFull || !this.#isOpen || this.#gossip.reachable < this.#gossip.needed(level);
   }
 
+  #sharedAnswerTo(command: Uint8Array): Uint8Array | undefined {
+    return this.#o.sharesAnswers?.() === false ? undefined : this.#o.states.answerTo(command);
+  }
+
+  #learnAnswers(heard: readonly Uint8Array[]): readonly Uint8Array[] {
+    const [{ states }, { timeMs }] = [this.#o, this.#next];
+    const answers = states.unknownAnswers(heard, timeMs);
+    if (answers.length > 0) this.#stage(states.did({ kind: 'answers', answers }, timeMs));
+    return answers;
+  }
+
   #holdings(): ReplicaContents {
     const { states } = this.#o;
     const isOpen = (): boolean => this.#isOpen;
@@ -354,6 +372,7 @@ export class StoreCopy implements Group {
       remembered: (session) => states.remembered(session),
       take: (update) => atOnce(this.#take(update)),
       learn: (session) => this.#stage(states.did({ kind: 'session', session })),
+      learnAnswers: (answers) => this.#learnAnswers(answers),
       gathered: (ticket) => this.#gathered(ticket),
     };
   }

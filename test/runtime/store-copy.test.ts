@@ -197,6 +197,7 @@ test('a copy whose folder went back in time changes states under a new number', 
 
 test('a session that goes on at another copy finds what it did, and gets its first answers', () => {
   const stores = world();
+  stores.sharesAnswers = false;
   stores.now([EU, 1], 'bonds.bind', { to: 2, note: '' }, { number: 5 });
   stores.now([EU, 1], 'bonds.part', { to: 2 }, { number: 6 });
   const welcomed: string[] = [];
@@ -205,6 +206,45 @@ test('a session that goes on at another copy finds what it did, and gets its fir
   assert.deepEqual(welcomed, ['welcome']);
   assert.deepEqual(stores.now([ASIA, 1], 'bonds.part', { to: 2 }, { number: 6 }), { kind: 'done', value: null });
   stores.healthy();
+});
+
+/** Ends a bond. If the command runs a second time, it's rejected. */
+const part = (stores: Stores, at: typeof EU) => stores.now([at, 1], 'bonds.part', { to: 2 }, { number: 6 })?.kind;
+
+function parted(stores: Stores): Stores {
+  stores.now([EU, 1], 'bonds.bind', { to: 2, note: '' }, { number: 5 });
+  assert.equal(part(stores, EU), 'done');
+  stores.clock.advance(100);
+  return stores;
+}
+
+test('a repeat gets its first answer after the copy that gave it has died, and after it has lost its disk', () => {
+  const stores = parted(world());
+  for (const id of [EU, ASIA]) stores.kill(id);
+  stores.restart(ASIA);
+  stores.clock.advance(2_000);
+  assert.equal(part(stores, ASIA), 'done');
+  stores.disks.set(EU, new VirtualDisk());
+  stores.restart(EU);
+  stores.clock.advance(2_000);
+  assert.equal(part(stores, EU), 'done');
+  stores.healthy();
+});
+
+test('a copy that was cut off gets the answers with the changes, also from a third copy', () => {
+  const stores = world();
+  stores.part([ASIA]);
+  parted(stores).kill(EU);
+  stores.network.mend(ASIA, NA);
+  stores.clock.advance(1_000);
+  assert.equal(part(stores, ASIA), 'done');
+  stores.healthy();
+});
+
+test('copies send no answers along while a node of 0.2.0 is left', () => {
+  const stores = world();
+  stores.sharesAnswers = false;
+  assert.equal(part(parted(stores), ASIA), 'rejected');
 });
 
 test('a repeat at another copy waits until as many disks have what the first one changed', () => {

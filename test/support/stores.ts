@@ -57,6 +57,8 @@ export class Stores {
   readonly features: readonly ConvergentFeature[];
   readonly limits: StateLimits;
   readonly calls: ReadonlyMap<string, NamedCall>;
+  /** False stands for a world that still has a node of 0.2.0. */
+  sharesAnswers: boolean = true;
   #life = 0;
   #number = 0;
 
@@ -89,6 +91,7 @@ export class Stores {
       life,
       drawReplica: () => id * 1_000 + life,
       limits: this.limits,
+      sharesAnswers: () => this.sharesAnswers,
       onChanged: () => this.onChanged.get(id)?.(),
       onNotices: (notices) => this.reported.push(...notices),
       fail: (cause) => failures.push(cause),

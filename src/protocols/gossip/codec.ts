@@ -15,6 +15,7 @@ const KINDS: readonly Message['kind'][] = ['lacks', 'told', 'held', 'asked', 'an
 /** Flags of what is told. */
 const LEVEL = 1;
 const BLANK = 2;
+const ANSWERS = 4;
 
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new ByteWriter(128).u8(KINDS.indexOf(message.kind));
@@ -23,8 +24,9 @@ export function encodeMessage(message: Message): Uint8Array {
       return writer.varint(message.stream).bytes(message.seen).finish();
     case 'told':
       writer.varint(message.stream).varint(message.number).varint(message.mark);
-      writer.u8((message.isLevel ? LEVEL : 0) + (message.isBlank ? BLANK : 0));
-      return writeList(writer, message.updates).finish();
+      writer.u8((message.isLevel ? LEVEL : 0) + (message.isBlank ? BLANK : 0) + (message.answers ? ANSWERS : 0));
+      writeList(writer, message.updates);
+      return (message.answers ? writeList(writer, message.answers) : writer).finish();
     case 'held':
       return writer.varint(message.stream).varint(message.mark).finish();
     case 'asked':
@@ -57,7 +59,8 @@ function readMessage(reader: ByteReader): Message {
       const [stream, number, mark] = [reader.varint(), reader.varint(), reader.varint()];
       const flags = reader.u8();
       const [isLevel, isBlank] = [(flags & LEVEL) !== 0, (flags & BLANK) !== 0];
-      return { kind, stream, number, mark, isLevel, isBlank, updates: readList(reader) };
+      const told = { kind, stream, number, mark, isLevel, isBlank, updates: readList(reader) };
+      return (flags & ANSWERS) === 0 ? told : { ...told, answers: readList(reader) };
     }
     case 'held':
       return { kind, stream: reader.varint(), mark: reader.varint() };
@@ -107,7 +110,13 @@ export class MessageParts {
     const count = Math.ceil(message.length / PART_BYTES);
     return Array.from({ length: count }, (_, index) => {
       const bytes = message.subarray(index * PART_BYTES, (index + 1) * PART_BYTES);
-      return new ByteWriter(bytes.length + 32).u8(PART).varint(this.#number).varint(index).varint(count).raw(bytes).finish();
+      return new ByteWriter(bytes.length + 32)
+        .u8(PART)
+        .varint(this.#number)
+        .varint(index)
+        .varint(count)
+        .raw(bytes)
+        .finish();
     });
   }
 
@@ -148,6 +157,8 @@ export type Message =
       readonly isLevel: boolean;
       readonly isBlank: boolean;
       readonly updates: readonly Uint8Array[];
+      /** Answers to commands whose changes the stream has brought by now. A node of 0.2.0 can't read them. */
+      readonly answers?: readonly Uint8Array[];
     }
   /** All up to the mark is on my disk. */
   | { readonly kind: 'held'; readonly stream: number; readonly mark: number }

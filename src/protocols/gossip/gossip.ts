@@ -10,11 +10,14 @@
 // S3. A read at a level shows what so many copies hold, before it is answered: no later read at that level, by
 //     whomever, can miss it.
 // S4. A copy that lacks much is fed in slices (`feed.ts`). Until the last one, its stream carries no mark.
+// S5. A command's answer follows its change in the stream, so that a repeat finds it after the first copy is gone.
+//     A copy takes no answer from a stream with a gap, because it may lack the change.
 // Source: the write-back of Attiya, Bar-Noy, Dolev, "Sharing memory robustly in message-passing systems" (1995).
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Envelope, Message } from './codec.ts';
 import { Feed, type UpdateSlices } from './feed.ts';
+import { RecentAnswers } from './recent-answers.ts';
 
 /** Lost messages show by the next one of their stream; the last one of all shows by this. */
 const COMPARE_EVERY_MS = 5_000;
@@ -56,6 +59,8 @@ export interface ReplicaContents {
   /** What is remembered of a session, and what others remember. */
   remembered(session: number): Uint8Array;
   learn(session: Uint8Array): void;
+  /** Remembers the answers that other copies gave. Returns those that were new here. */
+  learnAnswers?(answers: readonly Uint8Array[]): readonly Uint8Array[];
   /** Enough have answered a question: what is read now is what will be held by so many. */
   gathered(ticket: number): void;
   /** False while it knows that it has lost something which it had acknowledged. */
@@ -72,6 +77,8 @@ interface Peer {
   holds: number;
   /** Set while it's being sent what it lacks. */
   feed: Feed | undefined;
+  /** The answers that it may have lacked when the feed began. They go with the feed's last part. */
+  feedAnswers: readonly Uint8Array[];
   /** What it tells. */
   inStream: number;
   inNumber: number;
@@ -118,6 +125,8 @@ export class Gossip {
   #mark = 1;
   #receipt = FIRST_RECEIPT;
   #changes: Uint8Array[] = [];
+  #answers: Uint8Array[] = [];
+  readonly #recentAnswers = new RecentAnswers();
   #envelopes: Envelope[] = [];
   #settled: number[] = [];
   #failed: number[] = [];
@@ -207,9 +216,12 @@ export class Gossip {
   }
 
   /** This copy has changed its state. Returns the mark that others have to hold. */
-  changed(updates: readonly Uint8Array[]): number {
+  changed(updates: readonly Uint8Array[], answer?: Uint8Array): number {
     this.#changes.push(...updates);
     this.#mark += 1;
+    if (answer === undefined) return this.#mark;
+    this.#answers.push(answer);
+    this.#recentAnswers.add(answer, this.#mark);
     return this.#mark;
   }
 
@@ -286,11 +298,11 @@ export class Gossip {
   }
 
   #sendChanges(): void {
-    const updates = this.#changes;
-    this.#changes = [];
+    const [updates, answers] = [this.#changes, this.#answers];
+    [this.#changes, this.#answers] = [[], []];
     for (const [node, peer] of this.#peers) {
       if (isFed(peer))
-        this.#publish(node, peer, { updates, mark: peer.feed === undefined ? this.#mark : 0, isLevel: false });
+        this.#publish(node, peer, { updates, mark: peer.feed === undefined ? this.#mark : 0, isLevel: false }, answers);
     }
   }
 
@@ -310,6 +322,7 @@ export class Gossip {
     // What was changed and not yet told is in the state already.
     if (this.#changes.length > 0) this.#sendChanges();
     peer.feed = new Feed(this.#replica.sinceInSlices(seen));
+    peer.feedAnswers = this.#recentAnswers.after(peer.holds);
     peer.outStream = stream;
     peer.outNumber = 0;
     this.#continueFeed(node, peer, nowMs);
@@ -324,7 +337,9 @@ export class Gossip {
       // The mark covers the changes that were made during the feed, so they go first.
       if (this.#changes.length > 0) this.#sendChanges();
       peer.feed = undefined;
-      return this.#publish(node, peer, { updates, mark: this.#mark, isLevel: true });
+      this.#publish(node, peer, { updates, mark: this.#mark, isLevel: true }, peer.feedAnswers);
+      peer.feedAnswers = [];
+      return;
     }
     this.#publish(node, peer, { updates, mark: 0, isLevel: false });
     feed.sentMs = nowMs;
@@ -345,10 +360,12 @@ export class Gossip {
     node: NodeId,
     peer: Peer,
     said: { readonly updates: readonly Uint8Array[]; readonly mark: number; readonly isLevel: boolean },
+    answers: readonly Uint8Array[] = [],
   ): void {
     peer.outNumber += 1;
     const isBlank = !this.#replica.isLevel;
-    this.#send(node, { kind: 'told', stream: peer.outStream, number: peer.outNumber, isBlank, ...said });
+    const told = { kind: 'told', stream: peer.outStream, number: peer.outNumber, isBlank, ...said } as const;
+    this.#send(node, answers.length === 0 ? told : { ...told, answers });
   }
 
   #received(node: NodeId, peer: Peer, message: Extract<Message, { kind: 'told' }>, nowMs: number): void {
@@ -362,12 +379,19 @@ export class Gossip {
       return;
     }
     if (number !== peer.inNumber + 1) return this.#ask(node, peer, nowMs);
+    if (message.answers !== undefined) this.#learnAnswers(message.answers);
     peer.inNumber = number;
     if (isLevel) Object.assign(peer, { hasLevelled: true, isBlank });
     peer.isFeeding = mark === 0;
     // Comparing again would only abandon a feed that makes progress.
     if (peer.isFeeding) peer.comparedMs = nowMs;
     if (mark > 0) this.#send(node, { kind: 'held', stream, mark });
+  }
+
+  #learnAnswers(answers: readonly Uint8Array[]): void {
+    const news = this.#replica.learnAnswers?.(answers) ?? [];
+    // A view would keep its whole message in memory.
+    for (const answer of news) this.#recentAnswers.add(new Uint8Array(answer), this.#mark);
   }
 
   #gather(asked: Pick<Gathering, 'ticket' | 'part' | 'needs' | 'isRead'>, nowMs: number, session: number): void {
@@ -456,6 +480,7 @@ function unheard(): Peer {
     outNumber: 0,
     holds: 0,
     feed: undefined,
+    feedAnswers: [],
     inStream: 0,
     inNumber: 0,
     isFeeding: false,

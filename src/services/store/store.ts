@@ -20,6 +20,7 @@ import { failedFeatures } from '../failed-features.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Opening } from '../opening.ts';
 import { openWhole } from '../region-copies.ts';
+import { isWorldRevised } from '../releases.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import { isInLog, namedRegions } from '../topology/growth.ts';
@@ -314,6 +315,7 @@ function openFolder(
     life: 1 + new ByteReader(entropy.bytes(4)).u32(),
     drawReplica: () => self * REPLICAS_PER_NODE + (randomNumber(entropy.bytes(6)) % REPLICAS_PER_NODE),
     limits: tuning.limits,
+    sharesAnswers: () => isWorldRevised(setting),
     onChanged,
     onNotices: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
     fail: (cause) => doors.fail(cause),

@@ -18,6 +18,7 @@ import type { ConvergentStates } from '../../world/convergent/states.ts';
 import type { Feature } from '../../world/feature.ts';
 import { writesIn } from './log-history.ts';
 import type { FoundOn } from './region-invariants.ts';
+import { StoreAnswers } from './store-answers.ts';
 import type { Verdicts } from './violation.ts';
 
 /** A command that has changed something, as the copy that was asked decided it. */
@@ -68,6 +69,7 @@ export class StoreInvariants {
   readonly #living = new Map<number, Living>();
   readonly #opening = new Map<number, ConvergentStates>();
   readonly #decided = new Map<string, Decided[]>();
+  readonly #answers = new StoreAnswers();
   /** All that was changed and not lost again. */
   #changes: Change[] = [];
   /** What the state was of which a reply tells. */
@@ -129,6 +131,11 @@ export class StoreInvariants {
       if (isAsked) this.#read.set(reply, { node, seen: states.seen(states.partOf(request)) });
       return reply;
     };
+    const did = states.did.bind(states);
+    states.did = (record, timeMs) => {
+      if (record.kind === 'answers') this.#answers.learnt(node, record.answers);
+      return did(record, timeMs);
+    };
     this.#opening.set(node, states);
   }
 
@@ -152,6 +159,7 @@ export class StoreInvariants {
   }
 
   died(node: number): void {
+    this.#answers.died(node);
     this.#living.delete(node);
   }
 
@@ -169,6 +177,7 @@ export class StoreInvariants {
     disk.lost = new Seen();
     for (const { made } of this.#changes) if (before.covers(made) && this.holding(made) > 0) disk.lost.join(made);
     disk.isOlder = isOlder;
+    this.#answers.loses(node, isOlder);
     this.losses.set(node, (this.losses.get(node) ?? 0) + 1);
     this.turns += 1;
   }
@@ -244,10 +253,9 @@ export class StoreInvariants {
     const key = `${session}.${number}`;
     const before = this.#decided.get(key) ?? [];
     const losses = this.losses.get(node) ?? 0;
-    // After the loss of a disk, other copies bring back the changes, but not the answers.
     const isKept = (decided: Decided): boolean =>
       decided.node === node && decided.losses === losses && this.#diskOf(node).seen.covers(decided.made);
-    if (before.some(isKept)) {
+    if (before.some(isKept) || this.#answers.mustKnow(node, key, this.copies)) {
       this.#verdicts.broken('EO', `store at ${node}: command ${key} is done again`);
     }
     this.#decided.set(key, [...before, { node, losses, reply, made: this.#madeBy(updates) }]);

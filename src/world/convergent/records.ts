@@ -10,6 +10,7 @@ const TAKEN = 2;
 const SESSION = 3;
 const LIFE = 4;
 const LEVEL = 5;
+const ANSWERS = 6;
 
 export interface Update {
   readonly feature: string;
@@ -20,13 +21,20 @@ export interface Update {
  * - `decided`: a command of this copy's callers, with its answer and the updates that it made.
  * - `taken`: an update that another copy told.
  * - `session`: what another copy remembers of a session that goes on here.
+ * - `answers`: the answers that other copies gave to commands. Only a revised world has this record.
  * - `life`: under which replica this copy changes states from here on.
  * - `level`: others have brought it level, so that it holds whatever it has ever acknowledged; or it does no more.
  */
 export type StoreRecord =
-  | { readonly kind: 'decided'; readonly command: Uint8Array; readonly reply: Uint8Array; readonly updates: readonly Uint8Array[] }
+  | {
+      readonly kind: 'decided';
+      readonly command: Uint8Array;
+      readonly reply: Uint8Array;
+      readonly updates: readonly Uint8Array[];
+    }
   | { readonly kind: 'taken'; readonly update: Uint8Array }
   | { readonly kind: 'session'; readonly session: Uint8Array }
+  | { readonly kind: 'answers'; readonly answers: readonly Uint8Array[] }
   | { readonly kind: 'life'; readonly replica: number }
   | { readonly kind: 'level'; readonly isLevel: boolean };
 
@@ -53,10 +61,17 @@ export function encodeRecord(record: StoreRecord): Uint8Array {
       return writer.u8(TAKEN).bytes(record.update).finish();
     case 'session':
       return writer.u8(SESSION).bytes(record.session).finish();
+    case 'answers':
+      writer.u8(ANSWERS).varint(record.answers.length);
+      for (const answer of record.answers) writer.bytes(answer);
+      return writer.finish();
     case 'life':
       return writer.u8(LIFE).varint(record.replica).finish();
     case 'level':
-      return writer.u8(LEVEL).u8(record.isLevel ? 1 : 0).finish();
+      return writer
+        .u8(LEVEL)
+        .u8(record.isLevel ? 1 : 0)
+        .finish();
   }
 }
 
@@ -80,6 +95,11 @@ function readRecord(reader: ByteReader): StoreRecord {
       return { kind: 'taken', update: reader.view() };
     case SESSION:
       return { kind: 'session', session: reader.view() };
+    case ANSWERS: {
+      const answers: Uint8Array[] = [];
+      for (let rest = reader.varint(); rest > 0; rest--) answers.push(reader.view());
+      return { kind: 'answers', answers };
+    }
     case LIFE:
       return { kind: 'life', replica: reader.varint() };
     case LEVEL:

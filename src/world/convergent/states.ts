@@ -222,6 +222,16 @@ export class ConvergentStates implements StateMachine {
     return this.#sessions.remembered(session) ?? NONE;
   }
 
+  /** Returns the answer to a command that was decided here, as other copies learn it. */
+  answerTo(command: Uint8Array): Uint8Array | undefined {
+    return this.#sessions.rememberedAnswer(decodeCommandHead(command));
+  }
+
+  /** Returns the answers that this copy doesn't know. Throws `InvalidInputError` for bytes that are no answer. */
+  unknownAnswers(answers: readonly Uint8Array[], timeMs: number): readonly Uint8Array[] {
+    return answers.filter((answer) => this.#sessions.lacks(answer, timeMs));
+  }
+
   /** Does anew what a record says; throws as `restore` does. */
   apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
     const record = decodeRecord(bytes);
@@ -237,6 +247,11 @@ export class ConvergentStates implements StateMachine {
       case 'session':
         this.#sessions.learn(record.session);
         break;
+      case 'answers':
+        // A copy that gets no commands must forget ended sessions, too.
+        this.#sessions.expire(timeMs);
+        for (const answer of record.answers) this.#sessions.learn(answer);
+        break;
       case 'life':
         this.#replica = record.replica;
         break;
@@ -247,9 +262,9 @@ export class ConvergentStates implements StateMachine {
   }
 
   /** Does what a record of another kind than a command's says; returns its bytes. */
-  did(record: Exclude<StoreRecord, { kind: 'decided' }>): Uint8Array {
+  did(record: Exclude<StoreRecord, { kind: 'decided' }>, timeMs: number = 0): Uint8Array {
     const command = encodeRecord(record);
-    this.apply({ index: 0, timeMs: 0, command });
+    this.apply({ index: 0, timeMs, command });
     return command;
   }
 
