@@ -43,7 +43,7 @@ export interface World<F extends Features, Stock extends string = string>
 
 /**
  * Builds a world from features, and gives each feature its name. Make the result the default export of your world file.
- * `options` lists the stock features that the world has. Without options, it has all stock features of release 0.1.0.
+ * `options` lists the stock features that the world has. Without options, it has those of `stockFeatures`.
  * Pass features that write their own bytes, and those from `convergentFeature()` and `sagaFeature()`, as further
  * arguments.
  */

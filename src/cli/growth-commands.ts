@@ -146,7 +146,7 @@ Each log gets a free running node instead. If there is none, a log with more tha
 Otherwise the command refuses, and nothing changes. The node's folder is renamed, and never deleted.
 
 When a machine's last node leaves, the tokens and keys that its folder could forge end. Players stay connected.
-Issued keys keep working, but renew those from before 0.3.0 first: docs/operate/security.md
+Recorded keys keep working, but renew the others first: docs/operate/security.md
 
 Examples:
   bluemarble node drain gate-3

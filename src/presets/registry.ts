@@ -22,7 +22,7 @@ const byName: ReadonlyMap<string, Feature> = new Map(
   [...systemFeatures, ...listableFeatures.flatMap(({ features }) => features)].map((each) => [each.name, each]),
 );
 
-/** Lists the features of a world whose file has no options. Stock features of later releases don't join this list. */
+/** Lists the features of a world whose file has no options. This list never grows. */
 export const stockFeatures: readonly Feature[] = defaultFeatureNames.map((name) => {
   const feature = byName.get(name);
   invariant(feature !== undefined, `the released feature "${name}" still exists`);

@@ -81,7 +81,7 @@ export const pendingEvents = shape(wanted, list(batch, LOG_NUMBER_MAX), []);
 
 /**
  * Extends an event's schema with an optional `command`: the ID of the command that caused the event. It also reads
- * events without one, such as those from release 0.1.0.
+ * events without one.
  */
 export function askedBy<Args extends object>(args: Schema<Args>): Schema<Args & { readonly command?: CommandId }> {
   return {

@@ -27,7 +27,7 @@ export function missingSpendsRefusal(features: readonly Feature[]): string | und
     `These rules may use players' goods without \`spends\`: ${rules.slice(0, NAMED_MAX).join(', ')}${more}. ` +
     "They would fail for the players of a new shard, and a shard can't be removed. " +
     'Test them with simulate(world, { shards: 2 }). ' +
-    'Correct them as docs/reference/shards.md shows, and publish. To add the shard anyway, pass --accept-missing-spends.'
+    'Correct them as docs/scale/shards.md shows, and publish. To add the shard anyway, pass --accept-missing-spends.'
   );
 }
 
