@@ -3,7 +3,7 @@
 // `run.ts` makes one out of a seed and disturbs it; `simulate/game.ts` makes one for a studio's own test.
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
-import { readMap } from '../wire/topology/placement.ts';
+import { readPlacement } from '../wire/topology/placement.ts';
 import { Books } from './checks/audit.ts';
 import { Invariants } from './checks/invariants.ts';
 import { LogClocks } from './checks/log-clocks.ts';
@@ -37,7 +37,7 @@ import { ThingInvariants } from './wilds/thing-invariants.ts';
 
 /** More than any run has. */
 const PLAYERS_MAX = 1_000;
-const PLACED = { name: 'placement.map', shape: readMap };
+const PLACED = { name: 'placement.map', shape: readPlacement };
 
 export interface JudgedOptions extends Overheard {
   readonly plan: Plan;
