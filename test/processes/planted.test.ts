@@ -7,9 +7,12 @@ import { drawPlan } from '../../src/sim/plan/faults.ts';
 import type { Plan } from '../../src/sim/plan/plan.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
+import { causeOf, faultWithin } from '../../tools/planted/cause.ts';
 import { loadPlanted } from '../../tools/planted/load-planted.ts';
 import { plansOf, recordedSeeds } from '../../tools/planted/recorded-seeds.ts';
 import { seekPlanted } from '../../tools/planted/search.ts';
+import { deposedScenario } from '../sim/steps/deposed-scenario.ts';
+import { walk } from '../sim/steps/scenario.ts';
 import { sampleOf } from '../support/sample.ts';
 
 const root: string = join(import.meta.dirname, '../..');
@@ -25,6 +28,7 @@ const SCRIPTED = [
   'character-of-anybody',
   'travelling-stack-doubled',
   'claim-not-repeated',
+  'deposed-shows-things',
 ];
 
 test('what is recorded of planted faults is of faults that there are', () => {
@@ -61,6 +65,35 @@ test('there are enough planted faults, each fits the sources, and one that does 
   const change = { file: 'base/quorum.ts', from: 'this text does not stand there', to: '' };
   const stale = { name: 'stale', what: '', changes: [change] };
   await assert.rejects(loadPlanted(stale), /does not fit the sources/);
+});
+
+test('no planted fault contains another, whose violation would count for it', async () => {
+  assert.deepEqual(
+    plantedFaults.filter((fault) => faultWithin(fault, plantedFaults)),
+    [],
+  );
+  const changes = plantedFaults.slice(0, 2).flatMap((fault) => fault.changes);
+  const both = { name: 'both', what: '', worlds: 'groups', changes } as const;
+  await assert.rejects(
+    seekPlanted([both], { seedsMax: 0, recorded: new Map() }, () => {}),
+    /both contains/,
+  );
+});
+
+test("a failed run counts only if it passes without the fault's own change", async () => {
+  const real = plantedFaults.find(({ name }) => name === 'deposed-shows-things') ?? assert.fail();
+  const fails: Parameters<typeof causeOf>[2] = ({ scenarios }) => {
+    const scenario = scenarios.find(({ name }) => name === deposedScenario.name) ?? assert.fail();
+    return [...walk(scenario)].some(({ played }) => played.wrong !== undefined);
+  };
+  const borrowed = { ...real, changes: real.changes.map((change) => ({ ...change, isSafeguard: true }) as const) };
+  assert.equal(await causeOf(real, '', fails), 'the fault');
+  assert.equal(await causeOf(borrowed, '', fails), 'the missing safeguards');
+  assert.equal(await causeOf(real, '', () => true), 'the unchanged code');
+  await assert.rejects(
+    causeOf(real, 'node 6: ReferenceError: doors is not defined', () => false),
+    /only crashes/,
+  );
 });
 
 for (const name of sampleOf(SCRIPTED)) {

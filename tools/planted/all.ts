@@ -7,7 +7,7 @@
 // while another one decides a command of theirs (`transfers.ts`).
 import { inAnswers } from './answers.ts';
 import { inCharacters } from './characters.ts';
-import { inClaims, inRelays } from './claims.ts';
+import { inClaims, inConnections, inQuitters, inRelays } from './claims.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
 import { inHandOvers } from './hand-overs.ts';
@@ -41,7 +41,7 @@ import { inJournal, inSnapshots } from './storage.ts';
 import { inElections } from './votes.ts';
 import { inWalks } from './walks.ts';
 import { inWalls } from './walls.ts';
-import { inLooks, inScenes } from './wilds.ts';
+import { afterPromotions, inLooks, inScenes } from './wilds.ts';
 import { inWitnesses } from './witnesses.ts';
 import { inZones } from './zones.ts';
 
@@ -51,8 +51,8 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('members', inMemberships),
   ...sought('leases', inLeases),
   ...sought('regions', inFencing, inStream, inCopies, inService, inRareItems),
-  ...sought('walkers', inHandOver, inGhosts),
-  ...sought('wilds', inLooks, inScenes),
+  ...sought('walkers', inHandOver, inGhosts, inConnections),
+  ...sought('wilds', inLooks, inScenes, inQuitters),
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
@@ -84,6 +84,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inHandOvers,
     inZones,
     inWitnesses,
+    afterPromotions,
   ),
 ];
 

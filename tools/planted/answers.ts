@@ -44,6 +44,7 @@ export const inAnswers: readonly PlantedFault[] = [
         to: `waiting.term > 0 && reply !== undefined`,
       },
       {
+        isSafeguard: true,
         file: 'runtime/raft-group.ts',
         from: `    if (effects.deposed) this.#abandonProposals();
 `,

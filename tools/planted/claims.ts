@@ -1,4 +1,4 @@
-// Faults of the claims by which gateways keep a player in one region.
+// Faults of the claims by which gateways keep a player in one region, and of how rules see players who have quit.
 import type { PlantedFault } from './fault.ts';
 
 export const inClaims: readonly PlantedFault[] = [
@@ -30,5 +30,32 @@ export const inRelays: readonly PlantedFault[] = [
     name: 'relay-forgets-gateways',
     what: "a relay that has restarted doesn't name the gateways that have yet to subscribe",
     changes: [{ file: 'services/links/relay.ts', from: `unknown: this.#unsubscribedIn(group)`, to: `unknown: []` }],
+  },
+];
+
+export const inConnections: readonly PlantedFault[] = [
+  {
+    name: 'claim-ignored',
+    what: 'a gateway keeps a connection although it hears of a later one',
+    changes: [
+      {
+        file: 'services/space/claims.ts',
+        from: `if (isLater) presences.supersede(player);`,
+        to: `if (isLater) continue;`,
+      },
+    ],
+  },
+];
+
+export const inQuitters: readonly PlantedFault[] = [
+  {
+    name: 'quitter-escapes',
+    what: 'rules lose sight of a player as soon as the connection closes',
+    changes: [{ file: 'world/space/quitters.ts', from: `untilMs: nowMs + QUIT_MS`, to: `untilMs: nowMs` }],
+  },
+  {
+    name: 'quitter-stays',
+    what: 'rules see a player who has quit for ever',
+    changes: [{ file: 'world/space/quitters.ts', from: `if (untilMs > nowMs &&`, to: `if (untilMs > 0 &&` }],
   },
 ];

@@ -40,4 +40,6 @@ export interface PlantedChange {
   readonly file: string;
   readonly from: string;
   readonly to: string;
+  /** The change only removes a second safeguard. A run that fails with such changes alone hasn't found the fault. */
+  readonly isSafeguard?: true;
 }

@@ -30,6 +30,7 @@ export const inItems: readonly PlantedFault[] = [
         to: ``,
       },
       {
+        isSafeguard: true,
         file: 'world/ledger/item-ledger.ts',
         from: `invariant(this.rows.item(id)?.lockedIn === 0, 'only a free item changes its properties');`,
         to: ``,

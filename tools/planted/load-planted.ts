@@ -19,6 +19,7 @@ export interface Simulator {
   readonly inWilds: typeof WildPlans.inWilds;
   readonly runPlan: typeof Run.runPlan;
   readonly stockWorld: typeof Worlds.stockWorld;
+  readonly scenarios: typeof Steps.scenarios;
   readonly walkAll: typeof Steps.walkAll;
 }
 
@@ -42,8 +43,8 @@ export async function loadPlanted(fault: PlantedFault): Promise<Simulator> {
   );
   const unused = fault.changes.find(({ file }) => !used.has(file));
   if (unused !== undefined) throw stale(fault, unused.file, 'is not part of what is simulated');
-  const [{ drawPlan, inShards }, { runPlan }, { stockWorld }, { walkAll }, { inWilds }] = simulator;
-  return { drawPlan, inShards, inWilds, runPlan, stockWorld, walkAll };
+  const [{ drawPlan, inShards }, { runPlan }, { stockWorld }, { scenarios, walkAll }, { inWilds }] = simulator;
+  return { drawPlan, inShards, inWilds, runPlan, stockWorld, scenarios, walkAll };
 }
 
 /** The text of `file`, below `src`, with the fault in it. Throws `StartError` as `loadPlanted` does. */

@@ -188,6 +188,7 @@ export const inMemberships: readonly PlantedFault[] = [
         to: `    this.outgoing`,
       },
       {
+        isSafeguard: true,
         file: 'protocols/raft/transfer.ts',
         from: `  if (s.nowMs >= transfer.untilMs) {`,
         to: `  if (s.nowMs >= transfer.untilMs && s.leaseEnded) {`,

@@ -22,4 +22,9 @@ export const inOverload: readonly PlantedFault[] = [
     what: "a command is taken for a repeat of another player's waiting command",
     changes: [{ file: 'runtime/admission.ts', from: '${session}.${number}.${level}', to: '${number}.${level}' }],
   },
+  {
+    name: 'distant-player-starves',
+    what: 'an overloaded leader keeps no room for players whom it has long refused',
+    changes: [{ file: 'runtime/admission.ts', from: `const RESERVE_MAX = 32;`, to: `const RESERVE_MAX = 0;` }],
+  },
 ];

@@ -2,7 +2,7 @@
 //
 // `worker.ts` tries them; `search.ts` records what was found. The record saves time and decides
 // nothing: a seed that finds its fault no more is told of, and the search goes on.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { plantedFaults } from './all.ts';
 import type { Worlds } from './fault.ts';
@@ -31,6 +31,22 @@ export function recordSeed(name: string, seed: number): void {
     return found === undefined ? [] : [`${fault.name} ${found}\n`];
   });
   writeFileSync(FILE, HEAD + lines.join(''));
+}
+
+/** Stores the whole plan, because a seed changes its meaning with the generator. */
+export function recordPlan(name: string, plan: Plan): void {
+  writeFileSync(planFileOf(name), `${JSON.stringify(plan)}\n`);
+}
+
+/** Puts the fault's stored plan before the drawn ones, if it has one. */
+export function withRecordedPlan(name: string, drawn: readonly Plan[]): readonly Plan[] {
+  if (!existsSync(planFileOf(name))) return drawn;
+  const text = readFileSync(planFileOf(name), 'utf8').trim();
+  return [JSON.parse(text) as Plan, ...drawn.filter((plan) => JSON.stringify(plan) !== text)];
+}
+
+function planFileOf(name: string): URL {
+  return new URL(`plans/${name}.json`, import.meta.url);
 }
 
 /** Of the plans of the first `seedsMax` seeds those of this kind; that of the recorded seed stands first. */

@@ -127,6 +127,7 @@ export const inFencing: readonly PlantedFault[] = [
         to: `present.filter(({ node }) => !hasFailed(node));`,
       },
       {
+        isSafeguard: true,
         file: 'world/placement/succession.ts',
         from: `  if (one.isBlank !== other.isBlank) return other.isBlank;
 `,

@@ -4,8 +4,9 @@
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { plantedFaults } from './all.ts';
+import { faultWithin } from './cause.ts';
 import type { SoughtFault } from './fault.ts';
-import { recordedSeeds, recordSeed } from './recorded-seeds.ts';
+import { recordedSeeds, recordPlan, recordSeed } from './recorded-seeds.ts';
 import type { PlantedWish } from '../../src/cli/sim.ts';
 import { onAllCores } from '../../src/cli/all-cores.ts';
 import type { PlantedTask, Sought, SoughtOrTrouble } from './worker.ts';
@@ -26,6 +27,8 @@ export async function runPlanted(wish: PlantedWish, terminal: Terminal): Promise
   print(`${line(['planted fault', 'worlds', 'seed', 'runs', 'by', 'steps'])}\n`);
   const report = (one: Found): void => {
     print(`${describe(one)}\n`);
+    for (const run of one.discounted) print(`  not counted: ${run}\n`);
+    if (wish.records && one.plan !== undefined) recordPlan(one.fault.name, one.plan);
     if (wish.records && one.by !== undefined) recordSeed(one.fault.name, one.by.seed);
   };
   const found = await seekPlanted(faults, { ...wish, recorded }, report);
@@ -48,6 +51,13 @@ export async function seekPlanted(
   o: { readonly seedsMax: number; readonly recorded: ReadonlyMap<string, number> },
   report: (found: Found) => void,
 ): Promise<readonly Found[]> {
+  for (const fault of faults) {
+    const other = faultWithin(fault, plantedFaults);
+    if (other === undefined) continue;
+    throw new StartError(
+      `The planted fault ${fault.name} contains ${other.name}. Remove that change, or mark it with isSafeguard.`,
+    );
+  }
   const found: Found[] = [];
   let next = 0;
   await onAllCores<PlantedTask, SoughtOrTrouble>(
@@ -60,8 +70,7 @@ export async function seekPlanted(
     (task, result) => {
       if (result.kind === 'trouble') throw new StartError(result.sentence);
       const { fault, recorded } = task;
-      const { by, runs, steps } = result;
-      const one = { by, runs, steps, fault, isStale: recorded !== undefined && by?.seed !== recorded };
+      const one = { ...result, fault, isStale: recorded !== undefined && result.by?.seed !== recorded };
       found.push(one);
       report(one);
     },

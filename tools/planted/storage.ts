@@ -73,6 +73,7 @@ export const inJournal: readonly PlantedFault[] = [
         to: `    return expected === undefined && at.offset > 0;`,
       },
       {
+        isSafeguard: true,
         file: 'runtime/journal-recovery.ts',
         from: `      throw damaged(at, \`group \${header.group} is not as the files before say\`);`,
         to: `      return;`,
@@ -191,6 +192,7 @@ export const inSnapshots: readonly PlantedFault[] = [
         to: `  if (mark.index <= s.snapshot.index) {`,
       },
       {
+        isSafeguard: true,
         file: 'protocols/raft/snapshots.ts',
         from: `  invariant(mark.index > s.commit, 'a snapshot never replaces a newer state');
 `,

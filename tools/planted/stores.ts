@@ -104,4 +104,20 @@ export const inStores: readonly PlantedFault[] = [
       },
     ],
   },
+  {
+    name: 'answers-stay-lost',
+    what: 'a copy that has lost its disk gets its changes back, but not its answers',
+    changes: [{ file: 'protocols/gossip/gossip.ts', from: `this.#recentAnswers.after(peer.holds)`, to: `[]` }],
+  },
+  {
+    name: 'shared-answer-dropped',
+    what: "a copy doesn't remember the answers that other copies send",
+    changes: [
+      {
+        file: 'world/convergent/states.ts',
+        from: `for (const answer of record.answers) this.#sessions.learn(answer);`,
+        to: ``,
+      },
+    ],
+  },
 ];

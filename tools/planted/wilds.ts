@@ -130,22 +130,6 @@ export const inScenes: readonly PlantedFault[] = [
     ],
   },
   {
-    name: 'deposed-shows-things',
-    what: 'players are shown things by a node that has the region no more, however old they are',
-    changes: [
-      {
-        file: 'services/space/spaces.ts',
-        from: `    if (this.#primaries.get(region) !== from) return;`,
-        to: `    if (this.#primaries.get(region) !== from && message.kind !== 'things') return;`,
-      },
-      {
-        file: 'world/space/scenes.ts',
-        from: `each.from === undefined ? each.version >= cell.version : each.from === cell.version`,
-        to: `each.from === undefined || each.from === cell.version`,
-      },
-    ],
-  },
-  {
     name: 'late-cell-taken',
     what: 'a message that comes late brings things back as they were',
     changes: [
@@ -153,6 +137,20 @@ export const inScenes: readonly PlantedFault[] = [
         file: 'world/space/scenes.ts',
         from: `each.from === undefined ? each.version >= cell.version : each.from === cell.version`,
         to: `each.from === undefined || each.from === cell.version`,
+      },
+    ],
+  },
+];
+
+export const afterPromotions: readonly PlantedFault[] = [
+  {
+    name: 'deposed-shows-things',
+    what: 'a gateway shows its players the outdated things of a deposed primary',
+    changes: [
+      {
+        file: 'services/space/spaces.ts',
+        from: `    if (this.#primaries.get(region) !== from) return;`,
+        to: `    if (this.#primaries.get(region) !== from && message.kind !== 'things') return;`,
       },
     ],
   },

@@ -1,12 +1,13 @@
 // Looks for planted faults, one after the other, in a worker thread: `search.ts` hands them over.
 import { parentPort } from 'node:worker_threads';
 import { troubleOf } from '../../src/cli/all-cores.ts';
-import { loadWorld } from '../../src/cli/world-file.ts';
 import type { Plan } from '../../src/sim/plan/plan.ts';
+import { scenarios } from '../../test/sim/steps/all.ts';
 import type { ScenarioRun } from '../../test/sim/steps/scenario.ts';
+import { causeOf } from './cause.ts';
 import type { SoughtFault } from './fault.ts';
 import { loadPlanted } from './load-planted.ts';
-import { plansOf } from './recorded-seeds.ts';
+import { plansOf, withRecordedPlan } from './recorded-seeds.ts';
 
 /** Looks for a seed that finds the fault, the recorded one first. */
 export interface PlantedTask {
@@ -17,7 +18,11 @@ export interface PlantedTask {
 
 export interface Sought {
   /** What broke in which run; `undefined` when none of them found it. */
-  readonly by: { readonly seed: number; readonly invariant: string } | undefined;
+  readonly by: { readonly seed: number; readonly invariant: string; readonly what: string } | undefined;
+  /** The plan that found it, unless a scenario did. */
+  readonly plan?: Plan;
+  /** Names the runs that failed for another cause than the fault. */
+  readonly discounted: readonly string[];
   readonly runs: number;
   /** In all of these runs together. */
   readonly steps: number;
@@ -37,12 +42,9 @@ async function perform(task: PlantedTask): Promise<SoughtOrTrouble> {
   }
 }
 
-/** What breaks without the fault as well has not found it. */
 async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
   const { drawPlan, inShards, inWilds, runPlan, stockWorld, walkAll } = await loadPlanted(fault);
-  if (fault.worlds === 'steps') return seekInSteps(walkAll(undefined, o.recorded));
-  const shipped = await import('../../src/sim/run.ts');
-  const shippedWorld = await loadWorld({ worldFile: undefined, beforeFile: undefined });
+  if (fault.worlds === 'steps') return seekInSteps(fault, walkAll(undefined, o.recorded));
   const { topology } = stockWorld;
   const codeChanges = fault.worlds === 'new-code' ? 'always' : 'never';
   const stores = fault.worlds === 'stores' ? 'always' : 'never';
@@ -51,31 +53,37 @@ async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
     if (fault.worlds === 'wilds') return inWilds(plan, topology);
     return fault.worlds === 'shards' && plan.regions !== undefined ? inShards(plan) : plan;
   };
-  let runs = 0;
-  let steps = 0;
-  for (const plan of plansOf(draw, { ...o, worlds: fault.worlds })) {
-    const verdict = await runPlan(plan, stockWorld);
+  let [runs, steps] = [0, 0];
+  const discounted: string[] = [];
+  for (const plan of withRecordedPlan(fault.name, plansOf(draw, { ...o, worlds: fault.worlds }))) {
+    const { invariant, what, ...verdict } = await runPlan(plan, stockWorld);
     runs += 1;
     steps += verdict.steps;
-    const { invariant, virtualMs } = verdict;
     if (invariant === undefined) continue;
-    if ((await shipped.runPlan(plan, shippedWorld, undefined, virtualMs + 1)).result !== 'ok') continue;
-    return { by: { seed: plan.seed, invariant }, runs, steps };
+    const cause = await causeOf(
+      fault,
+      what,
+      async (other) => (await other.runPlan(plan, other.stockWorld)).result !== 'ok',
+    );
+    if (cause === 'the fault') return { by: { seed: plan.seed, invariant, what }, plan, runs, steps, discounted };
+    discounted.push(`seed ${plan.seed} fails with ${cause} alone`);
   }
-  return { by: undefined, runs, steps };
+  return { by: undefined, runs, steps, discounted };
 }
 
 /** A scenario has no seed, so the result names its place in the list of scenarios. */
-async function seekInSteps(walked: Iterable<ScenarioRun>): Promise<Sought> {
-  const { scenarios } = await import('../../test/sim/steps/all.ts');
+async function seekInSteps(fault: SoughtFault, walked: Iterable<ScenarioRun>): Promise<Sought> {
   let [runs, steps] = [0, 0];
+  const discounted = new Set<string>();
   for (const { scenario, faults, played } of walked) {
     runs += 1;
     steps += played.steps;
     if (played.wrong === undefined) continue;
     const seed = scenarios.findIndex(({ name }) => name === scenario.name);
-    if (scenarios[seed]?.play(faults).wrong === undefined)
-      return { by: { seed, invariant: scenario.invariant }, runs, steps };
+    const by = { seed, invariant: scenario.invariant, what: played.wrong };
+    const cause = await causeOf(fault, by.what, (other) => other.scenarios[seed]?.play(faults).wrong !== undefined);
+    if (cause === 'the fault') return { by, runs, steps, discounted: [...discounted] };
+    discounted.add(`"${scenario.name}" fails with ${cause} alone`);
   }
-  return { by: undefined, runs, steps };
+  return { by: undefined, runs, steps, discounted: [...discounted] };
 }

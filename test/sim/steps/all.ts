@@ -7,6 +7,7 @@ import { abuseScenario } from './abuse-scenario.ts';
 import { banScenario } from './ban-scenario.ts';
 import { characterScenario } from './character-scenario.ts';
 import { connectionScenario, relayedConnectionScenario } from './connection-scenario.ts';
+import { deposedScenario } from './deposed-scenario.ts';
 import { handOverScenario } from './hand-over-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
 import { itemShardScenarios } from './item-shard-scenario.ts';
@@ -71,6 +72,7 @@ export const scenarios: readonly Scenario[] = [
   handOverScenario,
   zoneScenario,
   witnessScenario,
+  deposedScenario,
 ];
 
 /**
