@@ -40,7 +40,7 @@ export function findFeature(name: string): Feature | undefined {
   return name === characters.name ? (characters as Feature) : byName.get(name);
 }
 
-/** A world that lists one of these features gets this version. Such a world has no node of an earlier release. */
+/** A world that lists one of these features gets this version. Such a world has no node before 0.2.0. */
 const listedVersions: readonly Feature[] = [listedWilds as Feature];
 
 /** A log may name either version of these features, whichever the world has today. */

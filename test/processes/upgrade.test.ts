@@ -1,4 +1,4 @@
-// Nodes of two releases side by side: a world of the former one is upgraded node by node, while players trade.
+// Worlds are upgraded while players trade: one of 0.2.0 node by node, and an older one all at once.
 //
 // The former releases are real: `test/released/nodes/` has their sources. Each node runs by itself, as service managers do.
 import assert from 'node:assert/strict';
@@ -11,7 +11,7 @@ import { planChange, type FormerWorld } from '../../src/host/code/world-change.t
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
-import { filesOf, sourcesOf } from '../released/archive.ts';
+import { filesOf, packageOf, sourcesOf } from '../released/archive.ts';
 import { Fleet } from '../support/fleet.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -32,35 +32,33 @@ const OFFERS = 24;
 
 type Release = 'former' | 'today';
 
-/** Nodes of the former release, whose sources are unpacked, and of today's. */
-function fleetOf(t: TestContext, commit: string, former: Omit<FormerWorld, 'folder'>): Fleet<Release> {
+/** Returns the nodes of a world, each of which can run the former release or today's. */
+function fleetOf(t: TestContext, commit: string, topology: Topology, stock?: FormerWorld['stock']): Fleet<Release> {
   const folder = folderOf(t);
-  const start = join(sourcesOf(commit), 'run-node.ts');
-  mkdirSync(join(folder, 'nodes'), { recursive: true });
+  const [nodes, former, today] = [join(folder, 'nodes'), join(folder, 'former.json'), join(folder, 'today.json')];
+  mkdirSync(nodes, { recursive: true });
+  writeFileSync(former, JSON.stringify(topology));
   // As `up` does it: today's features come into the logs, which remember what they began with.
-  const { topology: next } = planChange({ folder, ...former }, undefined);
-  for (const [name, each] of [
-    ['former.json', former.topology],
-    ['today.json', next],
-  ] as const) {
-    writeFileSync(join(folder, name), JSON.stringify(each));
-  }
-  const dataOf = (name: string): string => join(folder, 'nodes', name);
+  writeFileSync(today, JSON.stringify(stock ? planChange({ folder, topology, stock }, undefined).topology : topology));
+  const wordsOf = (file: string, name: string) => [
+    'node',
+    '--topology',
+    file,
+    '--name',
+    name,
+    '--data',
+    join(nodes, name),
+  ];
   return new Fleet(
     t,
-    { folder: join(folder, 'nodes'), topology: former.topology },
+    { folder: nodes, topology },
     {
-      former: (name) => [...process.execArgv, start, join(folder, 'former.json'), name, dataOf(name)],
-      today: (name) => [
-        ...PROGRAM,
-        'node',
-        '--topology',
-        join(folder, 'today.json'),
-        '--name',
-        name,
-        '--data',
-        dataOf(name),
-      ],
+      // That release's archive has no package.
+      former: (name) =>
+        commit === '05569ab'
+          ? [...process.execArgv, join(sourcesOf(commit), 'run-node.ts'), former, name, join(nodes, name)]
+          : [join(packageOf(commit), 'dist/cli/main.js'), ...wordsOf(former, name)],
+      today: (name) => [...PROGRAM, ...wordsOf(today, name)],
     },
   );
 }
@@ -106,7 +104,31 @@ async function compareStates(fleet: Fleet<Release>, players: readonly Client[]):
 }
 
 test(
-  'a world of 05569ab is upgraded node by node while players trade, and can go back until the last',
+  'a world of 0.2.0 is upgraded node by node while players trade, and can go back until the last',
+  { skip: untilNight },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
+    const fleet = fleetOf(t, 'a7ee562', withShards(withAllFeatures(small, []), 2));
+    await upgrade(t, fleet, basePort, async (players) => {
+      for (const name of fleet.names.slice(1).toReversed()) await fleet.change(name, 'today');
+      await compareStates(fleet, players);
+      assert.match(await fleet.troubles(), /upgrade in progress, old rules still apply\. Waiting for global-1/);
+      // Registers, then logs in.
+      for (let times = 0; times < 2; times++) await player(t, { name: 'late', ports: [basePort + 4] });
+      for (const name of ['global-2', 'west']) await fleet.change(name, 'former');
+      for (const name of ['global-2', 'west', 'global-1']) await fleet.change(name, 'today');
+      await waitUntil('the upgrade is finished', async () =>
+        (await fleet.statuses()).every(({ isRevised }) => isRevised),
+      );
+      await fleet.change('west', 'today');
+    });
+    assert.deepEqual(fleet.unread(), []);
+  },
+);
+
+test(
+  'a new node refuses nodes of 05569ab, and their world is upgraded all at once',
   { skip: untilNight },
   async (t) => {
     const basePort = await freeBasePort();
@@ -114,56 +136,22 @@ test(
       Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString(),
     ) as FormerWorld;
     const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const topology = withShards(withOnly(withAllFeatures(small, []), stock ?? {}), 2);
-    const fleet = fleetOf(t, '05569ab', { topology, stock });
+    const fleet = fleetOf(t, '05569ab', withShards(withOnly(withAllFeatures(small, []), stock ?? {}), 2), stock);
     await upgrade(t, fleet, basePort, async (players) => {
-      const [last = '', ...others] = [...fleet.names].reverse();
-      await fleet.change(last, 'today');
-      await fleet.change(last, 'former');
-      for (const name of [last, ...others].slice(0, -1)) await fleet.change(name, 'today');
-      await compareStates(fleet, players);
-      assert.match(
-        await fleet.troubles(),
-        /west: upgrade in progress, old rules still apply\. Waiting for global-1/,
-        'new features wait for the last node',
+      await fleet.stop('global-1');
+      fleet.start('global-1', 'today');
+      await waitUntil('the new node says what to do', async () =>
+        /no link with global-2: .* before 0\.2\.0.* upgrade them together/.test(await fleet.troubles()),
       );
-      // Registers, then logs in.
-      for (let times = 0; times < 2; times++) await player(t, { name: 'late', ports: [basePort + 4] });
-      await fleet.change('global-1', 'today');
+      assert.deepEqual((await fleet.statuses()).find(({ name }) => name === 'global-1')?.peersConnected, []);
+      await Promise.all(fleet.names.map((name) => fleet.stop(name)));
+      for (const name of fleet.names) fleet.start(name, 'today');
+      await fleet.areWell();
       const [ann] = players;
       await waitUntil('the new features are there', async () => (await ann?.ask('wilds.mine'))?.kind === 'done');
       await waitUntil('things grow where players are', () => players.every(({ things }) => things.size > 0));
     });
     assert.deepEqual(fleet.unread(), []);
-  },
-);
-
-test(
-  'nodes of bd59617, which know nothing of other releases, are waited for with all new rules',
-  { skip: untilNight },
-  async (t) => {
-    const basePort = await freeBasePort();
-    const fleet = fleetOf(t, 'bd59617', { topology: parseTopology(smallTopology({ basePort, gateways: 0 })) });
-    await upgrade(t, fleet, basePort, async ([ann]) => {
-      for (const release of ['today', 'former'] as const) {
-        for (const name of ['global-1', 'west']) await fleet.change(name, release);
-        if (release === 'today') {
-          await waitUntil('it says what it waits for', async () =>
-            /old rules still apply\. Waiting for .*global-2 \(older release\)/.test(await fleet.troubles()),
-          );
-        }
-      }
-      for (const name of fleet.names) await fleet.change(name, 'today');
-      await waitUntil('all logs have their new rules', async () => !/rules/.test(await fleet.troubles()));
-      // Nobody had it before.
-      const taken = await ann?.call('locks.acquire', { names: ['gate'], forMs: 10_000 });
-      assert.equal(taken?.kind, 'done', JSON.stringify(taken));
-    });
-    // These nodes can't read the message by which a node names its release, and only that one.
-    assert.deepEqual(
-      fleet.unread().filter((line) => !line.includes('"peer message 42"')),
-      [],
-    );
   },
 );
 
@@ -187,7 +175,7 @@ async function upgrade(
     ),
   );
   for (const each of players) valueOf(await each.call('holdings.open', null));
-  // They see each other, and ask for things, which former nodes know nothing of.
+  // They see each other, and ask for things.
   for (const each of players) {
     each.onThing(() => {});
     valueOf(await each.enter({ lat: 488_566_000, lon: 23_522_000 }));

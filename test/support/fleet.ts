@@ -43,12 +43,17 @@ export class Fleet<Release extends string> {
 
   /** Ends the node in order, and starts it in the other release; then waits until it holds what the others hold. */
   async change(name: string, release: Release): Promise<void> {
+    await this.stop(name);
+    this.start(name, release);
+    await this.areWell();
+  }
+
+  /** Stops the node gracefully. */
+  async stop(name: string): Promise<void> {
     const child = this.#running.get(name);
     child?.kill('SIGTERM');
     if (child !== undefined && child.exitCode === null) await once(child, 'exit');
     assert.equal(child?.exitCode, 0, `${name} leaves in order`);
-    this.start(name, release);
-    await this.areWell();
   }
 
   /** All nodes are ready, every group has all of its members, and every region all of its copies. */

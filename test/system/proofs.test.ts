@@ -20,6 +20,7 @@ import { type createGroupMachine, createVersionedMachine } from '../../src/world
 import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
+import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const groups: AskedGroup[] = [];
 const steam = { issuer: 'steam', subject: '7656' };
@@ -247,15 +248,22 @@ test('earlier sessions of a device end with it, too', () => {
   assert.deepEqual(reasons, ['session-ended', 'session-ended', 'done']);
 });
 
-test("a thief can't keep a session by logging in more often than a device remembers", () => {
-  const desk = new Desk();
+/** Ends a device after twelve log-ins. Returns the answers to its first session, and to one without a device. */
+function answersAfterTheft(desk: Desk): readonly string[] {
   const first = desk.session('enterAsGuest', device('phone'));
   const { player } = first;
   for (let key = 1; key < 12; key++) valueOf(desk.serve('proofs.logInByDevice', keyOf('phone', key)));
   const other = desk.session('open', { player, device: null });
   desk.serve('proofs.endDevice', { player, number: desk.proofsOf(player).devices[0]?.number });
-  const reasons = [first, other].map(({ session }) => desk.reason('link', { ...google, player, session }));
-  assert.deepEqual(reasons, ['session-ended', 'done']);
+  return [first, other].map(({ session }) => desk.reason('link', { ...google, player, session }));
+}
+
+test("a thief can't keep a session by logging in more often than a device remembers", () => {
+  assert.deepEqual(answersAfterTheft(new Desk()), ['session-ended', 'done']);
+});
+
+test('entries of 0.2.0 replay without ending the sessions that a device has forgotten', () => {
+  assert.equal(answersAfterTheft(new Desk(unrevisedMachine))[0], 'done');
 });
 
 test('staff sign a player out on all devices, and a stolen one opens nothing any more', () => {

@@ -137,6 +137,13 @@ test('a command whose answer fits no frame changes nothing', () => {
   }
 });
 
+test('an entry of 0.2.0 whose answer fits no frame replays with its effect', () => {
+  const shards = opened(unrevisedMachine);
+  shards.enter(3, HUB);
+  shards.play(3, 'town.tome');
+  assert.notEqual(goldOf(shards, 3), 1_000);
+});
+
 test('a player with more than the most gold moves with all of it', () => {
   const shards = opened();
   moveRichAnn(shards, THIRD);

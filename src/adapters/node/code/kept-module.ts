@@ -25,7 +25,7 @@ import { StartError } from '../start-error.ts';
 import { CONTENTS, type Contents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
 
-/** Absent if the code read no file, or if an earlier release kept it. */
+/** Absent if the code read no file, or if a release before 0.2.0 kept it. */
 const READS = 'reads.json';
 /** No such folder exists. Modules have addresses below it, so that paths between them are as in the studio's project. */
 const ROOT = 'at';
@@ -46,8 +46,8 @@ export interface PackedModule {
 }
 
 /**
- * Keeps a module under its digest, whole or not at all. Code that an earlier release kept gets the files that it reads,
- * so that later edits don't reach it.
+ * Keeps a module under its digest, whole or not at all. Code that a release before 0.2.0 kept gets the files that it
+ * reads, so that later edits don't reach it.
  */
 export function keepModule(folder: string, digest: string, code: ModuleCode): void {
   if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, filesOf(code));
@@ -145,13 +145,13 @@ function keepWhole(folder: string, digest: string, files: readonly NamedContent[
   removeFolder(join(folder, draft));
   makeWithParents(join(folder, draft));
   for (const [name, content] of files) publishFile(join(folder, draft, name), [content], 0o600);
-  // A machine of an earlier release may have sent these files.
+  // A machine before 0.3.0 may have sent these files.
   renameSources(join(folder, draft), contentsOf);
   setAside(folder, draft, digest);
   syncFolder(folder);
 }
 
-/** Gives the sources that earlier releases kept today's names. No process may load that code meanwhile. */
+/** Gives the sources that releases before 0.3.0 kept today's names. No process may load that code meanwhile. */
 export function renameKeptSources(folder: string): void {
   for (const digest of keptModules(folder)) renameSources(join(folder, digest), contentsOf);
 }
