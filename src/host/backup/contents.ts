@@ -115,7 +115,7 @@ const INCARNATIONS_FILE = 'incarnations.json';
 const DRAFT = '.from-backup.partial';
 const WHOLE = '.from-backup';
 const KEYS_GO_ON =
-  'An earlier release made this backup, so keys that were revoked since then work again. ' +
+  'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble keys` and `bluemarble staff`, and revoke them again.';
 
 export interface BeginOptions {

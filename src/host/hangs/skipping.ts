@@ -60,7 +60,7 @@ export async function skipRule(world: HangingWorld, question: SkipQuestion): Pro
   if (skips.length === 0) return withoutNewSkip(world, question.rule);
   if (here.all.length + skips.length > SKIPS_MAX) return refused(`A world keeps at most ${SKIPS_MAX} skips.`);
   const older = [...(machines?.reports ?? [])].find(([, report]) => report.skips === undefined);
-  if (older !== undefined) return refused(`${older[0]} runs an earlier release, which can't skip. Upgrade it first.`);
+  if (older !== undefined) return refused(`${older[0]} runs 0.2.0, which can't skip. Upgrade it first.`);
   // A refusal in the first round stops no node. Only the second round is certain, because the rule may just be ending.
   for (const step of ['check', 'stop'] as const) {
     const answers = await askMachines(world, { kind: 'skip-step', step, skips });

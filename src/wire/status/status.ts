@@ -318,8 +318,8 @@ export interface NodeStatus {
    */
   readonly staleLogIns?: number | undefined;
   /**
-   * The digest of the studio's code that the node runs. It's absent in worlds without such code, and in earlier
-   * releases.
+   * The digest of the studio's code that the node runs. It's absent in worlds without such code, and before
+   * 0.2.0.
    */
   readonly code?: string | undefined;
   /** The digests of all code that the node has loaded. It's absent before 0.3.0. */
