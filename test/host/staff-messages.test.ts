@@ -4,17 +4,15 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import test, { type TestContext } from 'node:test';
-import { systemClock } from '../../src/adapters/node/clock.ts';
 import type { Terminal } from '../../src/adapters/node/terminal.ts';
 import type { CommandPorts } from '../../src/host/ask.ts';
 import { worldIn } from '../../src/host/staff/calls.ts';
 import { confirmCall } from '../../src/host/staff/confirm.ts';
 import { playerMeant } from '../../src/host/staff/find-player.ts';
 import { keepKeys } from '../../src/host/staff/paused-keys.ts';
+import { HASTY } from '../support/hasty-clock.ts';
 
 const OPTIONS = { folder: '', isJson: false };
-/** So that nobody tries for longer than once. */
-const HASTY = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 1e6 };
 
 type Command = (doors: CommandPorts) => Promise<unknown>;
 

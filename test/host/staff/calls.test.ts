@@ -13,9 +13,7 @@ import { callAsOperator } from '../../../src/host/staff/calls.ts';
 import { KEY_FILE } from '../../../src/host/world-folder.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { StaffAnswer } from '../../../src/wire/staff/outside-call.ts';
-
-/** So that nobody tries for longer than once. */
-const HASTY = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() * 1e6 };
+import { HASTY } from '../../support/hasty-clock.ts';
 
 async function askAt(t: TestContext, httpPort: number, clock = HASTY): Promise<StaffAnswer> {
   const folder = mkdtempSync(join(tmpdir(), 'bm-calls-'));
