@@ -4,6 +4,7 @@
 // the four outcomes allow is said in `base/errors` and in docs/reference/protocol.md.
 import { Connection, type InLine, type Listeners, type Motion, type SocketConstructor } from './connection.ts';
 import { type CallOptions, NO_OPTIONS } from './calls.ts';
+import type { ClientClock } from './client-clock.ts';
 import type { WalkProgress } from './gait.ts';
 import type { KnownCalls } from './known-calls.ts';
 import { knownFields } from './known-fields.ts';
@@ -58,14 +59,14 @@ export class Client {
   readonly #motionListeners = new Set<(motion: Motion) => void>();
   readonly #thingListeners = new Set<(change: ThingChange) => void>();
 
-  constructor(options: SessionOptions, calls: KnownCalls, Socket: SocketConstructor) {
+  constructor(options: SessionOptions, calls: KnownCalls, Socket: SocketConstructor, clock?: ClientClock) {
     const listeners: Listeners = {
       push: (push, value) => tell(this.#pushListeners.get(push), value),
       state: (state) => tell(this.#stateListeners, state),
       motion: (motion) => tell(this.#motionListeners, motion),
       thing: (change) => tell(this.#thingListeners, change),
     };
-    this.#connection = new Connection(options, Socket, listeners);
+    this.#connection = new Connection(options, Socket, listeners, clock);
     this.#calls = calls;
   }
 

@@ -4,6 +4,7 @@
 // carries out its effects in order. What others registered runs in a microtask of its own, so that
 // neither an exception nor a call made in there can disturb the order of effects.
 import type { Request } from './calls.ts';
+import { type ClientClock, realClock } from './client-clock.ts';
 import type { WalkProgress } from './gait.ts';
 import { GatewaySocket, type Socket, type SocketConstructor } from './gateway-socket.ts';
 import { knownFields } from './known-fields.ts';
@@ -67,6 +68,7 @@ export class Connection {
   readonly stay: MapStay;
   readonly #listeners: Listeners;
   readonly #Socket: SocketConstructor;
+  readonly #clock: ClientClock;
   readonly #settlers = new Map<number, Settle>();
   readonly #inLine = new Map<number, InLine>();
   readonly #lane = new MotionLane();
@@ -91,23 +93,29 @@ export class Connection {
   #grantedRequest = 0;
   /** The player who was logged in last; 0 before the first one. */
   #player = 0;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #cancelTimer: (() => void) | undefined;
   #timerAtMs = Infinity;
 
-  constructor(options: SessionOptions, Socket: SocketConstructor, listeners: Listeners) {
+  constructor(
+    options: SessionOptions,
+    Socket: SocketConstructor,
+    listeners: Listeners,
+    clock: ClientClock = realClock,
+  ) {
+    this.#clock = clock;
     this.session = new ClientSession(options);
     this.#Socket = Socket;
     this.#listeners = listeners;
     this.stay = new MapStay({
       lane: this.#lane,
       others: () => this.others,
-      things: () => this.#things.at(now()),
+      things: () => this.#things.at(this.#nowMs),
       isReady: () => this.session.state === 'ready',
       ask: (call, args, settle) => this.#askPosition(call, args, settle),
-      after: (ms, then) => void setTimeout(then, ms),
+      after: (ms, then) => void clock.after(ms, then),
       tell: (motion) => this.#tellMotion(motion),
     });
-    this.#run(this.session.time(now()));
+    this.#run(this.session.time(this.#nowMs));
   }
 
   get stored(): StoredSession | undefined {
@@ -115,13 +123,13 @@ export class Connection {
   }
 
   get others(): ReadonlyMap<number, Seen> {
-    return this.#others.at(now(), this.stay.map);
+    return this.#others.at(this.#nowMs, this.stay.map);
   }
 
   /** From the first call on the gateway sends them. */
   get things(): ReadonlyMap<number, SeenThing> {
     this.wantThings();
-    return this.#things.at(now());
+    return this.#things.at(this.#nowMs);
   }
 
   wantThings(): void {
@@ -138,19 +146,19 @@ export class Connection {
   }
 
   call(request: Request): void {
-    this.#run(this.session.call(request, now()));
+    this.#run(this.session.call(request, this.#nowMs));
   }
 
   /** With `inLine` the log-in waits for its turn, however long that takes. */
   logIn(account: Proof, settle: Settle, inLine: InLine | undefined): void {
     const ticket = this.ticketFor(settle);
     if (inLine !== undefined) this.#inLine.set(ticket, inLine);
-    this.#run(this.session.logIn(account, { ticket, nowMs: now(), waits: inLine !== undefined }));
+    this.#run(this.session.logIn(account, { ticket, nowMs: this.#nowMs, waits: inLine !== undefined }));
   }
 
   /** The session goes on as this one. */
   renew(loggedIn: unknown, again: Renewed): void {
-    this.#run(this.session.renew(loggedIn, again, now()));
+    this.#run(this.session.renew(loggedIn, again, this.#nowMs));
   }
 
   /** A call about the player's own account. */
@@ -164,7 +172,7 @@ export class Connection {
       place,
       ({ tickMs }) => {
         this.stay.forget();
-        this.#lane.entered(place, tickMs, now());
+        this.#lane.entered(place, tickMs, this.#nowMs);
       },
       (outcome) => {
         settle(outcome);
@@ -198,7 +206,7 @@ export class Connection {
   }
 
   moveTo(place: Place): void {
-    this.#lane.moveTo(place, now(), this.stay.map);
+    this.#lane.moveTo(place, this.#nowMs, this.stay.map);
     this.#afterInput();
   }
 
@@ -207,7 +215,7 @@ export class Connection {
     if (this.#lane.place !== undefined && !this.stay.isOnMap) {
       throw new InvalidInputError('x and y need a map: call position.enter() without a place, or pass lat and lon');
     }
-    const result = move(this.stay, now());
+    const result = move(this.stay, this.#nowMs);
     this.#afterInput();
     return result;
   }
@@ -215,7 +223,7 @@ export class Connection {
   close(): void {
     this.#lane.left();
     this.#leaveMap();
-    this.#run(this.session.close(now()));
+    this.#run(this.session.close(this.#nowMs));
   }
 
   /** Makes a call of the link and the region behind it. */
@@ -263,11 +271,11 @@ export class Connection {
         if (outcome.kind === 'done') return;
         if (outcome.kind !== 'rejected' || !isLatest) {
           // Nobody has the region while a new primary is sought. If the link broke, the next one enters.
-          setTimeout(() => this.#enterAgain(), AGAIN_MS);
+          this.#clock.after(AGAIN_MS, () => this.#enterAgain());
           return;
         }
         const isWater = outcome.reason === 'not-on-land';
-        const correction = isWater ? this.#lane.ashore(place, now()) : undefined;
+        const correction = isWater ? this.#lane.ashore(place, this.#nowMs) : undefined;
         if (correction !== undefined) {
           this.#tellMotion({ kind: 'correction', correction });
           return this.#enterAgain();
@@ -357,21 +365,21 @@ export class Connection {
 
   #open(link: number, url: string): void {
     const socket = new GatewaySocket(this.#Socket, url, {
-      opened: () => this.#run(this.session.opened(link, now())),
-      frames: (frames) => this.#run(this.session.received(link, frames, now())),
+      opened: () => this.#run(this.session.opened(link, this.#nowMs)),
+      frames: (frames) => this.#run(this.session.received(link, frames, this.#nowMs)),
       binary: (bytes) => this.#motion(link, bytes),
-      closed: (code) => this.#run(this.session.closed(link, code, now())),
+      closed: (code) => this.#run(this.session.closed(link, code, this.#nowMs)),
     });
     this.#current = { link, socket };
   }
 
   #motion(link: number, bytes: Uint8Array): void {
     if (link !== this.session.provenLink) return;
-    this.session.heard(link, now());
+    this.session.heard(link, this.#nowMs);
     let motion: ServerMotion;
     try {
       if (bytes[0] === THINGS)
-        return this.#isOut ? undefined : this.#tellThings(this.#things.saw(decodeThings(bytes, now())));
+        return this.#isOut ? undefined : this.#tellThings(this.#things.saw(decodeThings(bytes, this.#nowMs)));
       motion = decodeServerMotion(bytes);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
@@ -381,13 +389,13 @@ export class Connection {
     if (motion.kind === 'correction' && this.stay.isOnMap) return this.#correctedOnMap(motion.correction);
     this.#tellMotion(motion);
     if (motion.kind === 'tick') {
-      const nowMs = now();
+      const nowMs = this.#nowMs;
       const { avatars, timeMs: stampMs } = motion;
       const atMs = this.#others.saw({ avatars, stampMs }, this.session.player, nowMs);
       this.#lane.ticked(atMs);
       return this.#afterInput();
     }
-    this.#lane.corrected(motion.correction, now());
+    this.#lane.corrected(motion.correction, this.#nowMs);
     if (motion.correction.reason !== 'not-in-the-world') return;
     this.#lane.interrupted();
     this.#enterAgain();
@@ -395,7 +403,7 @@ export class Connection {
 
   #heardOfMap(value: unknown): void {
     if (!this.#wantsMap && !this.stay.isOnMap) return;
-    this.stay.heard(value, this.#entering > 0, now());
+    this.stay.heard(value, this.#entering > 0, this.#nowMs);
     // Doors are things.
     this.wantThings();
   }
@@ -403,7 +411,7 @@ export class Connection {
   /** If the region has lost the player, they appear again, and a push says where. */
   #correctedOnMap(correction: Correction): void {
     if (correction.reason === 'not-in-the-world') this.#lane.interrupted();
-    else this.stay.corrected(correction, now());
+    else this.stay.corrected(correction, this.#nowMs);
     this.#enterAgain();
     this.#afterInput();
   }
@@ -414,7 +422,7 @@ export class Connection {
     this.#isAskingForThings = true;
     this.#askPosition('position.scene', null, ({ kind }) => {
       this.#isAskingForThings = false;
-      if (kind === 'unavailable' || kind === 'uncertain') setTimeout(() => this.#askForThings(), AGAIN_MS);
+      if (kind === 'unavailable' || kind === 'uncertain') this.#clock.after(AGAIN_MS, () => this.#askForThings());
     });
   }
 
@@ -444,7 +452,7 @@ export class Connection {
   }
 
   #afterInput(): void {
-    const nowMs = now();
+    const nowMs = this.#nowMs;
     const current = this.#current;
     const linked = current !== undefined && current.link === this.session.provenLink;
     if (linked && current.socket.bufferedAmount <= MOTION_BUFFERED_BYTES_MAX) {
@@ -458,17 +466,17 @@ export class Connection {
   /** One timer, which may fire too early but never too late. */
   #wakeAt(atMs: number, nowMs: number): void {
     if (this.#timerAtMs <= atMs && atMs !== Infinity) return;
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     this.#timerAtMs = atMs;
     if (atMs === Infinity) return;
     const inMs = Math.min(Math.max(Math.ceil(atMs - nowMs), 1), TIMER_MS_MAX);
-    this.#timer = setTimeout(() => {
+    this.#cancelTimer = this.#clock.after(inMs, () => {
       this.#timerAtMs = Infinity;
-      this.#run(this.session.time(now()));
-    }, inMs);
+      this.#run(this.session.time(this.#nowMs));
+    });
   }
-}
 
-function now(): number {
-  return performance.now();
+  get #nowMs(): number {
+    return this.#clock.nowMs();
+  }
 }

@@ -3,6 +3,7 @@
 // `entrance.ts` makes one for each player who entered. `session.client` is the untyped client beneath, for whatever has no
 // place here.
 import { type Account, accountOf, askAccount } from './account.ts';
+import type { CallOptions } from './calls.ts';
 import { PLAY_CHARACTER } from './characters.ts';
 import type { Client } from './client.ts';
 import type { DeviceKeys } from './device-keys.ts';
@@ -122,11 +123,9 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     onState: (listener) => void client.onState(listener),
     after: (ms, then) => void setTimeout(() => client.state === 'closed' || then(), ms),
   });
-  const askUndescribed = async (call: string, args: unknown): Promise<Outcome<unknown>> =>
-    askPosition(client, call, args) ?? askOwner(client, owner, call, args) ?? unknown(call, calls);
+  const asker = { client, calls, owner };
   const carrier: Carrier = {
-    ask: (call, args, options) =>
-      calls.get(call) === undefined ? askUndescribed(call, args) : client.ask(call, args, options).then(unlessUnknown),
+    ask: (call, args, options) => askWorld(asker, call, args, options),
     on: (push, listener) => client.on(push, listener),
     watch(call, args, listener) {
       let stop: Stop | undefined;
@@ -159,6 +158,31 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
     position: positionOf(client, carrier),
     account: 'account' in owner ? owner.account : accountOf<World, Player<World>>(client, carrier),
   });
+}
+
+interface Asker<World> {
+  readonly client: Client;
+  readonly calls: HeardCalls;
+  readonly owner?: Owner<World>;
+}
+
+/** Makes a call by its name, or refuses one that the world hasn't described. */
+export function askWorld<World>(
+  asker: Asker<World>,
+  call: string,
+  args: unknown,
+  options: CallOptions,
+): Promise<Outcome<unknown>> {
+  if (asker.calls.get(call) === undefined) return askUndescribed(asker, call, args);
+  return asker.client.ask(call, args, options).then(unlessUnknown);
+}
+
+async function askUndescribed<World>(
+  { client, calls, owner }: Asker<World>,
+  call: string,
+  args: unknown,
+): Promise<Outcome<unknown>> {
+  return askPosition(client, call, args) ?? (owner && askOwner(client, owner, call, args)) ?? unknown(call, calls);
 }
 
 /** Returns `undefined` for a call that isn't about the account. */
@@ -216,7 +240,8 @@ function askPosition(client: Client, call: string, args: unknown): Promise<Outco
   return call === 'position.of' ? client.whereabouts((args as PlayersQuery).players) : undefined;
 }
 
-function positionOf(client: Client, carrier: Carrier): Position {
+/** Builds `me.position`. Its calls go through `carrier`. */
+export function positionOf(client: Client, carrier: Carrier): Position {
   const part = <Name extends 'enter' | 'leave' | 'of'>(name: Name): Position[Name] =>
     partOf(carrier, `position.${name}`) as Position[Name];
   return {

@@ -151,9 +151,9 @@ export class Sights {
     this.#own.delete(region);
   }
 
-  /** What a region here shows near a place. */
-  around(region: number, place: Place): readonly Thing[] {
-    return this.#own.get(region)?.things.around(place) ?? [];
+  /** See `Things.around`. */
+  around(region: number, place: Place, metres?: number): readonly Thing[] {
+    return this.#own.get(region)?.things.around(place, metres) ?? [];
   }
 
   /** All that a region here shows, for the dashboard. */

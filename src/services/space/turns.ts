@@ -42,8 +42,8 @@ const APART = 1.2;
 export interface SeenSpace extends PlayerPlaces {
   /** Where all players of the region stand. */
   people(region: number): readonly Place[];
-  /** Mostly the same list for players who are close together. */
-  thingsNear(region: number, place: Place): readonly Thing[];
+  /** Returns at least the things in sight, and those within `metres`. Players who are close mostly share one list. */
+  thingsNear(region: number, place: Place, metres?: number): readonly Thing[];
   isOverloaded?(region: number): boolean;
   /** While it's true, no creature gets a turn. */
   readonly holdsTurns?: boolean;
@@ -179,21 +179,23 @@ export class Turns {
     const nowMs = this.#clock.wallMs();
     if (rules.length === 0 || this.#nowMs - turning.lookedForMeetingsAtMs < MEET_MS) return [];
     const people = this.#space.people(region);
-    const crowd = new Crowd(people, Math.max(...rules.map(({ metres }) => metres)) * APART);
+    const farthest = Math.max(...rules.map(({ metres }) => metres));
+    const crowd = new Crowd(people, farthest * APART);
+    const lists = new Set(people.map((place) => this.#space.thingsNear(region, place, farthest)));
     const [known, met] = [turning.met, new Set<string>()];
-    const meetings: Meeting[] = [];
-    for (const thing of new Set([...new Set(people.map((place) => this.#space.thingsNear(region, place)))].flat())) {
+    const meetings = new Map<string, Meeting>();
+    for (const thing of new Set([...lists].flat())) {
       const rule = rules.find(({ of }) => of === thing.of);
       if (rule === undefined) continue;
       const id = thingId(thing);
       const place = placeAt(thing.place, nowMs);
       if (!crowd.isNear(place, rule.metres * (known.has(id) ? APART : 1))) continue;
       if (known.has(id)) met.add(id);
-      else meetings.push({ id, at: rule.at, key: thing.key, place, metres: rule.sees });
+      else meetings.set(id, { id, at: rule.at, key: thing.key, place, metres: rule.sees });
     }
     turning.met = met;
     turning.lookedForMeetingsAtMs = this.#nowMs;
-    return meetings;
+    return [...meetings.values()];
   }
 }
 

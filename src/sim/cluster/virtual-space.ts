@@ -114,9 +114,9 @@ export class VirtualSpace implements CopiedSpace {
     return [...this.#places.keys()].flatMap((player) => this.seenAt(region, player) ?? []);
   }
 
-  thingsNear(region: number, place: Place): readonly Thing[] {
+  thingsNear(region: number, place: Place, metres: number = 0): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.placeIn(row), SIGHT_METRES),
+      this.#isNear(place, this.placeIn(row), Math.max(SIGHT_METRES, 2 * metres)),
     );
     return rows.map((row) => ({
       of: row.of,

@@ -42,7 +42,7 @@ import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { ErasureWatch } from './erasure-watch.ts';
 import { positionIn } from './position.ts';
-import { describeThinning, type PassOptions, passTime } from './pass-time.ts';
+import { describeThinning, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim } from './places.ts';
 import { TestPlayer } from './player.ts';
@@ -69,6 +69,8 @@ export interface GameOptions {
   readonly regions: boolean;
   /** The number of the economy's shards. A copied world keeps its own. */
   readonly shards?: number;
+  /** Whether players use the shipped client and the nodes' own spaces. */
+  readonly walking?: boolean;
   readonly copy?: CopiedWorld | undefined;
 }
 
@@ -96,6 +98,7 @@ export class SimulatedGame {
   readonly #code = new SavedCode();
   readonly #random: Random;
   readonly #hasRegions: boolean;
+  readonly #isWalking: boolean;
   readonly #players = new Map<string, TestPlayer>();
   /** The region of each player, by the player's number. A player stays in it at any gateway. */
   readonly #regionNames = new Map<number, string>();
@@ -106,19 +109,20 @@ export class SimulatedGame {
   #isNoting = false;
   #isOver = false;
 
-  constructor(features: readonly Feature[], { seed, regions, shards = 1, copy }: GameOptions) {
+  constructor(features: readonly Feature[], { seed, regions, shards = 1, walking = false, copy }: GameOptions) {
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
     refuseUnsound(features);
     const placed = copy?.topology ?? newTopology(features, shards);
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
     const world = { ...made, hasOwnMint: true };
-    this.#hasRegions = regions || needsRegions(features);
+    this.#isWalking = walking;
+    this.#hasRegions = regions || walking || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
     this.#space = new VirtualSpace(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
-      virtualSpace: this.#space,
-      standsIn: (player) => mapsRegionOf(world)?.name ?? this.#regionNames.get(player),
+      virtualSpace: walking ? undefined : this.#space,
+      standsIn: walking ? undefined : (player) => mapsRegionOf(world)?.name ?? this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
       world: copy === undefined ? world : { ...world, studio: this.#codeOf(copy, world.features) },
       topology: world.topology,
@@ -220,6 +224,7 @@ export class SimulatedGame {
       story: this.#story,
       rules: this.#rules,
       random: this.#random,
+      walking: this.#isWalking,
     };
     return new TestPlayer(surrounding, name, region);
   }
@@ -239,7 +244,7 @@ export class SimulatedGame {
     };
     return facing(carrier, {
       session: { player: player.player, close: () => this.#logOut(player) },
-      position: positionIn(this.#space, playerId(player.player)),
+      position: player.walkingPosition(carrier) ?? positionIn(this.#space, playerId(player.player)),
       account,
     });
   }
@@ -333,7 +338,7 @@ export class SimulatedGame {
     const ms = msOf(span);
     this.#story.happens('world', `${span} pass`);
     const world = { cluster: this.#judged.cluster, time: this.#time, erasures: this.#erasures, space: this.#space };
-    const thinning = await passTime(world, ms, exact === true);
+    const thinning = await (this.#isWalking ? passWithWalkers(world, ms) : passTime(world, ms, exact === true));
     if (thinning !== undefined) {
       const sentence = describeThinning(span, thinning);
       this.#story.happens('world', sentence);

@@ -1,7 +1,8 @@
 // A connection between a test's player and the gateway of a simulated node. It takes the place of a WebSocket.
 //
 // `simulated-client.ts` opens one each time the client dials. No frame is lost while it's open. Pushes take no time,
-// so a test that has a call's answer has also heard the pushes that left the gateway with it.
+// so a test that has a call's answer has also heard the pushes that left the gateway with it. A walking
+// player's frames keep their order instead, as on a real connection.
 import type { PlayerLink, PlayerListener } from '../../runtime/ports.ts';
 import { parseServerFrame } from '../../wire/clients/player.ts';
 import type { VirtualProcess } from '../machine/process.ts';
@@ -19,6 +20,8 @@ export interface ClientEnd {
   /** The client's number for this connection. */
   readonly number: number;
   received(text: string): void;
+  /** Only players who walk get binary frames. */
+  binary?(bytes: Uint8Array): void;
   /** The gateway has closed the connection with this WebSocket code. */
   closed(code: number): void;
 }
@@ -37,9 +40,14 @@ export class GatewayLink {
     this.#link = {
       number: client.number,
       sendText: (text) =>
-        this.#toClient(parseServerFrame(text).kind === 'push' ? 0 : TRAVEL_US, () => client.received(text)),
-      // Only players who walk get binary frames, and a test's players don't.
-      sendBinary: () => false,
+        this.#toClient(client.binary === undefined && parseServerFrame(text).kind === 'push' ? 0 : TRAVEL_US, () =>
+          client.received(text),
+        ),
+      sendBinary: (bytes) => {
+        // The gateway may reuse its buffer.
+        const copy = new Uint8Array(bytes);
+        return this.#toClient(TRAVEL_US, () => client.binary?.(copy));
+      },
       queuedBytes: () => 0,
       close: (code) => {
         this.#toClient(TRAVEL_US, () => client.closed(code));
@@ -54,8 +62,11 @@ export class GatewayLink {
     return !this.#gateway.life.alive;
   }
 
-  send(text: string): void {
-    if (!this.#isClosed) this.#toGateway((players) => players.text(this.#link, text));
+  send(frame: string | Uint8Array): void {
+    if (this.#isClosed) return;
+    this.#toGateway((players) =>
+      typeof frame === 'string' ? players.text(this.#link, frame) : players.binary(this.#link, frame),
+    );
   }
 
   close(): void {

@@ -4,6 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CallOptions } from '../../client/calls.ts';
 import type { Characters } from '../../client/characters.ts';
+import type { Position as ClientPosition } from '../../client/player.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SimulatedGame } from './game.ts';
@@ -39,22 +40,22 @@ export interface PlayerSession {
 }
 
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
-export type Player<World> = WorldCalls<World> & {
+export type Player<World, Where = Position> = WorldCalls<World> & {
   readonly session: PlayerSession;
-  readonly position: Position;
-  readonly account: { readonly characters: Characters<Player<World>> };
+  readonly position: Where;
+  readonly account: { readonly characters: Characters<Player<World, Where>> };
 };
 
 /**
  * A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. Its nodes
  * are the real ones, so sanctions, rate limits and size limits apply.
  */
-export interface Game<World> {
+export interface Game<World, Where = Position> {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region. The default is `eu`. For features
    * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`.
    */
-  player<Face = Player<World>>(name: string, at?: Region): Promise<Face>;
+  player<Face = Player<World, Where>>(name: string, at?: Region): Promise<Face>;
   /**
    * Makes an operator's or a service's call, such as `game.call('shop.close')`. A regional call goes to the region
    * `at`.
@@ -92,6 +93,23 @@ export interface SimulateOptions {
   readonly shards?: number;
 }
 
+/** The options of a simulated world in which players walk. */
+export interface WalkingOptions extends SimulateOptions {
+  /** Gives each player the `position` of `bluemarble/client`. Walls, speed and sight then work as in a real world. */
+  readonly walking: true;
+}
+
+/** Starts a simulated world for a test. With `walking`, its players walk as the shipped client does. */
+export function simulate<World extends readonly Feature[]>(
+  world: World,
+  options: WalkingOptions,
+): Promise<Game<World, ClientPosition>>;
+/** Starts a simulated world in which players walk, runs your test in `play`, and then ends the world. */
+export function simulate<World extends readonly Feature[], Result>(
+  world: World,
+  options: WalkingOptions,
+  play: (game: Game<World, ClientPosition>) => Promise<Result>,
+): Promise<Result>;
 /**
  * Starts a simulated world of nine nodes for a test. Virtual time passes while the test awaits the game. If the test
  * fails, its error shows the seed and the timeline. With a test runner other than Node's, use the form with `play`.
@@ -112,15 +130,15 @@ export function simulate<World extends readonly Feature[], Result>(
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
   world: World,
-  { seed = 1, regions = false, shards = 1 }: SimulateOptions = {},
-  play?: (game: Game<World>) => Promise<Result>,
-): Promise<Game<World> | Result> {
+  { seed = 1, regions = false, shards = 1, walking }: Partial<WalkingOptions> = {},
+  play?: (game: Game<World, never>) => Promise<Result>,
+): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
-  const simulated = new SimulatedGame(world, { seed, regions, shards });
+  const simulated = new SimulatedGame(world, { seed, regions, shards, walking: walking === true });
   await simulated.start();
   // What players can call is known to the world's type alone.
-  const game = simulated as unknown as Game<World>;
+  const game = simulated as unknown as Game<World, never>;
   if (play === undefined) {
     atTestEnd((thrown) => (thrown === undefined ? simulated.finish() : simulated.explain(thrown)));
     return game;

@@ -13,6 +13,7 @@ import { stepsToDo } from '../../wire/calls/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
+import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 import type { MachineClock } from '../machine/queue.ts';
@@ -68,6 +69,21 @@ export interface Thinning {
  */
 export function passTime(world: PassingWorld, ms: number, isExact: boolean): Promise<Thinning | undefined> {
   return new Passage(world, ms).run(isExact);
+}
+
+/**
+ * Spaces and clients measure time with clocks that don't jump. So only the middle of a long span jumps, and creatures get
+ * every turn.
+ */
+export async function passWithWalkers(world: PassingWorld, ms: number): Promise<undefined> {
+  const run = (spanMs: number): Promise<boolean> => world.time.untilTrue(() => false, spanMs, spanMs);
+  const middleMs = ms - 2 * REMEMBERED_MS;
+  if (middleMs > 0) {
+    await run(REMEMBERED_MS);
+    await passTime(world, middleMs, true);
+  }
+  await run(middleMs > 0 ? REMEMBERED_MS : ms);
+  await world.erasures.finishNew();
 }
 
 class Passage {

@@ -12,6 +12,7 @@ import {
   PLAY_CHARACTER,
 } from '../../client/characters.ts';
 import type { Carrier } from '../../client/facing.ts';
+import { type Position, positionOf } from '../../client/player.ts';
 import { byPassword } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
 import { type Shown, Watches } from '../../client/watches.ts';
@@ -26,6 +27,7 @@ import type { JudgedWorld } from '../judged-world.ts';
 import { SimulatedClient } from './simulated-client.ts';
 import { describeOutcome, describeValue, type Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
+import { WalkingClient } from './walking-client.ts';
 import type { WatchedRules } from './watched-rules.ts';
 
 const PASSWORD = 'of a simulated player';
@@ -40,6 +42,7 @@ export interface Surrounding {
   readonly story: Story;
   readonly rules: WatchedRules;
   readonly random: Random;
+  readonly walking: boolean;
 }
 
 type Listener = (value: unknown) => void;
@@ -50,7 +53,7 @@ export class TestPlayer implements Carrier {
   /** The player's number, or 0 before the log-in. */
   player = 0;
   readonly #o: Surrounding;
-  readonly #client: SimulatedClient;
+  readonly #client: SimulatedClient | WalkingClient;
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #watches: Watches;
   readonly #nonces: Random;
@@ -64,7 +67,7 @@ export class TestPlayer implements Carrier {
     this.region = region;
     this.#o = surrounding;
     this.#nonces = random.split(`nonces of ${name} at ${judged.cluster.world.queue.nowMs}`);
-    this.#client = new SimulatedClient({
+    this.#client = new (surrounding.walking ? WalkingClient : SimulatedClient)({
       cluster: judged.cluster,
       random: random.split(name),
       region,
@@ -134,6 +137,29 @@ export class TestPlayer implements Carrier {
     this.#client.call({ call, kind: 'account', promise: 'linearizable', args }, settle);
   }
 
+  /** Returns the shipped client's `position`, or `undefined` if the test places this player. */
+  walkingPosition(carrier: Carrier): Position | undefined {
+    if (!(this.#client instanceof WalkingClient)) return undefined;
+    const { shipped } = this.#client;
+    // A game asks for things in its first frame, but a test may look only once.
+    shipped.onThing(() => {});
+    const listening: Pick<Position, 'on' | 'onThing'> = {
+      on: (listener) => this.#listen((heard) => shipped.onMotion(heard), listener),
+      onThing: (listener) => this.#listen((heard) => shipped.onThing(heard), listener),
+    };
+    return Object.assign(positionOf(shipped, carrier), listening);
+  }
+
+  /** Keeps time running for a test that waits for its listener. */
+  #listen<News>(add: (heard: (news: News) => void) => Stop, listener: (news: News) => void): Stop {
+    const { time } = this.#o;
+    const stop = add((news) => {
+      listener(news);
+      time.notify();
+    });
+    return time.keepRunning(stop);
+  }
+
   /** Every player needs holdings to trade. The timeline leaves this call out. */
   async openHoldings(): Promise<void> {
     if (this.#o.judged.workload.calls.has('holdings.open')) await this.#ask('holdings.open', null, {}, () => {});
@@ -179,15 +205,9 @@ export class TestPlayer implements Carrier {
     const refusal = refusedToPlayers(judged.workload.calls.get(call));
     const stop = refusal === undefined ? this.#watches.watch(call, args, notify) : () => {};
     if (refusal !== undefined) judged.workload.after(0, () => notify(rejected(refusal)));
-    time.listeners += 1;
-    let isOver = false;
     // Time passes until the first result is there, even if the test waits for nothing else. A game that is over has none.
     time.untilTrue(() => hasResult, FIRST_MS_MAX).catch(() => false);
-    return () => {
-      if (!isOver) time.listeners -= 1;
-      isOver = true;
-      stop();
-    };
+    return time.keepRunning(stop);
   }
 
   /** Rejects with the rule's own exception if the rule threw. `note` gets the outcome for the timeline. */
@@ -201,7 +221,8 @@ export class TestPlayer implements Carrier {
         if (cause === undefined) settle(outcome);
         else fail(cause);
       };
-      if (known === undefined) answered(rejected('unknown-call'));
+      if (this.#client instanceof WalkingClient) this.#client.ask(call, args, options).then(answered, fail);
+      else if (known === undefined) answered(rejected('unknown-call'));
       else this.#client.call({ call, kind: known.mode, promise: known.feature.promise, args, options }, answered);
     });
   }

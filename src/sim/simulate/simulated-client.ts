@@ -8,7 +8,7 @@ import type { Random } from '../../base/random.ts';
 import type { BookLimits, Request } from '../../client/calls.ts';
 import { readFrames } from '../../client/gateway-socket.ts';
 import type { Proof } from '../../client/proofs.ts';
-import { ClientSession, type ClientState, type SessionEffect } from '../../client/session.ts';
+import { ClientSession, type ClientState, type SessionEffect, type SessionOptions } from '../../client/session.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -18,7 +18,7 @@ import { type GatewayEnd, GatewayLink } from './gateway-link.ts';
 /** The defaults of `connect` in `bluemarble/client`. */
 const LIMITS: BookLimits = { deadlineMs: 15_000, unavailableMs: 5_000, outstandingMax: 64, waitingMax: 1_024 };
 /** WebSocket's code for a connection that broke. */
-const BROKEN = 1006;
+export const BROKEN = 1006;
 
 type Settle = (outcome: Outcome<unknown>) => void;
 
@@ -31,6 +31,11 @@ export interface SimulatedClientOptions {
   changed(state: ClientState): void;
   /** The client has left a dead gateway for another one. */
   moved(from: number, to: number): void;
+}
+
+/** Returns the defaults of `connect`, with seeded random numbers. */
+export function sessionOptionsOf(random: Random): Omit<SessionOptions, 'urls'> {
+  return { stored: undefined, keepCredentials: true, limits: LIMITS, random: () => random.integer(0, 999) / 1_000 };
 }
 
 export class SimulatedClient {
@@ -50,13 +55,7 @@ export class SimulatedClient {
   constructor(options: SimulatedClientOptions) {
     this.#o = options;
     this.#gateway = options.region.copies[0] ?? 0;
-    this.#session = new ClientSession({
-      urls: ['simulated'],
-      stored: undefined,
-      keepCredentials: true,
-      limits: LIMITS,
-      random: () => options.random.integer(0, 999) / 1_000,
-    });
+    this.#session = new ClientSession({ ...sessionOptionsOf(options.random), urls: ['simulated'] });
   }
 
   get state(): ClientState {

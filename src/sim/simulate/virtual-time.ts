@@ -100,6 +100,17 @@ export class VirtualTime {
     return Math.max(0, Math.ceil((this.#failsOverUntilUs - this.#judged.queue.nowUs) / 1_000));
   }
 
+  /** Counts a listener until the test calls the result, which also calls `stop`. */
+  keepRunning(stop: () => void): () => void {
+    let isCounted = true;
+    this.listeners += 1;
+    return () => {
+      if (isCounted) this.listeners -= 1;
+      isCounted = false;
+      stop();
+    };
+  }
+
   /** A listener was told something: the test's code may go on with it. */
   notify(): void {
     this.#isNews = true;

@@ -13,6 +13,8 @@ import { Cells } from './cells.ts';
 
 /** Gateways name the cells that they look at each second: after so long without it they look away. */
 export const UNWATCHED_MS_MAX = 3_500;
+/** No cell has this key. */
+const EVERYWHERE = -1;
 
 interface Cell {
   readonly key: number;
@@ -29,6 +31,7 @@ interface Cell {
 
 export class Things {
   readonly #grid: Cells;
+  readonly #sightMetres: number;
   readonly #cells = new Map<number, Cell>();
   readonly #cellOf = new Map<string, Cell>();
   /** Those that may come into another cell by themselves. */
@@ -44,6 +47,7 @@ export class Things {
   /** Versions count up from `version`, which is above those of all former primaries. */
   constructor(sightMetres: number, version: number) {
     this.#grid = new Cells(sightMetres);
+    this.#sightMetres = sightMetres;
     this.#version = version;
   }
 
@@ -168,12 +172,13 @@ export class Things {
   /**
    * All that is in sight of a place, and some beyond, the nearest cells first. Until something changes, the list is the same one
    * for all places in a cell.
+   * If `metres` reach beyond sight, it returns all things. One list is cheaper than thousands of cells for each player.
    */
-  around(place: Place): readonly Thing[] {
-    const key = this.#grid.at(place);
+  around(place: Place, metres: number = 0): readonly Thing[] {
+    const key = metres > this.#sightMetres ? EVERYWHERE : this.#grid.at(place);
     const known = this.#around.get(key);
     if (known !== undefined) return known;
-    const found = this.#allIn(this.#grid.around(key));
+    const found = this.#allIn(key === EVERYWHERE ? [...this.#cells.keys()] : this.#grid.around(key));
     this.#around.set(key, found);
     return found;
   }

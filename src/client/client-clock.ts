@@ -1,0 +1,18 @@
+// The time and the timers of a client.
+//
+// `connection.ts` reads no other clock, so `simulate` can run the shipped client in virtual time.
+
+export interface ClientClock {
+  /** Returns a time that never runs backwards. */
+  nowMs(): number;
+  /** Calls `then` after `ms`. The result cancels that. */
+  after(ms: number, then: () => void): () => void;
+}
+
+export const realClock: ClientClock = {
+  nowMs: () => performance.now(),
+  after(ms, then) {
+    const timer = setTimeout(then, ms);
+    return () => clearTimeout(timer);
+  },
+};

@@ -1,0 +1,161 @@
+// The whole shipped client in virtual time, for `simulate(world, { walking: true })`.
+//
+// `player.ts` has one for each player. Only its clock and its WebSocket are simulated. So the player enters, walks and
+// sees through the shipped gateway and space, and reconnects as a game does.
+import type { Outcome } from '../../base/errors.ts';
+import { NO_OPTIONS, type Request } from '../../client/calls.ts';
+import type { ClientClock } from '../../client/client-clock.ts';
+import { Client } from '../../client/client.ts';
+import type { Socket, SocketConstructor } from '../../client/gateway-socket.ts';
+import { HeardCalls } from '../../client/known-calls.ts';
+import { askWorld } from '../../client/player.ts';
+import type { Proof } from '../../client/proofs.ts';
+import type { ClientState } from '../../client/session.ts';
+import { parseServerFrame } from '../../wire/clients/player.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { EventQueue } from '../machine/queue.ts';
+import { GatewayLink } from './gateway-link.ts';
+import { BROKEN, sessionOptionsOf, type SimulatedClientOptions } from './simulated-client.ts';
+
+const ADDRESS = 'ws://node-';
+
+type Settle = (outcome: Outcome<unknown>) => void;
+
+export class WalkingClient {
+  readonly shipped: Client;
+  readonly #o: SimulatedClientOptions;
+  readonly #calls = new HeardCalls();
+  /** The names of the pushes that have come so far. */
+  readonly #pushes = new Set<string>();
+  #socket: VirtualSocket | undefined;
+
+  constructor(options: SimulatedClientOptions) {
+    const { cluster, region, random } = options;
+    this.#o = options;
+    const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) => `${ADDRESS}${node}`);
+    const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls };
+    this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster.world.queue));
+    this.shipped.onState((state) => options.changed(state));
+  }
+
+  get state(): ClientState {
+    return this.shipped.state;
+  }
+
+  get token(): string | undefined {
+    return this.shipped.session?.token;
+  }
+
+  logIn(proof: Proof, settle: Settle): void {
+    void this.shipped.prove(proof).then(settle);
+  }
+
+  call({ call, kind, args }: Omit<Request, 'ticket'>, settle: Settle): void {
+    void (kind === 'account' ? this.shipped.askAccount(call, args) : this.ask(call, args)).then(settle);
+  }
+
+  /** Makes any call of the world or of `position`. */
+  ask(call: string, args: unknown, options: Request['options'] = NO_OPTIONS): Promise<Outcome<unknown>> {
+    return askWorld({ client: this.shipped, calls: this.#calls }, call, args, options);
+  }
+
+  close(): void {
+    this.shipped.close();
+  }
+
+  /** Breaks the connection if the gateway has died. */
+  checkLink(): void {
+    this.#socket?.checkLink();
+  }
+
+  #socketClass(): SocketConstructor {
+    const { cluster } = this.#o;
+    const overhear = (text: string): void => this.#listenTo(text);
+    const dialled = (socket: VirtualSocket): void => {
+      if (this.#socket !== undefined && this.#socket.node !== socket.node)
+        this.#o.moved(this.#socket.node, socket.node);
+      this.#socket = socket;
+    };
+    let links = 0;
+    return class extends VirtualSocket {
+      constructor(url: string) {
+        super(cluster, Number.parseInt(url.slice(ADDRESS.length), 10), ++links, overhear);
+        dialled(this);
+      }
+    };
+  }
+
+  /** The timeline shows every push, but the client reports only those that have a listener. */
+  #listenTo(text: string): void {
+    const frame = parseServerFrame(text);
+    if (frame.kind !== 'push' || this.#pushes.has(frame.push)) return;
+    const { push } = frame;
+    this.#pushes.add(push);
+    this.shipped.on(push, (value) => this.#o.pushed(push, value));
+  }
+}
+
+/** Gives a `GatewayLink` the methods of a WebSocket. */
+class VirtualSocket implements Socket {
+  binaryType = 'arraybuffer';
+  readonly bufferedAmount = 0;
+  readonly node: number;
+  readonly #listeners = new Map<string, (event: never) => void>();
+  readonly #link: GatewayLink | undefined;
+
+  constructor({ regions, world: { queue } }: Cluster, node: number, number: number, overhear: (text: string) => void) {
+    this.node = node;
+    const { life, running } = regions.get(node) ?? {};
+    if (life === undefined || running?.players === undefined) {
+      queue.after(0, () => this.#closed(BROKEN));
+      return;
+    }
+    const gateway = { life, players: running.players };
+    this.#link = new GatewayLink(queue, gateway, {
+      number,
+      received: (data) => {
+        overhear(data);
+        this.#report('message', { data });
+      },
+      binary: ({ buffer: data }) => this.#report('message', { data }),
+      closed: (code) => this.#closed(code),
+    });
+    queue.after(0, () => this.#report('open', {}));
+  }
+
+  addEventListener(type: string, listener: (event: never) => void): void {
+    this.#listeners.set(type, listener);
+  }
+
+  send(data: string | Uint8Array): void {
+    this.#link?.send(data);
+  }
+
+  close(): void {
+    this.#link?.close();
+    this.#listeners.clear();
+  }
+
+  checkLink(): void {
+    if (this.#link?.isDead === true) this.#closed(BROKEN);
+  }
+
+  #closed(code: number): void {
+    this.#report('close', { code });
+    this.#listeners.clear();
+  }
+
+  #report(type: string, event: object): void {
+    this.#listeners.get(type)?.(event as never);
+  }
+}
+
+function clockOf(queue: EventQueue): ClientClock {
+  return {
+    nowMs: () => queue.nowMs,
+    after(ms, then) {
+      const timer = queue.at(queue.nowUs + ms * 1_000, then);
+      return () => void (timer.cancelled = true);
+    },
+  };
+}
