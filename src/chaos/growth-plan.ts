@@ -16,7 +16,6 @@ import { atlasIn } from '../services/zones/plot-choice.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { placeInside, tracksPlayers } from '../world/checks/standing-players.ts';
 import type { Feature } from '../world/feature.ts';
-import { missingSpendsRefusal } from '../world/shards/missing-spends.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { homesIn } from './residents.ts';
 import { shuffled } from './schedule.ts';
@@ -60,13 +59,13 @@ export function planGrowth(topology: Topology, versions: readonly (readonly Feat
   const zonings = versions.map((each) => zonedFeatures(each.filter(({ promise }) => promise === 'regional')));
   const [noZone] = zonings.flatMap(({ faults }) => faults);
   const grown = withShardAdded(topology, { count: shardsOf(topology).length + 1 });
-  const noShard = typeof grown === 'string' ? grown : versions.map(missingSpendsRefusal).find(Boolean);
+  const noShard = typeof grown === 'string' ? grown : undefined;
   const tasks = [
     exchange('global', (now) => oneOf(now.groups, random), random),
     exchange('region', (now) => now.regions.find(({ name }) => name === region.name) ?? region, random),
     [add('new-gateway', 'gateway'), () => drain('new-gateway')],
     [(now: Topology) => addSite(now, region)],
-    typeof grown === 'string' || noShard !== undefined ? [] : addShard(shardsOf(grown).map(({ name }) => name)),
+    typeof grown === 'string' ? [] : addShard(shardsOf(grown).map(({ name }) => name)),
     noZone === undefined ? splitAndMerge(region, features) : [],
   ];
   const zoned = zonings.flatMap((each) => each.zoned.map(({ name }) => name));
@@ -132,13 +131,17 @@ function addSite(now: Topology, region: RegionPlan): GrowthStep {
   };
 }
 
-/** The last of `shards` is the new one. */
+/** The last of `shards` is the new one. A rule that lacks `spends` fails there, as it does with `--shards`. */
 function addShard(shards: readonly string[]): readonly NextStep[] {
   const [hub, shard = ''] = [shards[0], shards.at(-1)];
   const workers = [`leader:${hub}`, `leader:${shard}`];
   const { from, upTo } = MOVED_PLAYERS;
   return [
-    () => ({ words: `shard add ${shard}`, change: { kind: 'add-shard', shard, nodes: null }, workers }),
+    () => ({
+      words: `shard add ${shard}`,
+      change: { kind: 'add-shard', shard, nodes: null, acceptsMissingSpends: true },
+      workers,
+    }),
     () => ({ words: `move ${from}-${upTo} ${shard}`, change: { kind: 'move', from, upTo, shard }, workers }),
   ];
 }

@@ -24,13 +24,13 @@ import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { CallAnswers, WorldDescription } from '../../wire/calls/world-description.ts';
-import { findFeature, findOtherVersion, stockFeatures, worldFeatures } from '../../presets/registry.ts';
-import { asOwn, isOwnFeature } from '../../world/stock-mark.ts';
+import { findFeature, findOtherVersion, worldFeatures } from '../../presets/registry.ts';
+import { asOwn } from '../../world/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
-import { withoutRetiredStock } from './retired-stock.ts';
-import type { FormerWorld, OwnFeatures } from './former-world.ts';
+import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
+import type { FormerWorld, OwnFeatures } from '../../presets/changes/former-world.ts';
 import type { WorldFile } from './world-file.ts';
 import { keptSkips } from './kept-skips.ts';
 import { startLoadTimer } from '../../adapters/node/code/load-time.ts';
@@ -171,13 +171,7 @@ export function withKeptNames(world: FormerWorld): FormerWorld {
   return { ...world, hadInStore };
 }
 
-/** Returns the versions of this program's stock features, in a world whose file exports `own`. */
-export function todaysStock(own: readonly Feature[] = []): Readonly<Record<string, number>> {
-  const all = [...stockFeatures, ...worldFeatures(own).filter((feature) => !isOwnFeature(feature))];
-  return Object.fromEntries(all.map(({ name, version }) => [name, version]));
-}
-
-export { remembered } from './former-world.ts';
+export { remembered, todaysStock } from '../../presets/changes/former-world.ts';
 
 // The machines of a world exchange code with the functions below.
 

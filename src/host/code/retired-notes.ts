@@ -3,9 +3,9 @@
 // `up`, `publish` and `dev` print these notes. They never refuse the file, because another world may have that feature.
 import { StartError } from '../../adapters/node/start-error.ts';
 import { findFeature } from '../../presets/registry.ts';
-import type { FormerWorld, NamedFeatures } from './former-world.ts';
+import type { FormerWorld, NamedFeatures } from '../../presets/changes/former-world.ts';
 import { isCodeKept, keptFile, keptNamed } from './kept-code.ts';
-import { listedIn } from './retired-stock.ts';
+import { listedIn } from '../../presets/changes/retired-stock.ts';
 
 /**
  * Returns a sentence for each name that this file adds to `retired`, and that the world never had. `world` is absent

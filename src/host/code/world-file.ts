@@ -19,7 +19,7 @@ import type { DrawDeed } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
-import { retiredFaults, type RetiringFile, withoutRetiredStock } from './retired-stock.ts';
+import { retiredFaults, type RetiringFile, withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { orRefuse } from '../refusals.ts';
 
 const GUIDE = 'docs/build/features.md';

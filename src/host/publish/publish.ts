@@ -19,7 +19,7 @@ import { newPlayersLines } from '../code/new-players.ts';
 import { previousDigest } from '../code/pending-removal.ts';
 import { retiredNotes } from '../code/retired-notes.ts';
 import { changeInPlace, formerFeaturesOf, type Published } from './publishing.ts';
-import { StockChange } from '../code/stock-change.ts';
+import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import { proveKept, unkeptNotes, type WorldFile } from '../code/world-file.ts';
 import { findWorld, type World } from '../world-folder.ts';

@@ -31,7 +31,7 @@ import {
 } from '../code/kept-code.ts';
 import type { Machines } from '../machines/machines.ts';
 import { lastRemoved, removalRefusals } from '../code/pending-removal.ts';
-import { StockChange } from '../code/stock-change.ts';
+import { StockChange } from '../../presets/changes/stock-change.ts';
 import { waitFor } from '../waits.ts';
 import {
   planChange,

@@ -8,7 +8,7 @@ import { catalogueObstacles } from '../code/catalogue-change.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from '../code/kept-code.ts';
 import type { LogTrial, Rollback } from '../code/log-trial.ts';
 import { mapObstacles } from '../code/map-changes.ts';
-import { StockChange } from '../code/stock-change.ts';
+import { StockChange } from '../../presets/changes/stock-change.ts';
 import type { WorldFile } from '../code/world-file.ts';
 import type { World } from '../world-folder.ts';
 import type { ChangeToTry } from './change-trial.ts';

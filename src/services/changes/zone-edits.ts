@@ -58,6 +58,8 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
   if (busy !== undefined) return stillMoving(busy);
   if (region.wantedSite !== undefined)
     return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
+  const down = now.nodes.find(({ name }) => name === change.on && !running.includes(name));
+  if (down !== undefined) return `${down.name} doesn't run. Start it first, or name another node.`;
   const free = freeNodes(now, region, running);
   const home = free.find(({ name }) => name === (change.on ?? name));
   if (home === undefined) return noFreeNode(change.on, free, region);

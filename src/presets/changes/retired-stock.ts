@@ -4,7 +4,7 @@
 // that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
 // Earlier releases ignored these names, so code of the first API level keeps all stock features.
 import { supports } from '../../base/api-level.ts';
-import { listableFeatures, worldFeatures } from '../../presets/registry.ts';
+import { listableFeatures, worldFeatures } from '../registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { firstFeatures } from '../../wire/calls/stock-facts.ts';

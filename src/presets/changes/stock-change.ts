@@ -1,9 +1,9 @@
 // Compares the stock features that a stored world has with those that its next file chooses.
 //
-// `world-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
+// `feature-change.ts` plans the change with it. It's pure, so it can't see goods: each log checks those itself
 // (`world/removed-stock.ts`).
 import { supports } from '../../base/api-level.ts';
-import { defaultsBeside, findFeature, listableFeatures } from '../../presets/registry.ts';
+import { defaultsBeside, findFeature, listableFeatures } from '../registry.ts';
 import type { RemovedStock } from '../../services/topology/topology.ts';
 import { isSystemName } from '../../system/system-features.ts';
 import { CHARACTERS } from '../../wire/accounts/character-calls.ts';

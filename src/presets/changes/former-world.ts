@@ -1,9 +1,11 @@
 // Describes both sides of a change: what a stored world remembers of its features, and what a file brings.
 //
-// `world-change.ts` and `stock-change.ts` compare them.
+// `feature-change.ts` and `stock-change.ts` compare them.
 import type { Topology } from '../../services/topology/topology.ts';
+import type { Feature } from '../../world/feature.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { setupOf } from '../../world/world-setup.ts';
-import type { WorldFile } from './world-file.ts';
+import { stockFeatures, worldFeatures } from '../registry.ts';
 
 /** A world keeps this record of its studio's features. */
 export interface OwnFeatures {
@@ -28,8 +30,19 @@ export interface FormerWorld {
 }
 
 /** The parts of a world file that a change depends on. */
-export type NamedFeatures = Pick<WorldFile, 'file' | 'features' | 'digest'> &
-  Partial<Pick<WorldFile, 'retired' | 'code'>>;
+export interface NamedFeatures {
+  readonly file: string;
+  readonly features: readonly Feature[];
+  readonly digest: string;
+  readonly retired?: readonly string[];
+  readonly code?: { readonly apiLevel: number } | undefined;
+}
+
+/** Returns the versions of this program's stock features, in a world whose file exports `own`. */
+export function todaysStock(own: readonly Feature[] = []): Readonly<Record<string, number>> {
+  const all = [...stockFeatures, ...worldFeatures(own).filter((feature) => !isOwnFeature(feature))];
+  return Object.fromEntries(all.map(({ name, version }) => [name, version]));
+}
 
 /** Returns the record that a world stores about this file's features. */
 export function remembered({ file, features, digest }: NamedFeatures): OwnFeatures {
