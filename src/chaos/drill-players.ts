@@ -16,16 +16,12 @@ import { Fighters } from './fighters.ts';
 import { type GrowthPlan, withPlannedShard } from './growth-plan.ts';
 import { MARKETS, MERCHANTS, Merchants } from './merchants.ts';
 import { OwnDrill } from './own-drill.ts';
-import { ownCalls } from './own-player.ts';
 import { Party } from './party.ts';
 import { CHAT_BOOK, type Recorder } from './recorder.ts';
 import { RegionBook } from './region-book.ts';
 import { Residents } from './residents.ts';
 import type { Timeline } from './timeline.ts';
 import { Traders } from './traders.ts';
-
-const CARRIED_ANSWERS =
-  'the answers of your commands with spends, because with several shards they name no log position';
 
 export interface DrillPlayersOptions extends Pick<World, 'folder' | 'topology'> {
   readonly seed: number;
@@ -77,10 +73,7 @@ export class DrillPlayers {
     const hasStock = lastingStock(files);
     const [hasChat, hasCrafting] = [hasStock('chat'), hasStock('crafting')];
     this.#options = options;
-    const isCarrying = files.some(({ features }) =>
-      [...ownCalls(sharded, features).values()].some((call) => call.isCarried),
-    );
-    this.unchecked = [...uncheckedIn(files), ...(isCarrying ? [CARRIED_ANSWERS] : []), ...(growth?.leftOut ?? [])];
+    this.unchecked = [...uncheckedIn(files), ...(growth?.leftOut ?? [])];
     this.traders = new Traders({ ...options, topology: sharded });
     this.book = new RegionBook(recorder, regions, { hasChat, hasCrafting });
     if (hasChat) {

@@ -12,6 +12,8 @@ export interface OwnFindings {
   readonly store: Pick<StoreReplay, 'wrong' | 'differing'> | undefined;
   /** Covers the calls in a region that was split. */
   readonly zones?: Check | undefined;
+  /** Covers the commands that travel between shards. */
+  readonly shards?: Check | undefined;
   /** How many calls of each feature were decided. */
   readonly decided: ReadonlyMap<string, number>;
   /** Counts the decided calls that `nextAction` drew, including those of stock features. */
@@ -20,7 +22,7 @@ export interface OwnFindings {
   readonly fault: string | undefined;
 }
 
-export function ownChecks({ truth, store, zones, decided, actions, fault }: OwnFindings): readonly Check[] {
+export function ownChecks({ truth, store, zones, shards, decided, actions, fault }: OwnFindings): readonly Check[] {
   const { unknown, differing, wrong, forgotten } = truth;
   // What is not known of a log may be broken, for all that one can tell.
   const known = (name: string, broken: readonly string[]): Check => {
@@ -32,7 +34,7 @@ export function ownChecks({ truth, store, zones, decided, actions, fault }: OwnF
     check('all nodes make the same of what your features are asked', differing),
     known('your features answer the same when their logs are replayed', wrong),
     known('your features forget nothing when they are saved and loaded', forgotten),
-    ...(zones === undefined ? [] : [zones]),
+    ...[zones, shards].filter((each) => each !== undefined),
     ...economyChecks(truth),
     ...(store === undefined
       ? []

@@ -28,11 +28,12 @@ import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { studioFeatures } from '../world/stock-mark.ts';
 import { type GrowthPlan, withPlannedShard } from './growth-plan.ts';
 import type { OwnFindings } from './own-checks.ts';
-import { ownBooks, type Played, playedBy, playOwn, tryDeeds } from './own-player.ts';
+import { ownBooks, ownCalls, type Played, playedBy, playOwn, tryDeeds } from './own-player.ts';
 import { type LoggedAnswer, ownTruth, type OwnTruth } from './own-truth.ts';
 import { Party } from './party.ts';
 import type { LostPlaces, Promotions } from './promotions.ts';
 import { OWN_BOOK, type Recorder, STORE_BOOK } from './recorder.ts';
+import { ShardBook } from './shard-book.ts';
 import { type Loss, StoreBook } from './store-book.ts';
 import { storeTruth } from './store-truth.ts';
 import type { Timeline } from './timeline.ts';
@@ -67,8 +68,7 @@ export class OwnDrill {
   readonly #o: OwnDrillOptions;
   readonly #store = new StoreBook();
   readonly #zones: ZoneBook | undefined;
-  /** The calls that travel between shards once the world has got a second one. No history has them. */
-  readonly #carried = new Set<string>();
+  readonly #shards: ShardBook;
   /** How many calls of each feature were decided. */
   readonly #decided: Map<string, number>;
   /** Has the features of all files. If several files have a name, the first one's feature stands for it. */
@@ -103,11 +103,13 @@ export class OwnDrill {
     this.#unlike = takenOtherwise([world, ...later]);
     this.#played = this.#playedIn(topology, world);
     this.#zones = options.growth?.split && new ZoneBook(options.growth.split);
+    this.#shards = new ShardBook([world, ...later]);
     const books = ownBooks({
       played: () => this.#played,
       recorder,
       store: this.#store,
       zones: this.#zones,
+      shards: this.#shards,
       decided: (call) => {
         const feature = call.slice(0, call.indexOf('.'));
         this.#decided.set(feature, (this.#decided.get(feature) ?? 0) + 1);
@@ -178,11 +180,12 @@ export class OwnDrill {
       startOf: (region, epoch) => promotions.startOf(region, epoch),
     });
     const isInHistory = ({ log, value: { f } }: LoggedAnswer): boolean =>
-      !this.#carried.has(f) && this.#zones?.covers(log, f) !== true;
+      !this.#shards.covers(f) && this.#zones?.covers(log, f) !== true;
     const recorded = { ...truth, applied: truth.applied.filter(isInHistory), shown: truth.shown.filter(isInHistory) };
     if (this.#hasOwnBook) writeTruth(recorder, recorded, promotions.lostPlaces);
     const zones = this.#zones?.judge(truth, promotions.lostPlaces);
-    const played = { decided: this.#decided, actions: this.#actions, fault: this.#fault, zones };
+    const shards = this.#shards.judge(truth);
+    const played = { decided: this.#decided, actions: this.#actions, fault: this.#fault, zones, shards };
     if (!own.some(isConvergent)) return { truth, store: undefined, ...played };
     const all = [world, ...later].flatMap((file) => worldFeatures(file.features));
     // A studio's feature comes first, because it may have replaced a stock feature of its name.
@@ -195,10 +198,14 @@ export class OwnDrill {
   }
 
   #playedIn(topology: Topology, world: DrawnWorldFile): Played {
-    const played = playedBy(withPlannedShard(topology, this.#o.growth), world);
-    if (this.#o.growth?.addsShard === true)
-      for (const [name, { isCarried }] of played.calls) if (isCarried === true) this.#carried.add(name);
-    return played;
+    const { world: first, later, growth } = this.#o;
+    const sharded = withPlannedShard(topology, growth);
+    const played = playedBy(sharded, world);
+    // A publish may add or remove `spends`, and one book must have all calls of a name.
+    const all = [first, ...later].map(({ features }) => ownCalls(sharded, features));
+    const isCarried = (name: string): boolean => all.some((calls) => calls.get(name)?.isCarried === true);
+    const calls = new Map([...played.calls].map(([name, call]) => [name, { ...call, isCarried: isCarried(name) }]));
+    return { ...played, calls };
   }
 
   /** Returns false if a player couldn't enter. Nobody enters in a world whose regions don't track their players. */

@@ -20,6 +20,7 @@ import type { Feature } from '../world/feature.ts';
 import { namedCalls, playerCalls } from '../world/named-calls.ts';
 import { lookAround, walkNear } from './own-walks.ts';
 import { OWN_BOOK, type Recorder } from './recorder.ts';
+import type { ShardBook } from './shard-book.ts';
 import type { StoreBook } from './store-book.ts';
 import type { ZoneBook } from './zone-book.ts';
 
@@ -112,6 +113,7 @@ export function ownBooks(o: {
   readonly recorder: Pick<Recorder, 'asks'>;
   readonly store: Pick<StoreBook, 'answered'>;
   readonly zones?: ZoneBook | undefined;
+  readonly shards?: Pick<ShardBook, 'add'>;
   /** A call was decided. */
   readonly decided: (call: string) => void;
   /** A call was refused before its feature saw it, or at a fault in it. */
@@ -139,6 +141,7 @@ export function ownBooks(o: {
       const isUnknown = outcome.kind === 'rejected' && isSessionRefusal(outcome);
       const known: Outcome<unknown> = isUnknown ? { kind: 'uncertain' } : outcome;
       answered?.(known);
+      if (isCarried) o.shards?.add({ process, f, args, outcome: known });
       zones?.add({ process, f, args, kind, isAtOne: level === 'one', outcome: known });
       if (isUnknown || (outcome.kind !== 'done' && outcome.kind !== 'rejected')) return;
       const isLogRefusal = outcome.kind === 'rejected' && groupRefusals.some((reason) => reason === outcome.reason);

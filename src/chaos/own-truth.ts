@@ -7,9 +7,10 @@
 // changed its rules, each entry is read and decided by those that were in force.
 import type { AppliedEntry } from '../protocols/state-machine.ts';
 import { logRules, type StudioCode } from '../services/topology/log-rules.ts';
-import { surroundingsOf } from '../services/topology/surroundings.ts';
+import { shardsOf, surroundingsOf } from '../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
 import { decodeCommand, decodeQuery, decodeReply, isSessionRefusal } from '../wire/calls/command.ts';
+import { carry, CARRY, isDeferred } from '../wire/economy/journeys.ts';
 import { awaitsReply } from '../wire/events/requests.ts';
 import { decodeWith } from '../wire/schema.ts';
 import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
@@ -42,6 +43,14 @@ export interface LoggedAnswer {
   };
 }
 
+/** A player's command that a shard has carried, and its final reply there. That shard may lack the command's feature. */
+export interface CarriedAnswer {
+  readonly player: number;
+  readonly call: string;
+  readonly args: Uint8Array;
+  readonly reply: Uint8Array;
+}
+
 export interface OwnTruth {
   /** Logs of which not all is known, or that could not be replayed. */
   readonly unknown: readonly string[];
@@ -54,6 +63,7 @@ export interface OwnTruth {
   /** Commands of players to the studio's features, and queries that were answered. */
   readonly applied: readonly LoggedAnswer[];
   readonly shown: readonly LoggedAnswer[];
+  readonly carried: readonly CarriedAnswer[];
   /** Those that are known as a whole, and how long they are. */
   readonly logs: readonly { readonly log: string; readonly entries: number }[];
   /** Covers a world with a catalogue or with requests. */
@@ -99,13 +109,23 @@ export function ownTruth(options: OwnTruthOptions): OwnTruth {
   const economy = options.economy && new EconomyReplay(options.economy);
   const { regions } = topology;
   const isOwn = (name: string): boolean => own.some((feature) => feature.name === name);
-  const isJudged = (name: string): boolean => isOwn(name) || (economy !== undefined && name === 'holdings');
+  const needsShards = economy !== undefined || shardsOf(topology).length > 0;
+  const isJudged = (name: string): boolean => isOwn(name) || (needsShards && name === 'holdings');
   const withOwn = [topology, last, ...later].flatMap(logsOf).filter((plan) => plan.features.some(isJudged));
   const plans = logsOf(topology).filter(({ name }) => withOwn.some((plan) => plan.name === name));
   const isRegion = (log: string): boolean => regions.some(({ name }) => name === log);
   const logs = new Map(plans.map(({ name }) => [name, new TappedLog(isRegion(name))]));
   for (const { log, node, entries } of taken) logs.get(log)?.add(node, entries);
-  const truth: Findings = { unknown: [], differing: [], wrong: [], forgotten: [], applied: [], shown: [], logs: [] };
+  const truth: Findings = {
+    unknown: [],
+    differing: [],
+    wrong: [],
+    forgotten: [],
+    applied: [],
+    shown: [],
+    carried: [],
+    logs: [],
+  };
   for (const plan of plans) {
     const log = logs.get(plan.name)?.finish((epoch) => startOf?.(plan.name, epoch)) ?? NOTHING_TOLD;
     const rules = logRules(plan, { features, studio });
@@ -125,6 +145,23 @@ function withAddedLogs(first: Topology, last: Topology, features: readonly Featu
         before.find(({ number }) => number === plan.number) ?? { ...plan, features: plan.features.filter(isKnown) },
     );
   return { ...first, groups: withAdded(first.groups, last.groups), regions: withAdded(first.regions, last.regions) };
+}
+
+/** `late` has the replies that other shards have sent, by session and number. */
+function* carriedIn(entries: readonly Tapped[], late: ReadonlyMap<string, Reply>): Iterable<CarriedAnswer> {
+  // A command that finds no room is deferred again by its next attempt, and still has one reply.
+  const unclaimed = new Map(late);
+  for (const { index, applied } of entries) {
+    const command = applied && readable(applied.command, decodeCommand);
+    if (applied === undefined || command === undefined || command.player === 0) continue;
+    const first = decodeReply(applied.reply);
+    if (first.order !== index || (command.call !== CARRY && !isDeferred(first))) continue;
+    const key = `${command.session}.${command.number}`;
+    const reply = isDeferred(first) ? unclaimed.get(key)?.reply : applied.reply;
+    if (isDeferred(first)) unclaimed.delete(key);
+    const { call, args } = command.call === CARRY ? decodeWith(carry.args, command.args) : command;
+    if (reply !== undefined) yield { player: command.player, call, args, reply };
+  }
 }
 
 function commandsIn({ entries }: FinalLog): readonly AppliedEntry[] {
@@ -188,6 +225,7 @@ class LogTruth {
       });
       // There may be more of them than a call takes arguments.
       for (const entry of entries) truth.applied.push(...this.#saidOf(entry, replies));
+      for (const each of carriedIn(entries, replies)) truth.carried.push(each);
       for (const each of shown) truth.shown.push(each);
       if (wrong !== undefined) truth.wrong.push(this.#replayedOtherwise(wrong));
       if (forgotten !== undefined) truth.forgotten.push(this.#replayedOtherwise(forgotten));
@@ -224,7 +262,7 @@ class LogTruth {
     const described = this.#ownCallAt(index, call);
     const reply = decodeReply(applied.reply);
     if (described === undefined || player === 0 || reply.order !== index) return [];
-    if (isSessionRefusal(reply)) return [];
+    if (isSessionRefusal(reply) || isDeferred(reply)) return [];
     // A command that asked another log is answered at the place of its reply.
     const final = awaitsReply(applied.reply) ? replies.get(`${session}.${number}`) : { reply: applied.reply, index };
     if (final === undefined) return [];

@@ -3,15 +3,15 @@
 // `own-drill.ts` has one. Such an answer doesn't name its log, and a repeat may get it from another log. So the model
 // `log` can't judge it, and this book compares the answers with all logs of the region together.
 import type { Outcome } from '../base/errors.ts';
-import { canonical } from '../verify/reading.ts';
 import { check, type Check } from './check.ts';
+import { type CountedCall, isRefusal, surplusOf, wordsOf } from './counted-calls.ts';
 import type { GrowthPlan } from './growth-plan.ts';
-import { type LoggedAnswer, type OwnTruth, plain } from './own-truth.ts';
+import type { LoggedAnswer, OwnTruth } from './own-truth.ts';
 import type { LostPlaces } from './promotions.ts';
 
 const SENTENCES_MAX = 10;
 
-export interface ZonedCall extends Pick<LoggedAnswer['value'], 'process' | 'f' | 'args'> {
+export interface ZonedCall extends CountedCall {
   readonly kind: 'command' | 'query';
   /** One disk was to acknowledge it, so a failover may lose it. */
   readonly isAtOne: boolean;
@@ -67,26 +67,13 @@ export class ZoneBook {
     // A lost refusal at `one` may be decided again.
     const mayHaveRun = ({ outcome: { kind }, isAtOne }: ZonedCall): boolean =>
       kind === 'done' || kind === 'uncertain' || (kind === 'rejected' && isAtOne);
-    const asked = Map.groupBy(this.#calls.filter(mayHaveRun), callOf);
-    for (const [call, { length: times }] of Map.groupBy(ran, ({ value }) => callOf(value))) {
-      const most = asked.get(call)?.length ?? 0;
-      if (times > most) yield `${call} ran ${times} times, but its outcomes allow ${most}`;
-    }
+    yield* surplusOf(
+      ran.map(({ value }) => value),
+      this.#calls.filter(mayHaveRun),
+    );
   }
 
   #isOfRegion(log: string): boolean {
     return log.replace(/-\d+$/, '') === this.#split.region;
   }
-}
-
-function isRefusal(answer: unknown): boolean {
-  return typeof answer === 'object' && answer !== null && Object.keys(answer).join() === 'rejected';
-}
-
-function callOf({ process, f, args }: Pick<ZonedCall, 'process' | 'f' | 'args'>): string {
-  return `${f} ${canonical(plain(args))} of player ${process}`;
-}
-
-function wordsOf(call: Parameters<typeof callOf>[0], answer: unknown): string {
-  return `${callOf(call)} -> ${canonical(plain(answer))}`;
 }

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { ownChecks, type OwnFindings } from '../../src/chaos/own-checks.ts';
 
 const sound: OwnFindings = {
-  truth: { unknown: [], differing: [], wrong: [], forgotten: [], applied: [], shown: [], logs: [] },
+  truth: { unknown: [], differing: [], wrong: [], forgotten: [], applied: [], shown: [], carried: [], logs: [] },
   store: undefined,
   decided: new Map([['auction', 12]]),
   actions: 12,

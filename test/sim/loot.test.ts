@@ -58,7 +58,7 @@ test('a new world has its catalogue from the first entry on, also after its firs
   assert.deepEqual(versionsIn(began ?? []), versionsIn());
 });
 
-test('with several shards, a drill counts a command with spends, and expects no log position for it', async () => {
+test('with several shards, a drill compares a command with spends with all shards, and not with one log position', async () => {
   const { features } = await readWorldFile(LOOT);
   const noted = (shards: number): readonly string[] => {
     const [events, calls] = [[] as string[], ownCalls(simulatedWith(features, shards), features)];
@@ -66,6 +66,7 @@ test('with several shards, a drill counts a command with spends, and expects no 
       played: () => ({ calls }),
       recorder: { asks: () => () => void events.push('recorded') },
       store: { answered() {} },
+      shards: { add: () => void events.push('in the shard book') },
       decided: (call) => void events.push(call),
       refused() {},
     });
@@ -78,7 +79,7 @@ test('with several shards, a drill counts a command with spends, and expects no 
     return events;
   };
   assert.deepEqual(noted(1), ['recorded', 'heroes.equip']);
-  assert.deepEqual(noted(3), ['heroes.equip']);
+  assert.deepEqual(noted(3), ['in the shard book', 'heroes.equip']);
 });
 
 test('players loot, equip, trade, mail and auction while servers fail', { skip: untilNight }, async () => {

@@ -219,7 +219,7 @@ function concernsShards({ travels, isAtHome, isGathered }: GroupCall): boolean {
  * Reads the reply to a carried command. The first attempt may have been a plain command, from before the second shard.
  * The session has then remembered a plain reply.
  */
-function replyTo({ value }: GroupCall, bytes: Uint8Array): Reply {
+export function replyTo({ value }: Pick<GroupCall, 'value'>, bytes: Uint8Array): Reply {
   try {
     const reply = carriedReply(bytes);
     if (reply.kind === 'done') decodeWith(value, reply.value);
