@@ -167,8 +167,8 @@ export const inGhosts: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/space/region-map.ts',
-        from: `    .filter((other) => seen.some((stretch) => overlaps(stretch, other)))`,
-        to: `    .filter((other) => seen.every((stretch) => overlaps(stretch, other)))`,
+        from: `.filter((other) => seen.some((stretch) => overlaps(stretch, other)))`,
+        to: `.filter((other) => seen.every((stretch) => overlaps(stretch, other)))`,
       },
     ],
   },

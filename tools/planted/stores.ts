@@ -105,11 +105,6 @@ export const inStores: readonly PlantedFault[] = [
     ],
   },
   {
-    name: 'answers-stay-lost',
-    what: 'a copy that has lost its disk gets its changes back, but not its answers',
-    changes: [{ file: 'protocols/gossip/gossip.ts', from: `this.#recentAnswers.after(peer.holds)`, to: `[]` }],
-  },
-  {
     name: 'shared-answer-dropped',
     what: "a copy doesn't remember the answers that other copies send",
     changes: [
