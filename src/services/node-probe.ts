@@ -17,6 +17,7 @@ import type { AskOutside } from './sagas/outside.ts';
 import type { Spaces, SpacesOptions } from './space/spaces.ts';
 import type { Store, StoreTuning } from './store/store.ts';
 import type { GroupPlan } from './topology/topology.ts';
+import type { Whereabouts } from './zones/open-zones.ts';
 
 export interface NodeProbe {
   /** Makes the node trust its own clock. A test that moves all clocks at once needs that. */
@@ -48,6 +49,7 @@ export interface RegionProbe {
   copiedSpace?(space: CopiedSpace): CopiedSpace;
   /** Returns the name of a player's region, if a test places its players itself. */
   readonly standsIn?: ((player: PlayerId) => string | undefined) | undefined;
+  readonly whereabouts?: Whereabouts | undefined;
   /** The clock for the gateway's rate limits, and for players who have left. */
   readonly gatewayClock?: Clock | undefined;
   /** Sees each answer to one of the gateway's calls, in bytes, just before the caller gets it. */

@@ -61,7 +61,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
   const { clock } = setting.doors;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
-  setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }));
+  setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }, probe.whereabouts));
   probe.opened?.(parts);
   /** Since a supervisor has asked. */
   let sharing: Sharing | undefined;
@@ -286,7 +286,7 @@ function openGateway(
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;
-  const zones = openZoneRouting(setting, o.spaces, asked);
+  const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
   const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });

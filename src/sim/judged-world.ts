@@ -3,6 +3,7 @@
 // `run.ts` makes one out of a seed and disturbs it; `simulate/game.ts` makes one for a studio's own test.
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
+import type { Whereabouts } from '../services/zones/open-zones.ts';
 import { readPlacement } from '../wire/topology/placement.ts';
 import { Books } from './checks/audit.ts';
 import { Invariants } from './checks/invariants.ts';
@@ -48,7 +49,7 @@ export interface JudgedOptions extends Overheard {
   readonly smallStateBytes?: number;
   /** What its logs begin with; absent where they begin empty. */
   readonly copied?: CopiedStates | undefined;
-  readonly virtualSpace?: CopiedSpace | undefined;
+  readonly virtualSpace?: (CopiedSpace & Whereabouts) | undefined;
   readonly standsIn?: ClusterSetting['standsIn'];
 }
 

@@ -6,16 +6,24 @@ import type { NodeSetting } from '../node-role.ts';
 import type { Spaces } from '../space/spaces.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { TileMover, type TileMoverOptions } from './tile-mover.ts';
-import { ZoneRouting } from '../calls/zone-routing.ts';
+import { ZoneRouting, type ZoneRoutingOptions } from '../calls/zone-routing.ts';
 
-export function openZoneRouting(setting: NodeSetting, { presences, sights }: Spaces, route: AskingRoute): ZoneRouting {
+/** Says in which logs players and things are. A test that places its players itself brings its own. */
+export type Whereabouts = Pick<ZoneRoutingOptions, 'logOf' | 'logOfThing'> & Pick<TileMoverOptions, 'playersIn'>;
+
+export function openZoneRouting(
+  setting: NodeSetting,
+  { presences, sights }: Spaces,
+  route: AskingRoute,
+  placed?: Whereabouts,
+): ZoneRouting {
   return new ZoneRouting({
     clock: setting.doors.clock,
     route,
     topology: () => setting.topology,
     features: () => featuresNow(setting),
-    logOf: (player) => presences.logOf(player),
-    logOfThing: (player, key) => sights.logOfThing(player, key),
+    logOf: (player) => (placed ?? presences).logOf(player),
+    logOfThing: (player, key) => (placed ?? sights).logOfThing(player, key),
   });
 }
 
@@ -23,11 +31,13 @@ export function openTileMover(
   setting: NodeSetting,
   spaces: Spaces,
   parts: Pick<TileMoverOptions, 'route' | 'sets'>,
+  placed?: Whereabouts,
 ): TileMover {
   return new TileMover(setting, {
     ...parts,
     mapsOf: (log) => spaces.mapsOf(log),
     playersIn: (log) =>
-      spaces.standing(log)?.isComplete === true ? [...(spaces.residentsOf(log)?.standing() ?? [])] : undefined,
+      placed?.playersIn(log) ??
+      (spaces.standing(log)?.isComplete === true ? [...(spaces.residentsOf(log)?.standing() ?? [])] : undefined),
   });
 }

@@ -185,6 +185,7 @@ export class RegionHost {
       spaces: (options) => (motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options),
       copiedSpace: (space) => this.#copiedSpace(space),
       standsIn,
+      whereabouts: this.#world.virtualSpace,
       gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
       answered: (answer) => void (this.#heard = answer),
       opened: (parts) => this.#opened(parts),

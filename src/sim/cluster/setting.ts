@@ -2,6 +2,7 @@
 //
 // `run.ts` fills it in, `cluster.ts` adds the network, the hosts of nodes take what they need.
 import type { Random } from '../../base/random.ts';
+import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -52,7 +53,7 @@ export interface ClusterSetting extends Overheard {
   /** Absent where the world begins empty. */
   readonly copied?: CopiedStates | undefined;
   /** Where a test says that players stand; absent where rules can't ask for it. */
-  readonly virtualSpace?: CopiedSpace | undefined;
+  readonly virtualSpace?: (CopiedSpace & Whereabouts) | undefined;
   /** Returns the name of the region that a test has put a player in. */
   readonly standsIn?: ((player: number) => string | undefined) | undefined;
 }

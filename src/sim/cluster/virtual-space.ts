@@ -2,6 +2,7 @@
 //
 // `region-host.ts` hands it to the copies of regions in place of shipped spaces, so that rules ask who is near and players see
 // things. `sim/simulate` has one. Walks, links and frames are simulated elsewhere (`loose-spaces.ts`).
+import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { Standing } from '../../world/region-visits.ts';
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
@@ -13,17 +14,18 @@ import { placeAt } from '../../wire/spot.ts';
 import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
-import { regionAt } from '../../world/space/region-map.ts';
+import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
 import type { Cluster } from './cluster.ts';
 import { VirtualStays } from './virtual-stays.ts';
+import { isInRegionOf, logAt, type ZonedTopology } from './virtual-zones.ts';
 
 /** As far as players see in a world that does not say. */
 const SIGHT_METRES = 200;
 
-export class VirtualSpace implements CopiedSpace {
+export class VirtualSpace implements CopiedSpace, Whereabouts {
   /** A long `game.pass` sets it between the turns that it gives creatures. */
   holdsTurns: boolean = false;
-  readonly #regions: readonly RegionPlan[];
+  #topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
   #stays: VirtualStays | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
@@ -34,12 +36,14 @@ export class VirtualSpace implements CopiedSpace {
 
   /** `nowMs`: the world's time. */
   constructor(regions: readonly RegionPlan[], nowMs: () => number) {
-    this.#regions = regions;
+    this.#topology = { regions };
     this.#nowMs = nowMs;
   }
 
-  /** Lets players follow the log of this cluster, if its world has maps. */
+  /** Follows the zones of this cluster. Players also follow its logs, if its world has maps. */
   follow(cluster: Cluster): void {
+    this.#topology = cluster.world.topology;
+    cluster.watch((later) => (this.#topology = later));
     this.#stays = new VirtualStays(cluster);
   }
 
@@ -61,10 +65,25 @@ export class VirtualSpace implements CopiedSpace {
   }
 
   standing(region: number): Standing {
-    const isHere = (player: PlayerId): boolean =>
-      !this.#loggedOut.has(player) && this.seenAt(region, player) !== undefined;
+    const isHere = (player: PlayerId): boolean => !this.#loggedOut.has(player) && this.logOf(player) === region;
     const players = new Set<number>([...this.#places.keys()].filter(isHere));
     return { players, has: (player) => players.has(player), isComplete: true };
+  }
+
+  playersIn(log: number): ReturnType<Whereabouts['playersIn']> {
+    const { has } = this.standing(log);
+    return [...this.#places].flatMap(([player, place]) => (has(player) ? [{ player, place }] : []));
+  }
+
+  logOf(player: PlayerId): number | undefined {
+    const place = this.placeOf(player);
+    return place && logAt(this.#topology, place);
+  }
+
+  logOfThing(player: PlayerId, key: number | string): number | undefined {
+    const row = this.seenBy(player).find((seen) => seen.key === key);
+    const place = row && this.placeIn(row);
+    return place && logAt(this.#topology, place);
   }
 
   placeOf(player: PlayerId): Place | undefined {
@@ -93,12 +112,12 @@ export class VirtualSpace implements CopiedSpace {
         else known.set(id, row);
       }
     }
-    return notices.filter(({ push }) => push !== SHOWN_PUSH);
+    return notices.filter(({ push }) => push !== SHOWN_PUSH && push !== OWNERS_PUSH);
   }
 
   seenAt(region: number, player: PlayerId): Place | undefined {
     const place = this.placeOf(player);
-    return place !== undefined && regionAt(this.#regions, place)?.number === region ? place : undefined;
+    return place !== undefined && isInRegionOf(this.#topology, region, place) ? place : undefined;
   }
 
   near(region: number, place: Place, metres: number): readonly NearPlayer[] {

@@ -3,12 +3,15 @@
 // `virtual-space.ts` has one. A player follows each `move`, and the primary saves each place that a test chooses.
 import type { PlayerId } from '../../base/id.ts';
 import { GROUND } from '../../base/tile-grid.ts';
+import { zonesOf } from '../../services/topology/growth.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { serviceCommand } from '../../wire/calls/command.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
-import { PLOTS, saveStays, type Stay, type Terrain } from '../../world/maps/terrain.ts';
+import { PLOTS, saveStays, type Stay } from '../../world/maps/terrain.ts';
+import type { SpaceRules } from '../../world/space-rules.ts';
 import type { Cluster } from './cluster.ts';
+import { logAt } from './virtual-zones.ts';
 
 const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
 
@@ -17,7 +20,10 @@ export class VirtualStays {
   readonly #entered = new Set<PlayerId>();
   /** Each player's stay, with the place that the test has chosen since the last `move`. */
   readonly #stays = new Map<PlayerId, Stay>();
-  #terrain: Terrain | undefined;
+  /** Each player's stay as a log last had it. No log has it while it moves between zones. */
+  readonly #logged = new Map<PlayerId, Stay>();
+  /** By log. While a log has no primary, these are the rules of its last one. */
+  readonly #rules = new Map<number, SpaceRules>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -25,12 +31,6 @@ export class VirtualStays {
 
   get hasMaps(): boolean {
     return hasMaps(this.#cluster.world.features);
-  }
-
-  /** While the region has no primary, it's that of the last one. */
-  get terrain(): Terrain | undefined {
-    this.#terrain = this.#primary?.spaceRules.get(this.#region)?.terrain ?? this.#terrain;
-    return this.#terrain;
   }
 
   get players(): ReadonlySet<PlayerId> {
@@ -47,7 +47,7 @@ export class VirtualStays {
 
   /** Returns `undefined` for a player who isn't in the world. */
   of(player: PlayerId): Stay | undefined {
-    const logged = this.#entered.has(player) ? this.terrain?.stayOf(player) : undefined;
+    const logged = this.#entered.has(player) ? this.#loggedStay(player) : undefined;
     const chosen = this.#stays.get(player);
     if (logged === undefined || chosen?.moves !== logged.moves || chosen.map.id !== logged.map.id) return logged;
     const { tiles } = logged.map;
@@ -58,15 +58,38 @@ export class VirtualStays {
   walk(player: PlayerId, stay: Stay, { lat, lon }: Place): void {
     this.#stays.set(player, { ...stay, place: { lat, lon } });
     const command = serviceCommand(SAVE, [{ player, moves: stay.moves, lat, lon }]);
-    const primary = this.#primary;
-    primary?.life?.take('order', () => primary.sets.get(this.#region)?.propose(command, () => {}));
+    const log = this.#holderOf(player) ?? 0;
+    const primary = this.#primaryOf(log);
+    primary?.life?.take('order', () => primary.sets.get(log)?.propose(command, () => {}));
   }
 
-  get #region(): number {
-    return mapsRegionOf(this.#cluster.world)?.number ?? 0;
+  #loggedStay(player: PlayerId): Stay | undefined {
+    const holder = this.#holderOf(player);
+    const stay = this.#rulesOf(holder ?? 0)?.terrain?.stayOf(player);
+    if (stay === undefined) return this.#logged.get(player);
+    // Only the log that serves a map knows its doors.
+    const serving = logAt(this.#cluster.world.topology, stay.place) ?? 0;
+    const map = serving === holder ? undefined : this.#rulesOf(serving)?.terrain?.mapAt(stay.place);
+    this.#logged.set(player, map?.id === stay.map.id ? { ...stay, map } : stay);
+    return this.#logged.get(player);
   }
 
-  get #primary(): ReturnType<Cluster['regions']['get']> {
-    return this.#cluster.regions.get(this.#cluster.primaryOf(this.#region) ?? 0);
+  /** Returns the log that has the player's rows. */
+  #holderOf(player: PlayerId): number | undefined {
+    const { world } = this.#cluster;
+    const region = mapsRegionOf(world)?.number ?? 0;
+    if (this.#rulesOf(region)?.zone?.has(player) !== false) return region;
+    return zonesOf(world.topology, region).find(({ number }) => this.#rulesOf(number)?.zone?.has(player) === true)
+      ?.number;
+  }
+
+  #rulesOf(log: number): SpaceRules | undefined {
+    const rules = this.#primaryOf(log)?.spaceRules.get(log);
+    if (rules !== undefined) this.#rules.set(log, rules);
+    return this.#rules.get(log);
+  }
+
+  #primaryOf(log: number): ReturnType<Cluster['regions']['get']> {
+    return this.#cluster.regions.get(this.#cluster.primaryOf(log) ?? 0);
   }
 }

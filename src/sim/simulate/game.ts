@@ -2,9 +2,12 @@
 //
 // `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
 // checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
+import { API_LEVEL } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import type { NamedFeatures } from '../../presets/changes/former-world.ts';
+import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
 import { describeLimit } from '../../services/limit-reports.ts';
 import { charactersOf, PLAY_CHARACTER } from '../../client/characters.ts';
 import { type Carrier, facing, partOf } from '../../client/facing.ts';
@@ -40,11 +43,14 @@ import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
+import { ChangeError } from './change-error.ts';
 import { ErasureWatch } from './erasure-watch.ts';
+import { GameGrowth, type Growth } from './growth.ts';
 import { positionIn } from './position.ts';
 import { describeThinning, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
+import { planPublish, type PublishOptions } from './published-code.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
-import { placeOf, type Region, regionOf, type Victim } from './places.ts';
+import { placeOf, type Region, regionOf, type Victim, type Zone } from './places.ts';
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
@@ -85,7 +91,7 @@ export interface CopiedWorld {
   readonly earlier: ReadonlyMap<string, readonly Feature[]>;
 }
 
-export class SimulatedGame {
+export class SimulatedGame implements Growth {
   readonly #judged: JudgedWorld;
   readonly #space: VirtualSpace;
   readonly #time: VirtualTime;
@@ -94,7 +100,7 @@ export class SimulatedGame {
   readonly #story: Story;
   readonly #rules: WatchedRules;
   readonly #zones = new ZoneCheck();
-  /** Of a copied world. */
+  readonly #growth: GameGrowth;
   readonly #code = new SavedCode();
   readonly #random: Random;
   readonly #hasRegions: boolean;
@@ -106,12 +112,17 @@ export class SimulatedGame {
   readonly #cuts = new Map<string, () => void>();
   readonly #warnings = new Set<string>();
   readonly #beganMs: number;
+  /** The studio's features that decide now. */
+  #published: NamedFeatures;
+  #publishes = 0;
+  #isPublishing = false;
   #isNoting = false;
   #isOver = false;
 
   constructor(features: readonly Feature[], { seed, regions, shards = 1, walking = false, copy }: GameOptions) {
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
     refuseUnsound(features);
+    this.#published = { file: 'the first world', features, digest: copy?.digest ?? 'simulated' };
     const placed = copy?.topology ?? newTopology(features, shards);
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
@@ -122,9 +133,11 @@ export class SimulatedGame {
     this.#space = new VirtualSpace(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: walking ? undefined : this.#space,
-      standsIn: walking ? undefined : (player) => mapsRegionOf(world)?.name ?? this.#regionNames.get(player),
+      standsIn: walking
+        ? undefined
+        : (player) => mapsRegionOf(this.#judged.cluster.world)?.name ?? this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
-      world: copy === undefined ? world : { ...world, studio: this.#codeOf(copy, world.features) },
+      world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,
       smallStateBytes: SMALL_STATE_BYTES,
       copied: copy?.states,
@@ -147,6 +160,21 @@ export class SimulatedGame {
     if (copy === undefined) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
+    const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
+    this.#growth = new GameGrowth({ judged: this.#judged, time: this.#time, story: this.#story, mustLive, relink });
+  }
+
+  readonly split: Growth['split'] = (...words) => this.#growth.split(...words);
+  readonly merge: Growth['merge'] = (...words) => this.#growth.merge(...words);
+  readonly addShard: Growth['addShard'] = (...words) => this.#growth.addShard(...words);
+  readonly moveToShard: Growth['moveToShard'] = (...words) => this.#growth.moveToShard(...words);
+  readonly addSite: Growth['addSite'] = (...words) => this.#growth.addSite(...words);
+  readonly addNode: Growth['addNode'] = (...words) => this.#growth.addNode(...words);
+  readonly drainNode: Growth['drainNode'] = (...words) => this.#growth.drainNode(...words);
+  readonly setMembers: Growth['setMembers'] = (...words) => this.#growth.setMembers(...words);
+
+  get topology(): Growth['topology'] {
+    return this.#growth.topology;
   }
 
   /** The end of what happened so far, as failures show it. */
@@ -162,6 +190,8 @@ export class SimulatedGame {
   async start(): Promise<void> {
     this.#judged.cluster.startAll();
     await this.#untilServed('start');
+    // The zones of a copied world may still have to get their tiles.
+    await this.#growth.finishAll();
     this.#isNoting = true;
   }
 
@@ -285,9 +315,10 @@ export class SimulatedGame {
   }
 
   /** Nothing reaches the region's node, and nothing leaves it; its players stay linked with it. */
-  cut(name: Region): void {
+  cut(name: Region | Zone): void {
     this.#mustLive();
-    const { copies } = regionOf(name, this.#judged.cluster.world.topology);
+    const { topology } = this.#judged.cluster.world;
+    const { copies } = topology.regions.find((plan) => plan.name === name) ?? regionOf(name, topology);
     if (this.#cuts.has(name)) return;
     this.#story.happens('world', `${name} is cut off`);
     this.#cuts.set(name, this.#judged.nemesis.cut(copies[0] ?? 0, 'isolated', BREAKS_MS_MAX));
@@ -306,8 +337,24 @@ export class SimulatedGame {
     this.#throwUnasked();
   }
 
+  /** Gives the running world changed features, as `bluemarble publish` does. */
+  async publish(own: readonly Feature[], { retired = [] }: PublishOptions = {}): Promise<this> {
+    this.#mustLive();
+    if (this.#isPublishing) throw new ChangeError('refused', "Another publish isn't finished. Await it first.");
+    refuseUnsound(own);
+    const features = withoutRetiredStock({ features: own, retired, apiLevel: API_LEVEL });
+    if (needsRegions(features) && !this.#hasRegions)
+      throw new ChangeError('refused', 'The changed world needs regions. Write simulate(world, { regions: true }).');
+    const next = { file: 'the published world', features, retired, digest: `published-${++this.#publishes}` };
+    const logs = planPublish(this.#judged.cluster, { former: this.#published, next, saved: this.#code });
+    if (logs instanceof ChangeError) throw this.#story.addTo(logs);
+    [this.#published, this.#isPublishing] = [next, true];
+    await this.become(features, next.digest, logs).finally(() => (this.#isPublishing = false));
+    return this;
+  }
+
   /**
-   * All logs of a copied world are to be decided by these features from now on, while players call. `logs`: which features each
+   * All logs are to be decided by these features from now on, while players call. `logs`: which features each
    * has then, where some come or go. Resolves once that is so. Rejects with the reason where a log refuses them.
    */
   async become(features: readonly Feature[], digest: string, logs: LogFeatures = new Map()): Promise<void> {
@@ -315,8 +362,11 @@ export class SimulatedGame {
     this.#story.happens('world', 'the changed rules are published');
     const { world } = this.#judged.cluster;
     const made = worldFeatures(features).map(this.#made);
-    const topology = withLogFeatures(beganAs({ digest: world.studio?.digest ?? '', world }, world.topology), logs);
-    await this.#holdCalls({ features: made, digest, logs: logFeaturesOf(topology) });
+    const changed = (): Topology =>
+      withLogFeatures(beganAs({ digest: world.studio?.digest ?? '', world }, world.topology), logs);
+    await this.#holdCalls({ features: made, digest, logs: logFeaturesOf(changed()) });
+    // The nodes may have changed the topology meanwhile.
+    const topology = changed();
     this.#code.keep(digest, made);
     world.topology = topology;
     world.features = made;
@@ -328,7 +378,7 @@ export class SimulatedGame {
     const isInTime = await this.#time.untilTrue(isOver, SERVE_MS_MAX);
     const why =
       this.#code.refusal ?? (isInTime ? undefined : `no log took the changed rules within ${SERVE_MS_MAX / 1_000} s`);
-    if (why !== undefined) throw this.#story.addTo(new Error(why));
+    if (why !== undefined) throw this.#story.addTo(new ChangeError(isInTime ? 'refused' : 'unfinished', why));
     this.#story.happens('world', 'the changed rules decide');
   }
 
@@ -457,7 +507,8 @@ export class SimulatedGame {
 
   readonly #made = (feature: Feature): Feature => this.#rules.watch(this.#zones.watch(patient(feature)));
 
-  #codeOf({ digest, earlier }: CopiedWorld, features: readonly Feature[]): StudioCode {
+  #codeOf(features: readonly Feature[], earlier: CopiedWorld['earlier'] = new Map()): StudioCode {
+    const { digest } = this.#published;
     for (const [code, former] of earlier) this.#code.keep(code, former.map(this.#made));
     this.#code.keep(digest, features);
     this.#code.want(digest);

@@ -8,15 +8,20 @@ import type { Position as ClientPosition } from '../../client/player.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import { SimulatedGame } from './game.ts';
+import type { Growth } from './growth.ts';
 import type { PassOptions } from './pass-time.ts';
-import type { Region, Victim } from './places.ts';
+import type { Region, Victim, Zone } from './places.ts';
 import type { Position } from './position.ts';
+import type { PublishOptions } from './published-code.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
 
+export { ChangeError } from './change-error.ts';
+export type { Growth, NodeOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
+export type { PublishOptions } from './published-code.ts';
 export type { PassOptions } from './pass-time.ts';
-export type { Group, Region, Victim } from './places.ts';
+export type { Group, Region, Victim, Zone } from './places.ts';
 export type { Position, SeenMap, SeenThing } from './position.ts';
 export type { Span } from './virtual-time.ts';
 export type { ZoningReport } from './zone-check.ts';
@@ -50,7 +55,7 @@ export type Player<World, Where = Position> = WorldCalls<World> & {
  * A simulated world that `simulate` returns. A test uses it to add players, cause faults and let time pass. Its nodes
  * are the real ones, so sanctions, rate limits and size limits apply.
  */
-export interface Game<World, Where = Position> {
+export interface Game<World, Where = Position> extends Growth {
   /**
    * Registers a player with holdings, and connects them to the gateway of a region. The default is `eu`. For features
    * that weren't made with `feature()`, pass your own type, or write `game.player<AnyCalls>('ann')`.
@@ -63,8 +68,8 @@ export interface Game<World, Where = Position> {
   call(name: string, args?: unknown, at?: Region): Pending<unknown, string>;
   /** Cuts the power of the machine that leads a group, or is the primary of a region. `heal` restarts it. */
   kill(victim: Victim): void;
-  /** Cuts the region's node off from all other nodes. Its players stay connected to it. */
-  cut(region: Region): void;
+  /** Cuts the node of a region or zone off from all other nodes. Its players stay connected to it. */
+  cut(region: Region | Zone): void;
   /** Ends all faults from `kill` and `cut`, and waits until all copies have caught up. */
   heal(): Promise<void>;
   /**
@@ -72,6 +77,11 @@ export interface Game<World, Where = Position> {
    * over 10 minutes, creatures that never rest get fewer turns, and `pass` prints a warning.
    */
   pass(span: Span, options?: PassOptions): Promise<void>;
+  /**
+   * Gives the running world changed features, or rejects with `ChangeError`. It returns the same game with the changed
+   * world's type. Players stay logged in.
+   */
+  publish<Next extends readonly Feature[]>(world: Next, options?: PublishOptions): Promise<Game<Next>>;
   /** Throws if a guarantee has been broken, or if copies of the world differ. */
   check(): void;
   /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */

@@ -2,15 +2,19 @@
 //
 // `dev/rehearsal.ts` calls it for `bluemarble publish`, once without the change and once with it: what fails in both is not the
 // change's fault. One seed and one copy give one run.
+import { LAT_MAX } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { CallError } from '../../client/call-error.ts';
 import type { Pending } from '../../client/world-calls.ts';
 import { learn } from '../../presets/stock-deeds.ts';
-import type { LogFeatures } from '../../services/topology/topology.ts';
+import { namedRegions, zonesOf } from '../../services/topology/growth.ts';
+import type { LogFeatures, RegionPlan, Topology } from '../../services/topology/topology.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import { placeInside, tracksPlayers } from '../../world/checks/standing-players.ts';
 import { type DrawDeed, type Known, noGoodsKnown } from '../../world/deed.ts';
 import type { Feature } from '../../world/feature.ts';
+import { within } from '../../world/space/region-map.ts';
 import { type CopiedWorld, SimulatedGame } from './game.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import type { Region, Victim } from './places.ts';
@@ -105,14 +109,15 @@ class Run implements Rehearsed {
 
   async play(): Promise<void> {
     const { copy, before, after = before } = this.#o;
-    const regions = copy.topology.regions.map(({ name }) => name as Region);
+    const regions = namedRegions(copy.topology).map(({ name }) => name as Region);
     const players: object[] = [];
     const isOnMaps = hasMaps(before.features);
-    for (let place = 0; place < PLAYERS; place++) {
-      const region = copy.topology.regions[place % regions.length];
-      const player = await this.#game.player(`rehearsing-${place + 1}`, region?.name as Region | undefined);
-      if (region !== undefined && tracksPlayers([...before.features, ...after.features]))
-        (player as { readonly position: Position }).position.enter(isOnMaps ? undefined : placeInside(region));
+    for (const [index, { region, inZone }] of startsIn(copy.topology).entries()) {
+      const player = await this.#game.player(`rehearsing-${index + 1}`, region.name as Region);
+      if (inZone !== undefined || tracksPlayers([...before.features, ...after.features]))
+        (player as { readonly position: Position }).position.enter(
+          isOnMaps ? undefined : (inZone ?? placeInside(region)),
+        );
       players.push(player);
     }
     this.#known.players.push(...players.map(numberOf));
@@ -216,6 +221,22 @@ class Run implements Rehearsed {
     const { before, after = before } = this.#o;
     return [...before.features, ...after.features].some(({ name }) => name === feature);
   }
+}
+
+/** One player stands in each of the first zones. The others are spread over the regions. */
+function startsIn(topology: Topology): readonly { readonly region: RegionPlan; readonly inZone?: Place }[] {
+  const { tiles = [], moves = [] } = topology;
+  const regions = namedRegions(topology);
+  const inZones = regions.flatMap((region) =>
+    zonesOf(topology, region.number).flatMap(({ number }) => {
+      const own = [...tiles.filter(({ log }) => log === number), ...moves.filter(({ to }) => to === number)];
+      const middles = own.map(({ shift, x, y }) => ({ lat: (y + 0.5) * 2 ** shift, lon: (x + 0.5) * 2 ** shift }));
+      const inZone = middles.find(({ lat, lon }) => within(region, lon) && Math.abs(lat) <= LAT_MAX);
+      return inZone === undefined ? [] : [{ region, inZone }];
+    }),
+  );
+  const spread = Array.from({ length: PLAYERS }, (_, index) => regions[index % regions.length] ?? []).flat();
+  return [...spread.map((region) => ({ region })), ...inZones.slice(0, PLAYERS)];
 }
 
 function numberOf(player: object): number {

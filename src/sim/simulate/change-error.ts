@@ -1,0 +1,29 @@
+// The error of a change that a test makes to its world.
+//
+// `growth.ts` and `published-code.ts` throw it. The nodes word their refusals for operators, so it names the test's
+// methods in place of commands.
+
+const TEST_WORDS: readonly (readonly [RegExp, string])[] = [
+  [/`bluemarble node add[^`]*`/g, '`game.addNode()`'],
+  [/`bluemarble site add[^`]*`/g, '`game.addSite()`'],
+  [/`bluemarble zone merge[^`]*`/g, '`game.merge()`'],
+  [/`bluemarble (?:status|members)`/g, '`game.topology`'],
+  [/`export const retired = (\[[^`]*\])`/g, '`game.publish(world, { retired: $1 })`'],
+  [/`?--accept-missing-spends`?/g, '`acceptMissingSpends: true`'],
+  [/`?--(at|map|members|site)\b(?: [\w-]+`|`)?/g, 'the option `$1`'],
+];
+
+/** A method such as `game.split` or `game.publish` couldn't change the world. The message says what to do. */
+export class ChangeError extends Error {
+  override readonly name = 'ChangeError';
+  /**
+   * `bad-arguments` and `refused` mean that the change has no effect. `unfinished` means that too much of the world is
+   * down. The change may then go on after `game.heal()`.
+   */
+  readonly reason: 'bad-arguments' | 'refused' | 'unfinished';
+
+  constructor(reason: ChangeError['reason'], sentence: string) {
+    super(TEST_WORDS.reduce((text, [command, method]) => text.replaceAll(command, method), sentence));
+    this.reason = reason;
+  }
+}

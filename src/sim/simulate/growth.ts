@@ -1,0 +1,291 @@
+// Lets a test change its world's topology: `game.split()`, `game.addNode()` and the like.
+//
+// `game.ts` has one. Each method sends the same change as the operator's command, and waits for the same end.
+import { InvalidInputError } from '../../base/errors.ts';
+import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
+import { awaitedBy, parseChange, type TopologyChange } from '../../services/changes/changes.ts';
+import type { EditResult } from '../../services/changes/topology-log.ts';
+import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { zoneOfSplit } from '../../services/changes/zone-edits.ts';
+import { freeNodes } from '../../services/topology/free-nodes.ts';
+import { isZone } from '../../services/topology/growth.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
+import { nodeName, type Topology } from '../../services/topology/topology.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
+import { movePlayers, whereLives } from '../../wire/economy/shard-calls.ts';
+import type { JudgedWorld } from '../judged-world.ts';
+import { ChangeError } from './change-error.ts';
+import type { Group, Region, Zone } from './places.ts';
+import type { Story } from './story.ts';
+import type { VirtualTime } from './virtual-time.ts';
+
+/** A change that makes no progress for this long is reported. A split waits up to 20 s for players. */
+const STALLED_MS = 30_000;
+const LOOK_MS = 20;
+const AGAIN_MS = 500;
+const DEFAULT_KM = 10;
+const MOVE = { name: `${SHARDS}.move`, shape: movePlayers };
+const WHERE = { name: `${SHARDS}.where`, shape: whereLives };
+
+/** The options of `game.split`. Without `at` and `map`, the zone takes about half of the players. */
+export interface SplitOptions {
+  /** On the Earth, the zone takes the area around this place. */
+  readonly at?: Place;
+  /** The reach of that area, up to 300. The default is 10. */
+  readonly km?: number;
+  /** In a world with maps, the zone takes this map, or half of its instances. */
+  readonly map?: string;
+  /** The node that runs the zone. By default it's a free one, which is added if there is none. */
+  readonly on?: string;
+}
+
+/** The options of `game.addNode`. */
+export interface NodeOptions {
+  /** A gateway only serves players. A region node can hold regions and zones, and a global node can hold groups. */
+  readonly kind: 'gateway' | 'region' | 'global';
+  /** The node's site. */
+  readonly site?: string;
+  /** These groups or regions get the node as a further member. */
+  readonly join?: readonly (Group | Region | Zone)[];
+}
+
+/** The options of `game.addShard`. */
+export interface ShardOptions {
+  /** Its global nodes. The default is those of the first shard. */
+  readonly members?: readonly string[];
+  /** Adds the shard although rules without `spends` may fail for its players. */
+  readonly acceptMissingSpends?: boolean;
+}
+
+/** The layout of a simulated world, as `game.topology` shows it. */
+export interface SeenTopology {
+  /** The names of all nodes. */
+  readonly nodes: readonly string[];
+  /** The nodes of each group, region and zone. */
+  readonly members: Readonly<Record<string, readonly string[]>>;
+  /** The zones that have tiles or maps. */
+  readonly zones: readonly Zone[];
+  /** Describes each change that isn't finished. */
+  readonly unfinished: readonly string[];
+}
+
+/**
+ * The operator's commands that grow a world. Each resolves when its change is finished, or rejects with `ChangeError`.
+ * To play or cause faults during a change, await it later.
+ */
+export interface Growth {
+  /** Moves a part of a region into a new zone, and returns the zone's name. The default region is `eu`. */
+  split(region?: Region | Zone, options?: SplitOptions): Promise<Zone>;
+  /** Gives all of a zone back to its region. */
+  merge(zone: Zone): Promise<void>;
+  /** Adds a shard to the economy, and returns its name. It takes some of the new players. */
+  addShard(options?: ShardOptions): Promise<Group>;
+  /** Moves a player's goods to this shard. */
+  moveToShard(player: { readonly session: { readonly player: number } }, shard: Group): Promise<void>;
+  /** Makes a site of these nodes, of which three must be global. It gets each region whose copies all lie in it. */
+  addSite(name: string, nodes: readonly string[]): Promise<void>;
+  /** Adds a node, and starts it. */
+  addNode(name: string, options: NodeOptions): Promise<void>;
+  /** Moves a node's logs and players to other nodes, and removes it. */
+  drainNode(name: string): Promise<void>;
+  /** Chooses all nodes of a group, region or zone. A region's first node is its preferred primary. */
+  setMembers(log: Group | Region | Zone, nodes: readonly string[]): Promise<void>;
+  /** The world's nodes and logs now. */
+  readonly topology: SeenTopology;
+}
+
+export interface GrowingGame {
+  readonly judged: JudgedWorld;
+  readonly time: VirtualTime;
+  readonly story: Story;
+  /** Throws if the game is over. */
+  mustLive(): void;
+  /** Moves the players of stopped gateways to other ones. */
+  relink(): void;
+}
+
+export class GameGrowth implements Growth {
+  readonly #o: GrowingGame;
+  #splits = 0;
+
+  constructor(game: GrowingGame) {
+    this.#o = game;
+  }
+
+  get topology(): SeenTopology {
+    const now = this.#now;
+    const members = logsOf(now).map((log) => [log.name, confirmedOf(log).map((id) => nodeName(now, id))] as const);
+    return {
+      nodes: now.nodes.map(({ name }) => name),
+      members: Object.fromEntries(members),
+      zones: now.regions.filter((plan) => isZone(plan) && plan.isSpare !== true).map(({ name }) => name as Zone),
+      unfinished: unfinishedChanges(now),
+    };
+  }
+
+  async split(from: Region | Zone = 'eu', { at, km, map, on }: SplitOptions = {}): Promise<Zone> {
+    if (at === undefined && km !== undefined) throw this.#error('bad-arguments', 'The option `km` needs `at`.');
+    this.#mustHaveRegions();
+    const around =
+      at === undefined ? null : { lat: at.lat, lon: at.lon, metres: Math.round((km ?? DEFAULT_KM) * 1_000) };
+    const change = {
+      kind: 'split-zone',
+      from,
+      on: on ?? null,
+      around,
+      map: map ?? null,
+      nonce: ++this.#splits,
+    } as const;
+    const source = this.#now.regions.find(({ name }) => name === from);
+    if (on === undefined && source !== undefined && freeNodes(this.#now, source, this.#running).length === 0) {
+      const site = source.site === undefined ? {} : { site: source.site };
+      await this.addNode(`zone-node-${change.nonce}`, { kind: 'region', ...site });
+    }
+    await this.#make(`splits ${from}`, change);
+    return zoneOfSplit(this.#now, change)?.name as Zone;
+  }
+
+  merge(zone: Zone): Promise<void> {
+    return this.#make(`merges ${zone}`, { kind: 'merge-zone', zone });
+  }
+
+  async addShard({ members, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
+    const shard = `economy-${shardsOf(this.#now).filter(({ isOpening }) => isOpening !== true).length + 1}` as const;
+    const change = {
+      kind: 'add-shard',
+      shard,
+      nodes: members ?? null,
+      acceptsMissingSpends: acceptMissingSpends,
+    } as const;
+    await this.#make(`adds the shard ${shard}`, change);
+    return shard;
+  }
+
+  async moveToShard({ session: { player } }: Parameters<Growth['moveToShard']>[0], shard: Group): Promise<void> {
+    const { cluster } = this.#o.judged;
+    const shards = shardsOf(this.#now);
+    const [hub, to] = [shards[0]?.number, shards.find(({ name }) => name === shard)?.number];
+    if (hub === undefined || to === undefined)
+      throw this.#error('refused', `There is no shard "${shard}". Name one that \`game.addShard()\` has returned.`);
+    this.#begin(`moves player ${player} to ${shard}`);
+    const hasArrived = (): boolean => {
+      const machine = cluster.globals.get(cluster.leaderOf(to) ?? 0)?.machines.get(to);
+      const home = machine && serviceValue(WHERE, machine.query(serviceQuery(WHERE, { player }), 0, 0));
+      return shards.length === 1 || (home?.isKnown === true && home.log === 0);
+    };
+    const body = serviceCommand(MOVE, { from: player, upTo: player, to });
+    const gateways = [...cluster.regions.values()];
+    for (let turn = 0; turn * AGAIN_MS < STALLED_MS; turn++) {
+      gateways[turn % gateways.length]?.ask({
+        group: hub,
+        mode: 'command',
+        body,
+        deadlineMs: ASK_DEADLINE_MS,
+        answer() {},
+      });
+      if (await this.#o.time.untilTrue(hasArrived, AGAIN_MS, LOOK_MS)) return;
+    }
+    throw this.#unfinished([`player ${player} hasn't reached ${shard}`]);
+  }
+
+  async addSite(name: string, nodes: readonly string[]): Promise<void> {
+    this.#mustHaveRegions();
+    await this.#make(`adds the site ${name}`, { kind: 'add-site', name, nodes });
+  }
+
+  async addNode(name: string, options: NodeOptions): Promise<void> {
+    const { kind: role, site = null, join: joins = [] } = { ...options };
+    const defaults = { host: null, httpPort: null, peerPort: null, url: null, playersMax: null };
+    await this.#make(`adds the node ${name}`, { kind: 'add-nodes', nodes: [name], role, site, joins, ...defaults });
+  }
+
+  async drainNode(name: string): Promise<void> {
+    const { judged, time, relink } = this.#o;
+    const id = this.#now.nodes.find((node) => node.name === name)?.id ?? 0;
+    void judged.cluster.life(id)?.ended.then(relink);
+    await this.#make(`drains ${name}`, { kind: 'drain-nodes', nodes: [name] });
+    await time.untilTrue(() => judged.cluster.life(id) === undefined, STALLED_MS, LOOK_MS);
+  }
+
+  setMembers(log: Group | Region | Zone, nodes: readonly string[]): Promise<void> {
+    return this.#make(`gives ${log} the nodes ${String(nodes)}`, { kind: 'set-members', log, nodes: nodes ?? [] });
+  }
+
+  /** Waits until the nodes have finished all changes. */
+  finishAll(): Promise<void> {
+    return this.#follow(() => unfinishedChanges(this.#now));
+  }
+
+  async #make(words: string, given: TopologyChange): Promise<void> {
+    const change = this.#parsed(given);
+    this.#begin(words);
+    await this.#request(change);
+    await this.#follow(() => awaitedBy(this.#now, change, { running: this.#running }));
+    // Clocks must not jump before new leaders and primaries have settled.
+    this.#o.time.noteFault();
+    this.#o.story.happens('operator', `${words}: finished`);
+  }
+
+  #begin(words: string): void {
+    this.#o.mustLive();
+    this.#o.story.happens('operator', words);
+  }
+
+  #parsed(change: TopologyChange): TopologyChange {
+    try {
+      return parseChange(change);
+    } catch (cause) {
+      throw cause instanceof InvalidInputError ? this.#error('bad-arguments', `${cause.message}.`) : cause;
+    }
+  }
+
+  /** Repeats the request until the topology has the change. */
+  async #request(change: TopologyChange): Promise<void> {
+    const { judged, time } = this.#o;
+    const endMs = judged.queue.nowMs + STALLED_MS;
+    while (judged.queue.nowMs < endMs) {
+      const result = await time.until<EditResult>(
+        (settle, fail) => void judged.operator.request(change).then(settle, fail),
+      );
+      if (result.kind === 'refused') throw this.#error('refused', result.sentence);
+      if (result.kind === 'done') return;
+      await time.untilTrue(() => false, AGAIN_MS, AGAIN_MS);
+    }
+    throw this.#unfinished(["the group world doesn't answer"]);
+  }
+
+  /** `awaited` returns the unfinished steps, or a sentence if the change has come to nothing. */
+  async #follow(awaited: () => readonly string[] | string): Promise<void> {
+    const progress = (): string => `${this.#now.revision} ${String(awaited())}`;
+    for (let steps = awaited(); steps.length > 0; steps = awaited()) {
+      if (typeof steps === 'string') throw this.#error('refused', steps);
+      const before = progress();
+      if (!(await this.#o.time.untilTrue(() => progress() !== before, STALLED_MS, LOOK_MS)))
+        throw this.#unfinished(steps);
+    }
+  }
+
+  #mustHaveRegions(): void {
+    if (this.#o.judged.cluster.world.plan.regions !== undefined) return;
+    throw this.#error('refused', 'No feature of this world needs regions. Write simulate(world, { regions: true }).');
+  }
+
+  #unfinished(steps: readonly string[]): ChangeError {
+    const sentence = `The change has made no progress for ${STALLED_MS / 1_000} s: ${steps.join('; ')}.`;
+    return this.#error('unfinished', `${sentence} If nodes are down or cut off, await game.heal() first.`);
+  }
+
+  #error(reason: ChangeError['reason'], sentence: string): ChangeError {
+    return this.#o.story.addTo(new ChangeError(reason, sentence));
+  }
+
+  get #now(): Topology {
+    return this.#o.judged.cluster.world.topology;
+  }
+
+  get #running(): readonly string[] {
+    return this.#o.judged.operator.facts.running;
+  }
+}
