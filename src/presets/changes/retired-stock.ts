@@ -2,7 +2,7 @@
 //
 // `world-file.ts` calls it for a file, and `kept-code.ts` for its kept copy. A file without options gets the options
 // that list all other stock features. So the rest of the program knows only one way to leave a stock feature out.
-// Earlier releases ignored these names, so code of the first API level keeps all stock features.
+// Releases before 0.2.0 ignored these names, so code of the first API level keeps all stock features.
 import { supports } from '../../base/api-level.ts';
 import { listableFeatures, worldFeatures } from '../registry.ts';
 import { FIRST_GOLD, FIRST_ITEMS } from '../../system/holdings.ts';
