@@ -17,7 +17,7 @@ import { PageStream } from '../src/host/page/page-stream.ts';
 import { underWay } from '../src/host/page/page-facts.ts';
 import { viewOf } from '../src/host/status/view.ts';
 import type { PlayerLink, PlayerListener } from '../src/runtime/ports.ts';
-import { type Deeds, type Dot, dotOf, type LookBody } from '../src/wire/page/watch.ts';
+import { type PlayerActions, type Dot, dotOf, type LookBody } from '../src/wire/page/watch.ts';
 import { stockFeatures } from '../src/presets/registry.ts';
 import { createLand } from '../src/world/space/land.ts';
 import { openBrowser } from '../test/support/browser.ts';
@@ -144,7 +144,7 @@ class Crowded implements PlayerListener {
     const deeds = (): void => {
       const trades = Array.from({ length: 32 }, () => [someone(), someone()] as const);
       const said = Array.from({ length: 3 }, () => ({ player: someone(), region: 0, text: 'Meet me at the river' }));
-      each((page) => page.offer(JSON.stringify({ kind: 'deeds', trades, said, others: 9 } satisfies Deeds)));
+      each((page) => page.offer(JSON.stringify({ kind: 'deeds', trades, said, others: 9 } satisfies PlayerActions)));
     };
     this.#timers.push(setInterval(look, 1_000), setInterval(deeds, 250));
   }

@@ -27,7 +27,7 @@ export interface AgainRow {
   readonly forMs: number;
 }
 
-export interface Due {
+export interface DueRow {
   readonly at: string;
   readonly key: Value;
   readonly row: Row;
@@ -35,15 +35,15 @@ export interface Due {
   readonly forMs: number;
 }
 
-/** What is due in a feature, one row after the other. */
+/** Yields a feature's due rows, one at a time. */
 export interface DueWork {
   /** When the next row is due, Unix ms. */
   readonly nextMs: number | undefined;
-  take(nowMs: number): Due | undefined;
-  /** Has the row come again at another time. */
-  postpone(due: Due, atMs: number): void;
+  take(nowMs: number): DueRow | undefined;
+  /** Makes the row due again at `atMs`. */
+  postpone(due: DueRow, atMs: number): void;
   /** To be called when the rule has seen to a row. */
-  done(due: Due): void;
+  done(due: DueRow): void;
 }
 
 interface Next {
@@ -70,7 +70,7 @@ export class DueRows implements DueWork, MovingTimers {
   }
 
   /** The next row whose time has come; it counts as seen to. */
-  take(nowMs: number): Due | undefined {
+  take(nowMs: number): DueRow | undefined {
     for (;;) {
       const [again, first] = [this.#again.first('atMs'), this.#first()];
       if (Math.min(again?.atMs ?? Infinity, first?.atMs ?? Infinity) > nowMs) return undefined;
@@ -80,8 +80,8 @@ export class DueRows implements DueWork, MovingTimers {
     }
   }
 
-  /** Has the row come again at another time. */
-  postpone({ at, key, forMs }: Due, atMs: number): void {
+  /** Makes the row due again at `atMs`. */
+  postpone({ at, key, forMs }: DueRow, atMs: number): void {
     this.#again.put({ at, key: JSON.stringify(key), atMs, forMs });
   }
 
@@ -153,7 +153,7 @@ export class DueRows implements DueWork, MovingTimers {
     return row;
   }
 
-  #takeFirst(place: number): Due {
+  #takeFirst(place: number): DueRow {
     const each = this.#columns[place] as DueColumn;
     const row = this.#nextRow(each) as Row;
     const [at = ''] = each.names;
@@ -163,7 +163,7 @@ export class DueRows implements DueWork, MovingTimers {
   }
 
   /** `undefined` where the row is gone, or waits for another time. */
-  #takeAgain(again: AgainRow): Due | undefined {
+  #takeAgain(again: AgainRow): DueRow | undefined {
     const { at, key: text, forMs } = again;
     this.#again.delete(this.#again.keyOf(again));
     const column = this.#columns.find(({ names }) => names.includes(at));
@@ -240,8 +240,8 @@ export class TimedRows implements DueWork {
   }
 
   /** Rows whose time has come, one column after another. Each gives at most `max`, so none starves the next. */
-  all(nowMs: number, max: number): readonly Due[] {
-    const due: Due[] = [];
+  all(nowMs: number, max: number): readonly DueRow[] {
+    const due: DueRow[] = [];
     for (const {
       names: [at = ''],
       table,
@@ -255,24 +255,24 @@ export class TimedRows implements DueWork {
   }
 
   /** The row, if its time has come. */
-  find(at: string, key: Value, nowMs: number): Due | undefined {
+  find(at: string, key: Value, nowMs: number): DueRow | undefined {
     const { table, column } = this.#columnOf(at);
     const row = table.get(key);
     const forMs = row?.[column] as number | null | undefined;
     return row === undefined || (forMs ?? Infinity) > nowMs ? undefined : { at, key, row, forMs: forMs as number };
   }
 
-  take(nowMs: number): Due | undefined {
+  take(nowMs: number): DueRow | undefined {
     const first = this.#first();
     return first === undefined || first.forMs > nowMs ? undefined : first;
   }
 
-  postpone({ at, key }: Due, atMs: number): void {
+  postpone({ at, key }: DueRow, atMs: number): void {
     const { table, column } = this.#columnOf(at);
     table.update(key, { [column]: atMs });
   }
 
-  done({ at, key, forMs }: Due): void {
+  done({ at, key, forMs }: DueRow): void {
     const { table, column } = this.#columnOf(at);
     if (table.get(key)?.[column] !== forMs) return;
     throw new InvalidInputError(
@@ -280,8 +280,8 @@ export class TimedRows implements DueWork {
     );
   }
 
-  #first(): Due | undefined {
-    let first: Due | undefined;
+  #first(): DueRow | undefined {
+    let first: DueRow | undefined;
     for (const {
       names: [at = ''],
       table,

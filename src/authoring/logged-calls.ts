@@ -23,7 +23,7 @@ import { waitsForSpending } from '../world/shards/event-spending.ts';
 import { ABSENT_MS } from '../world/zones/zone-guard.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
-import type { Due, DueWork } from './due-rows.ts';
+import type { DueRow, DueWork } from './due-rows.ts';
 import { type Entry, type RuleOptions, runRule } from './entry.ts';
 import { routeTo, type Taker } from './event-routes.ts';
 import type { FeatureState } from './feature-state.ts';
@@ -164,7 +164,11 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
 export function seeTo(
   state: FeatureState,
   entry: Entry,
-  { due, rule, work }: { readonly due: Due; readonly rule: DueRule; readonly work: Pick<DueWork, 'done' | 'postpone'> },
+  {
+    due,
+    rule,
+    work,
+  }: { readonly due: DueRow; readonly rule: DueRule; readonly work: Pick<DueWork, 'done' | 'postpone'> },
 ): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
   const within = nestedContextOf(entry);

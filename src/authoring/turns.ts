@@ -9,7 +9,7 @@ import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } fro
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
 import type { Value } from '../world/tables/slots.ts';
-import type { Due } from './due-rows.ts';
+import type { DueRow } from './due-rows.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Described, dueRules, seeTo } from './logged-calls.ts';
 import { LOOK_METRES_MAX, mustLocate, wantedBy } from './looks.ts';
@@ -67,7 +67,12 @@ function withLocatesChecked<Rule extends DueRun>(state: FeatureState, rule: Rule
 /** A row that is met has no time. */
 const UNTIMED = { done() {}, postpone() {} };
 
-function dueRow({ turns, tables }: FeatureState, { at, metres }: DueRun, key: Value, nowMs: number): Due | undefined {
+function dueRow(
+  { turns, tables }: FeatureState,
+  { at, metres }: DueRun,
+  key: Value,
+  nowMs: number,
+): DueRow | undefined {
   if (metres === undefined) return turns.find(at, key, nowMs);
   const [part] = at.split('.');
   const row = tables.find(({ name }) => name.endsWith(`.${part}`))?.get(key) as Row | undefined;

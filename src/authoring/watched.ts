@@ -9,8 +9,8 @@ import {
   changes,
   LOOK,
   look,
-  type Looked,
-  type Looking,
+  type LookResult,
+  type LookRequest,
   type PartChange,
   PARTS_MAX,
   playerPart,
@@ -106,8 +106,8 @@ function rulesChange(rules: object, state: object, order: number): PartChange {
 function lookAt<State>(
   { name, plan, reading, isOutside }: WatchedOptions<State>,
   state: State,
-  { player, call, args, nowMs }: Looking & Pick<QueryContext, 'nowMs'>,
-): Decision<Looked, never> {
+  { player, call, args, nowMs }: LookRequest & Pick<QueryContext, 'nowMs'>,
+): Decision<LookResult, never> {
   const run = plan.callers[call] === 'player' ? plan.queries[call] : undefined;
   if (run === undefined) return rejected('unknown-call' satisfies GroupRefusal) as Decision<never, never>;
   const read = new Set<string>();

@@ -1,6 +1,6 @@
 // Divides the Earth into the tiles that zones own, and says which log owns a place.
 //
-// A tile is a square of a quadtree over latitude and longitude. The tree begins at 0°, so each plot of a topology is a
+// A tile is a square of a quadtree over latitude and longitude. The tree begins at 0°, so each plot of a map is a
 // tile. Logs, gateways and the topology all keep `TileOwners`.
 // Invariant: of all known tiles that hold a place, the highest generation names its owner. So the order of news doesn't matter.
 import { cosine, type LatLon, normalLon, UNITS_PER_METRE } from './earth.ts';

@@ -13,7 +13,7 @@ import { decodeCommand, decodeQuery, decodeReply, isSessionRefusal } from '../wi
 import { carry, CARRY, isDeferred } from '../wire/economy/journeys.ts';
 import { awaitsReply } from '../wire/events/requests.ts';
 import { decodeWith } from '../wire/schema.ts';
-import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
 import { type EconomyFindings, EconomyReplay, type EconomyScope } from '../world/checks/economy-replay.ts';
 import { areSameVersions, type FeatureRegistry, type FeatureVersions } from '../world/feature-versions.ts';
 import type { Feature } from '../world/feature.ts';
@@ -28,7 +28,7 @@ import { type Difference, type FinalLog, TappedLog } from './tapped-log.ts';
 export interface Taken {
   readonly node: string;
   readonly log: string;
-  readonly entries: Iterable<Tapped | TappedQuery>;
+  readonly entries: Iterable<TapRecord | TappedQuery>;
 }
 
 /** What the log says at a place, in the terms of a history. */
@@ -148,7 +148,7 @@ function withAddedLogs(first: Topology, last: Topology, features: readonly Featu
 }
 
 /** `late` has the replies that other shards have sent, by session and number. */
-function* carriedIn(entries: readonly Tapped[], late: ReadonlyMap<string, Reply>): Iterable<CarriedAnswer> {
+function* carriedIn(entries: readonly TapRecord[], late: ReadonlyMap<string, Reply>): Iterable<CarriedAnswer> {
   // A command that finds no room is deferred again by its next attempt, and still has one reply.
   const unclaimed = new Map(late);
   for (const { index, applied } of entries) {
@@ -256,7 +256,7 @@ class LogTruth {
   }
 
   /** What is said of a player's command that a studio's feature decided; of a repeat, at its first place. */
-  #saidOf({ index, applied }: Tapped, replies: ReadonlyMap<string, Reply>): readonly LoggedAnswer[] {
+  #saidOf({ index, applied }: TapRecord, replies: ReadonlyMap<string, Reply>): readonly LoggedAnswer[] {
     if (applied === undefined) return [];
     const { session, number, player, call, args } = decodeCommand(applied.command);
     const described = this.#ownCallAt(index, call);
@@ -293,7 +293,7 @@ class LogTruth {
     return `${this.#name} at ${entry.index}: ${was}; ${how} it is ${this.#answered(entry, reply)}`;
   }
 
-  #asked({ index, applied }: Tapped): string {
+  #asked({ index, applied }: TapRecord): string {
     if (applied === undefined) return 'no command';
     const { player, call, args } = decodeCommand(applied.command);
     const described = this.#callAt(index, call);
@@ -301,7 +301,7 @@ class LogTruth {
     return `${call} ${JSON.stringify(argsOf(described, args))} of player ${player}`;
   }
 
-  #answered({ index, applied }: Tapped, reply: Uint8Array | undefined): string {
+  #answered({ index, applied }: TapRecord, reply: Uint8Array | undefined): string {
     if (applied === undefined || reply === undefined) return 'nothing';
     const { call } = decodeCommand(applied.command);
     return JSON.stringify(answerOf(this.#callAt(index, call), reply));

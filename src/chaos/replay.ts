@@ -5,7 +5,7 @@
 // feature forgets in between shows although no node of the drill happened to need a checkpoint.
 import { isEqual } from '../base/bytes.ts';
 import type { LateAnswer, StateMachine } from '../protocols/state-machine.ts';
-import type { Tapped } from '../wire/status/tap.ts';
+import type { TapRecord } from '../wire/status/tap.ts';
 import type { FeatureVersions } from '../world/feature-versions.ts';
 import type { VersionedMachine } from '../world/group-machine.ts';
 
@@ -19,7 +19,7 @@ export interface ReplayOptions {
   /** A new one each time it is called. */
   readonly machine: () => Pick<VersionedMachine, 'machine' | 'featureVersions'>;
   /** From the first on. */
-  readonly entries: readonly Tapped[];
+  readonly entries: readonly TapRecord[];
   /** Called with the state as it is once the entry is applied, and the rules that are in force then. */
   readonly applied: (query: QueryAt, index: number, rules: FeatureVersions) => void;
   /** Called for each answer that the entry at `index` gives to an earlier command. */
@@ -36,7 +36,7 @@ export interface Replayed {
 }
 
 export interface Wrong {
-  readonly entry: Tapped;
+  readonly entry: TapRecord;
   readonly reply: Uint8Array;
   /** Where it was saved and loaded last. */
   readonly loadedAt: number;
@@ -56,7 +56,7 @@ export function replay({ machine: make, entries, applied, answeredLate }: Replay
 
 function replayWithLoads(
   make: () => StateMachine,
-  entries: readonly Tapped[],
+  entries: readonly TapRecord[],
 ): Pick<Replayed, 'forgotten' | 'unloadable'> {
   const distance = Math.ceil(entries.length / LOADS);
   let machine = make();
@@ -77,7 +77,7 @@ function replayWithLoads(
 
 function misapplied(
   machine: StateMachine,
-  entry: Tapped,
+  entry: TapRecord,
   loadedAt: number,
   answeredLate?: ReplayOptions['answeredLate'],
 ): Wrong | undefined {

@@ -12,7 +12,7 @@ import { decodeCommand, decodeQuery, decodeReply } from '../wire/calls/command.t
 import { canonical } from '../verify/reading.ts';
 import { decodeWith } from '../wire/schema.ts';
 import { STORE } from '../wire/calls/levels.ts';
-import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
 import { decodeRecord } from '../world/convergent/records.ts';
 import { Seen, seenIn, stateIn } from '../world/convergent/seen.ts';
 import { ConvergentStates } from '../world/convergent/states.ts';
@@ -95,7 +95,7 @@ interface NodeReplay {
   readonly features: readonly Feature[];
 }
 
-function redo(states: ConvergentStates, entry: Tapped | TappedQuery, found: NodeReplay): void {
+function redo(states: ConvergentStates, entry: TapRecord | TappedQuery, found: NodeReplay): void {
   const { index, timeMs } = entry;
   const { node, reported, numbers, wrong, features } = found;
   if ('asked' in entry) {

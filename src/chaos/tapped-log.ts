@@ -7,7 +7,7 @@
 // older epoch than what stands there in the end.
 // Invariant: an entry is believed to follow another one only where some process applied both in a row, or placement says so.
 import { isEqual } from '../base/bytes.ts';
-import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
 
 /** Enough to see what is wrong. */
 const DIFFERENCES_MAX = 10;
@@ -20,12 +20,12 @@ export interface Difference {
 
 export interface TappedEntry {
   readonly node: string;
-  readonly entry: Tapped;
+  readonly entry: TapRecord;
 }
 
 export interface FinalLog {
   /** In the order of the log, from the first one that is known without a gap to the last. */
-  readonly entries: readonly Tapped[];
+  readonly entries: readonly TapRecord[];
   /** Whether they begin with the log's first. */
   readonly isWhole: boolean;
   /** What was asked of these states, in no order. */
@@ -50,8 +50,8 @@ export class TappedLog {
   }
 
   /** What one process applied and was asked, in its order. */
-  add(node: string, tapped: Iterable<Tapped | TappedQuery>): void {
-    let last: Tapped | undefined;
+  add(node: string, tapped: Iterable<TapRecord | TappedQuery>): void {
+    let last: TapRecord | undefined;
     for (const entry of tapped) {
       if ('asked' in entry) {
         this.#queries.push(entry);
@@ -67,7 +67,7 @@ export class TappedLog {
   finish(
     startOf: (epoch: number) => { readonly epoch: number; readonly sequence: number } | undefined = () => undefined,
   ): FinalLog {
-    const entries: Tapped[] = [];
+    const entries: TapRecord[] = [];
     let at = this.#newest();
     while (at !== undefined) {
       entries.push(at.entry);
@@ -109,7 +109,7 @@ export class TappedLog {
   }
 
   /** What a group applied is committed, so nothing of it can stand beside its log. */
-  #onlyOneAtEachIndex(entries: readonly Tapped[]): void {
+  #onlyOneAtEachIndex(entries: readonly TapRecord[]): void {
     const first = entries[0]?.index ?? 0;
     for (const indexes of this.#epochs.values()) {
       for (const held of indexes.values()) {
@@ -127,7 +127,7 @@ export class TappedLog {
   }
 }
 
-function isSame(one: Tapped, other: Tapped): boolean {
+function isSame(one: TapRecord, other: TapRecord): boolean {
   if (one.timeMs !== other.timeMs) return false;
   if (one.applied === undefined || other.applied === undefined) return one.applied === other.applied;
   return isEqual(one.applied.command, other.applied.command) && isEqual(one.applied.reply, other.applied.reply);

@@ -2,7 +2,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
-import { readTlsFiles, startingWith } from '../adapters/node/keys/engine-tls.ts';
+import { readTlsFiles, parseOrFailStart } from '../adapters/node/keys/engine-tls.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { engineFiles, enginesIn } from '../services/topology/engines.ts';
 import { type AskOptions, askWorld, EXIT_HELP, folder, withData, withJson } from './options.ts';
@@ -23,8 +23,8 @@ interface ArchiveOptions extends AskOptions {
  */
 export function enginesOf(words: readonly string[]): Readonly<Record<string, string>> | undefined {
   if (words.length === 0) return undefined;
-  const found = startingWith(() => enginesIn(words));
-  startingWith(() => engineFiles(found)).forEach(readTlsFiles);
+  const found = parseOrFailStart(() => enginesIn(words));
+  parseOrFailStart(() => engineFiles(found)).forEach(readTlsFiles);
   Object.values(found).forEach(refuseRemoteFile);
   return found;
 }

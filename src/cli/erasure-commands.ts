@@ -94,10 +94,10 @@ ${EXIT_HELP}`,
         why,
       }: AskOptions & { readonly repeat?: string; readonly why: string }) => {
         const { listErasures, repeatErasures } = await import('../host/staff/erasures.ts');
-        const doors = { terminal: openTerminal(), clock };
+        const ports = { terminal: openTerminal(), clock };
         process.exitCode = await (file === undefined
-          ? listErasures({ folder, isJson }, doors)
-          : repeatErasures({ file, why }, { folder }, doors));
+          ? listErasures({ folder, isJson }, ports)
+          : repeatErasures({ file, why }, { folder }, ports));
       },
     );
 }

@@ -188,9 +188,9 @@ ${EXIT_HELP}`,
         const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
-        const doors = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
-        process.exitCode = await withWorldState(data, doors, (state) =>
-          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse }, doors),
+        const ports = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
+        process.exitCode = await withWorldState(data, ports, (state) =>
+          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse }, ports),
         );
       },
     );

@@ -80,18 +80,18 @@ async function runGift({
 }: GiftOptions): Promise<number> {
   const { listGifts, sendGift, withdrawGift } = await import('../host/staff/gift/send-gift.ts');
   const options = { folder, isJson };
-  const doors = { terminal: openTerminal(), clock };
+  const ports = { terminal: openTerminal(), clock };
   if (isPreview) {
     if (to !== undefined && withdraw === undefined)
-      return sendGift({ ...rest, items, to, why: '', isPreview }, options, doors);
+      return sendGift({ ...rest, items, to, why: '', isPreview }, options, ports);
     throw new StartError('--preview lists the players of --to. Use it with --to, and without --withdraw.');
   }
-  if (to === undefined && withdraw === undefined) return listGifts(options, doors);
+  if (to === undefined && withdraw === undefined) return listGifts(options, ports);
   if (why === undefined) throw new StartError('Say why, for the audit log: --why "outage on Monday".');
-  if (withdraw !== undefined) return withdrawGift(withdraw, why, options, doors);
+  if (withdraw !== undefined) return withdrawGift(withdraw, why, options, ports);
   if (rest.gold === 0 && items.length === 0 && rest.stacks === undefined && rest.text === '')
     throw new StartError('The gift is empty. Add --gold, --items, --stacks or --text.');
-  return sendGift({ ...rest, items, to: to ?? '', why }, options, doors);
+  return sendGift({ ...rest, items, to: to ?? '', why }, options, ports);
 }
 
 function counts(text: string): Stacks {

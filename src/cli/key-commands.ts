@@ -58,16 +58,16 @@ async function act(
 ): Promise<void> {
   const { addKey, listKeys, renewKey, revokeKey } = await import('../host/staff/keys.ts');
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
-  const [options, doors] = [
+  const [options, ports] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },
   ];
-  if (action === undefined) process.exitCode = await listKeys(options, doors);
+  if (action === undefined) process.exitCode = await listKeys(options, ports);
   else if (name === undefined) throw new StartError(`Name the program: \`bluemarble keys ${action} shop\`.`);
-  else if (action === 'keep') process.exitCode = await keepKeys({ names: names(name), programs: true }, options, doors);
-  else if (action === 'revoke') process.exitCode = await revokeKey(name, options, doors);
-  else if (action === 'renew') process.exitCode = await renewKey({ name, days: request.days }, options, doors);
+  else if (action === 'keep') process.exitCode = await keepKeys({ names: names(name), programs: true }, options, ports);
+  else if (action === 'revoke') process.exitCode = await revokeKey(name, options, ports);
+  else if (action === 'renew') process.exitCode = await renewKey({ name, days: request.days }, options, ports);
   else if (may.length === 0)
     throw new StartError('A key allows the calls that you name, and you named none. Add --may holdings.give.');
-  else process.exitCode = await addKey({ ...request, name, may }, options, doors);
+  else process.exitCode = await addKey({ ...request, name, may }, options, ports);
 }

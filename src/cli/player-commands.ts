@@ -82,13 +82,13 @@ function confirmCommand(program: Command): void {
         { data, json: isJson, preview }: AskOptions & { readonly preview: boolean },
       ) => {
         const { confirmCall, listWaiting, previewWaiting } = await import('../host/staff/confirm.ts');
-        const [options, doors] = [
+        const [options, ports] = [
           { folder: data, isJson },
           { terminal: openTerminal(), clock },
         ];
         process.exitCode = await (confirms === undefined
-          ? listWaiting(options, doors)
-          : (preview ? previewWaiting : confirmCall)(confirms, options, doors));
+          ? listWaiting(options, ports)
+          : (preview ? previewWaiting : confirmCall)(confirms, options, ports));
       },
     );
 }

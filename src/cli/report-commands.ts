@@ -38,7 +38,7 @@ ${EXIT_HELP}`,
         { data: folder, json: isJson, close: note, acted: isActedOn }: ReportsOptions,
       ) => {
         const { closeCase, listCases, showCase } = await import('../host/staff/cases.ts');
-        const [options, doors] = [
+        const [options, ports] = [
           { folder, isJson },
           { terminal: openTerminal(), clock },
         ];
@@ -48,9 +48,9 @@ ${EXIT_HELP}`,
           );
         if (number === undefined && note !== undefined)
           throw new StartError('Name the report that you close: `bluemarble reports 17 --close "no rule broken"`.');
-        if (number === undefined) process.exitCode = await listCases(options, doors);
-        else if (note === undefined) process.exitCode = await showCase(number, options, doors);
-        else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, doors);
+        if (number === undefined) process.exitCode = await listCases(options, ports);
+        else if (note === undefined) process.exitCode = await showCase(number, options, ports);
+        else process.exitCode = await closeCase({ case: number, note, isActedOn }, options, ports);
       },
     );
 }
@@ -81,17 +81,17 @@ ${EXIT_HELP}`,
     )
     .action(async (appeal: number | undefined, { data: folder, json: isJson, accept, reject }: AppealsOptions) => {
       const { decideAppeal, listAppeals } = await import('../host/staff/appeals.ts');
-      const [options, doors] = [
+      const [options, ports] = [
         { folder, isJson },
         { terminal: openTerminal(), clock },
       ];
       const answer = accept ?? reject;
-      if (appeal === undefined && answer === undefined) process.exitCode = await listAppeals(options, doors);
+      if (appeal === undefined && answer === undefined) process.exitCode = await listAppeals(options, ports);
       else if (appeal === undefined || answer === undefined || (accept !== undefined && reject !== undefined)) {
         throw new StartError(
           'Name one appeal, and accept or reject it: `bluemarble appeals 5 --accept "We were wrong."`.',
         );
       } else
-        process.exitCode = await decideAppeal({ appeal, isAccepted: accept !== undefined, answer }, options, doors);
+        process.exitCode = await decideAppeal({ appeal, isAccepted: accept !== undefined, answer }, options, ports);
     });
 }

@@ -14,7 +14,7 @@ const CHAOS_MS_MIN = 3_000;
 const CHAOS_MS_MAX = 3_600_000;
 const SEEDS_HELP = `how many worlds (default: ${SEEDS}, or ${PLANTED_SEEDS} for each planted fault)`;
 
-export interface PlantedWish {
+export interface PlantedOptions {
   /** By name; none: all. */
   readonly names: readonly string[];
   readonly seedsMax: number;
@@ -92,7 +92,7 @@ first, or no simulated player called one of your features; 3 a world didn't reco
 }
 
 /** They change the sources, and no package has them. */
-async function plantedFaults(): Promise<{ runPlanted(options: PlantedWish, terminal: Terminal): Promise<number> }> {
+async function plantedFaults(): Promise<{ runPlanted(options: PlantedOptions, terminal: Terminal): Promise<number> }> {
   if (isClone()) return import(new URL('../../tools/planted/search.ts', import.meta.url).href);
   const { StartError } = await import('../adapters/node/start-error.ts');
   throw new StartError('planted faults change the sources: run this in a clone of the repository');

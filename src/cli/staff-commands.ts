@@ -79,15 +79,15 @@ async function act(
 ): Promise<void> {
   const { addPerson, listPeople, removePerson } = await import('../host/staff/staff.ts');
   const { keepKeys } = await import('../host/staff/paused-keys.ts');
-  const [options, doors] = [
+  const [options, ports] = [
     { folder, isJson },
     { terminal: openTerminal(), clock },
   ];
-  if (action === undefined) process.exitCode = await listPeople(options, doors);
+  if (action === undefined) process.exitCode = await listPeople(options, ports);
   else if (name === undefined) throw new StartError(`Name the person: \`bluemarble staff ${action} mara\`.`);
   else if (action === 'keep')
-    process.exitCode = await keepKeys({ names: names(name), programs: false }, options, doors);
-  else if (action === 'remove') process.exitCode = await removePerson(name, options, doors);
+    process.exitCode = await keepKeys({ names: names(name), programs: false }, options, ports);
+  else if (action === 'remove') process.exitCode = await removePerson(name, options, ports);
   else if (role === undefined) throw new StartError(`Say what ${name} may do: --role ${staffRoles.join(', ')}.`);
-  else process.exitCode = await addPerson({ name, role, players, days, goldADay, itemsADay }, options, doors);
+  else process.exitCode = await addPerson({ name, role, players, days, goldADay, itemsADay }, options, ports);
 }

@@ -23,8 +23,8 @@ export function playersCommand(program: Command): void {
     .action(async ({ data, for: forMs, json: isJson, players, seed }: PlayersOptions) => {
       const { runPlayers } = await import('../host/players.ts');
       const { openParentLink } = await import('../adapters/node/processes/children.ts');
-      const doors = { terminal: openTerminal(), parent: openParentLink() };
-      process.exitCode = await runPlayers({ folder: data, players, seed, forMs, isJson }, doors);
+      const ports = { terminal: openTerminal(), parent: openParentLink() };
+      process.exitCode = await runPlayers({ folder: data, players, seed, forMs, isJson }, ports);
     });
 }
 

@@ -61,18 +61,18 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(async (subject: string | undefined, { data: folder, json: isJson, ...request }: UndoOptions) => {
-      const doors = { terminal: openTerminal(), clock };
+      const ports = { terminal: openTerminal(), clock };
       const options = { folder, isJson };
       const plan = /^\d{1,15}$/.exec(subject ?? '')?.[0];
       if (plan !== undefined) {
         const { workOnPlan } = await import('../host/staff/undo/plan-commands.ts');
-        process.exitCode = await workOnPlan(Number(plan), planActionOf(request), options, doors);
+        process.exitCode = await workOnPlan(Number(plan), planActionOf(request), options, ports);
       } else if (subject === undefined && request.item === undefined && request.entries === undefined) {
         const { listPlans } = await import('../host/staff/undo/plan-commands.ts');
-        process.exitCode = await listPlans(options, doors);
+        process.exitCode = await listPlans(options, ports);
       } else {
         const { investigate } = await import('../host/staff/undo/investigation.ts');
-        process.exitCode = await investigate({ ...request, call: subject }, options, doors);
+        process.exitCode = await investigate({ ...request, call: subject }, options, ports);
       }
     });
 }

@@ -23,7 +23,7 @@ ${EXIT_HELP}`,
     .action(async (name: string, identity: string | undefined, options: AskOptions & { readonly why?: string }) => {
       const { data: folder, json: isJson, why } = options;
       const { unlinkIdentity } = await import('../host/staff/unlink.ts');
-      const doors = { terminal: openTerminal(), clock };
-      process.exitCode = await unlinkIdentity({ name, identity, why }, { folder, isJson }, doors);
+      const ports = { terminal: openTerminal(), clock };
+      process.exitCode = await unlinkIdentity({ name, identity, why }, { folder, isJson }, ports);
     });
 }

@@ -167,18 +167,18 @@ async function start(options: UpOptions, script: string): Promise<void> {
     trialMs: options.trialLimit,
     engines: enginesOf([...options.engine, ...options.service]),
   };
-  const doors = { terminal: openTerminal(), clock, entropy, script };
+  const ports = { terminal: openTerminal(), clock, entropy, script };
   // A node would say so, and again at each start.
   proxiesAt(trustProxy ?? []);
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
   if (isDryRun) {
-    process.exitCode = await dryRun(settings, doors);
+    process.exitCode = await dryRun(settings, ports);
     return;
   }
   if (backup !== undefined) {
     const { beginFromBackup } = await import('../host/backup/contents.ts');
     const warning = await beginFromBackup({ backup, folder: data, only });
-    if (warning !== undefined) doors.terminal.note(`${warning}\n`);
+    if (warning !== undefined) ports.terminal.note(`${warning}\n`);
   }
   const run = {
     ...settings,
@@ -192,7 +192,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     trustProxy,
     acceptsLossOf: options.acceptLoss,
   };
-  process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, doors));
+  process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, ports));
 }
 
 function withJoinOptions(up: Command): Command {

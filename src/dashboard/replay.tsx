@@ -2,7 +2,7 @@
 //
 // `main.tsx` has one; the stage and the panels are handed the world as it was then.
 import type { JSX } from 'preact';
-import type { Deeds } from '../wire/page/watch.ts';
+import type { PlayerActions } from '../wire/page/watch.ts';
 import type { Story } from './story.ts';
 import type { WorldModel } from './world-model.ts';
 
@@ -12,7 +12,7 @@ const SPEEDS = [1, 4, 16] as const;
 
 export interface ReplayListener {
   /** Another moment is shown; `deeds` are those since the one before, where time ran on. */
-  shows(model: WorldModel, deeds: readonly Deeds[], atMs: number): void;
+  shows(model: WorldModel, deeds: readonly PlayerActions[], atMs: number): void;
 }
 
 export class Replay {

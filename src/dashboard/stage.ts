@@ -8,7 +8,7 @@ import { ThingsInSight } from '../client/things.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { decodeServerMotion } from '../wire/space/motion.ts';
 import { decodeThings, type SeenThing, THINGS } from '../wire/space/things.ts';
-import type { Deeds, WorldFacts } from '../wire/page/watch.ts';
+import type { PlayerActions, WorldFacts } from '../wire/page/watch.ts';
 import { Bubbles } from './bubbles.ts';
 import { degreesBetween, type Town } from './crowd-map.ts';
 import { Gestures, type ViewMove } from './gestures.ts';
@@ -175,7 +175,7 @@ export class Stage {
     this.#place();
   }
 
-  notify({ trades, said }: Deeds): void {
+  notify({ trades, said }: PlayerActions): void {
     if (this.#parts.stage.hidden) return;
     const { crowd } = this.#model;
     for (const [from, to] of this.#calm.matches ? [] : trades) {

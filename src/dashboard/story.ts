@@ -4,7 +4,7 @@
 // `KEPT_LENGTH` the oldest part is dropped, up to the next moment at which everybody was told of.
 import { InvalidInputError } from '../base/errors.ts';
 import { crowdLine, crowdOf, frameLine, readHead, readLine, storyHead } from '../wire/page/story.ts';
-import type { Crowd, Deeds, FromWorld, Happening, WorldFacts } from '../wire/page/watch.ts';
+import type { Crowd, PlayerActions, FromWorld, Happening, WorldFacts } from '../wire/page/watch.ts';
 import { LOOKS_MAX, WorldModel } from './world-model.ts';
 
 const KEPT_MS = 600_000;
@@ -101,7 +101,7 @@ export class Story {
   }
 
   /** What players did between two moments, the second included. */
-  deeds(afterMs: number, toMs: number): readonly Deeds[] {
+  deeds(afterMs: number, toMs: number): readonly PlayerActions[] {
     return this.#lines
       .filter((line) => line.kind === 'deeds' && line.atMs > afterMs && line.atMs <= toMs)
       .flatMap(({ text }) => {

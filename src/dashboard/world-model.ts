@@ -2,7 +2,7 @@
 //
 // `main.tsx` hands in what the stream brings, the panels and the stage read it. Nothing is made up here: what was not
 // told is shown as not known. Pure: time comes in, by the page's own clock.
-import type { FromWorld, Happening, Land, LookBody, Named, WorldFacts } from '../wire/page/watch.ts';
+import type { FromWorld, Happening, Land, LookBody, PlayerNameList, WorldFacts } from '../wire/page/watch.ts';
 import type { RegionView } from '../wire/status/world-view.ts';
 import { CrowdMap } from './crowd-map.ts';
 
@@ -122,7 +122,7 @@ export class WorldModel {
     this.crowd.clear();
   }
 
-  #noteNames({ names }: Named): void {
+  #noteNames({ names }: PlayerNameList): void {
     for (const [player, name] of names) {
       // The latest last, so that those who were asked for long ago are forgotten first.
       this.#names.delete(player);

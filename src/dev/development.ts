@@ -6,7 +6,7 @@ import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';
 import { openSecrets, systemEntropy as entropy } from '../adapters/node/keys/secrets.ts';
 import { takenPort } from '../adapters/node/http/listen.ts';
-import { authorsPlace } from '../adapters/node/code/module-file.ts';
+import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
 import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { landWhenAsked } from '../host/machines/booting.ts';
@@ -134,7 +134,7 @@ export class Development {
 
   /** What nobody caught: of the author's, it's shown, and the world goes on. */
   strayed(cause: unknown): void {
-    const isTheirs = cause instanceof Error && authorsPlace(cause.stack ?? '') !== undefined;
+    const isTheirs = cause instanceof Error && studioSourceLocation(cause.stack ?? '') !== undefined;
     if (isTheirs) this.showStray(cause);
     else this.#o.fail(cause);
   }
@@ -226,7 +226,7 @@ export class Development {
   #threw(call: string, cause: unknown): void {
     const stack = cause instanceof Error ? (cause.stack ?? String(cause)) : String(cause);
     const [error = ''] = stack.split('\n');
-    const place = authorsPlace(stack);
+    const place = studioSourceLocation(stack);
     this.#showOnce(`${call} ${error} ${place}`, { kind: 'threw', call, error, place });
   }
 

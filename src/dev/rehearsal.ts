@@ -4,7 +4,7 @@
 // `cli/feature-commands.ts` hands it to `host/publish/publish.ts`, which calls it once the change fits all rows. The simulator runs in a thread of
 // its own: a rule that never ends, or needs too much memory, ends there. Nothing is written.
 import { systemClock } from '../adapters/node/clock.ts';
-import { authorsPlace } from '../adapters/node/code/module-file.ts';
+import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
 import { testProject } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { workInThread } from '../adapters/node/processes/thread.ts';
@@ -15,7 +15,7 @@ import { keptFeatures } from '../host/code/kept-code.ts';
 import { count, grouped } from '../host/lines.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
 import { findWorld } from '../host/world-folder.ts';
-import { withGoodsDeeds } from '../presets/goods-deeds.ts';
+import { withEconomyActions } from '../presets/goods-deeds.ts';
 import type { Victim } from '../sim/simulate/places.ts';
 import { type PlayedCode, rehearse, type Rehearsed } from '../sim/simulate/rehearse.ts';
 import { logFeaturesOf } from '../services/topology/topology.ts';
@@ -160,7 +160,7 @@ function whyUntried({ faults }: Rehearsed): string {
 
 function playedCode(features: readonly Feature[], digest: string, values: KnownValues): PlayedCode | undefined {
   try {
-    return { features, digest, drawDeed: withGoodsDeeds(features, drawnCalls(features, values)) };
+    return { features, digest, drawDeed: withEconomyActions(features, drawnCalls(features, values)) };
   } catch (cause) {
     if (cause instanceof InvalidInputError) return undefined;
     throw cause;
@@ -173,7 +173,7 @@ type Places = ReadonlyMap<string, string>;
 function whyOf(error: Error, places: Places = new Map()): string {
   const [first = '', second = '', ...story] = error.message.split('\n');
   const named = [...places.keys()].find((call) => second.endsWith(` ${call}`)) ?? '';
-  const place = authorsPlace(error.stack ?? '') ?? places.get(named);
+  const place = studioSourceLocation(error.stack ?? '') ?? places.get(named);
   const name = error.name === 'Error' ? '' : `${error.name}: `;
   return [`${name}${first}${place === undefined ? '' : ` (${place})`}`, second, ...story].join('\n');
 }
@@ -190,7 +190,7 @@ async function placesOfCalls(
     const [, name = ''] = call.split('.');
     for (const { url, lines } of texts) {
       const line = lines.findIndex((each) => /^\s*([\w$]+)\s*[:(]/.exec(each)?.[1] === name);
-      const place = line < 0 ? undefined : authorsPlace(`${url}:${line + 1}:1`);
+      const place = line < 0 ? undefined : studioSourceLocation(`${url}:${line + 1}:1`);
       if (place !== undefined && !places.has(call)) places.set(call, place);
     }
   }

@@ -2,8 +2,8 @@
 //
 // `page-broadcaster.ts` and `operator.ts` read it. A node answers with `forSupervisors`.
 import { getJson } from '../adapters/node/http/http-json.ts';
-import { sharedHalfOf, supervisorWord } from '../adapters/node/keys/world-key.ts';
-import type { ForSupervisors, HttpRoutes, ToldAnswer } from '../adapters/node/http/http.ts';
+import { sharedHalfOf, supervisorToken } from '../adapters/node/keys/world-key.ts';
+import type { SupervisorRoutes, HttpRoutes, SupervisorAnswer } from '../adapters/node/http/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { holdersOf } from '../services/topology/growth.ts';
@@ -72,8 +72,8 @@ function isDraining(node: WorldNode): boolean {
 export function forSupervisors(
   { share, maps, read, topology }: Pick<WorldNode, 'share' | 'maps' | 'read' | 'topology'>,
   key: Uint8Array,
-): ForSupervisors {
-  const answers = new Map<string, ToldAnswer>();
+): SupervisorRoutes {
+  const answers = new Map<string, SupervisorAnswer>();
   if (share !== undefined) answers.set('/v1/share', (query) => encodeShare(share(parseShareQuery(query))));
   if (maps !== undefined) answers.set('/v1/maps', (query) => encodeMapViews(maps(parseMapsQuery(query))));
   if (read !== undefined) {
@@ -85,7 +85,7 @@ export function forSupervisors(
   // Gateways check the word for players' places, so that word must not open the copies of logs.
   return {
     get word() {
-      return supervisorWord(read === undefined ? sharedHalfOf(key) : key, topology().salts?.tokens);
+      return supervisorToken(read === undefined ? sharedHalfOf(key) : key, topology().salts?.tokens);
     },
     answers,
   };

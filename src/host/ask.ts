@@ -5,7 +5,7 @@
 import { askControl } from '../adapters/node/processes/control.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { type SagaDeed, SAGAS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
+import { type SagaAction, SAGAS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
 import type { LockedName } from '../stock/locks.ts';
 import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
@@ -121,7 +121,7 @@ function shardLine({ shard, players, gold, items, leaving }: ShardView): string 
   return `${shard}  ${players} ${players === 1 ? 'player' : 'players'}${more}; ${gold} gold, ${items} items`;
 }
 
-const DEEDS: Readonly<Record<SagaDeed['what'], string>> = {
+const DEEDS: Readonly<Record<SagaAction['what'], string>> = {
   done: 'is done',
   refused: 'was refused',
   failed: "didn't report a result",
@@ -173,7 +173,7 @@ function triesOf({ state, tries }: NamedSaga['steps'][number]): string {
   return state === 'done' ? `, and its undo step failed ${tries} times` : `, tried ${tries + 1} times`;
 }
 
-function describe({ step, what, times, lastAtMs, reason }: SagaDeed): string {
+function describe({ step, what, times, lastAtMs, reason }: SagaAction): string {
   const again = times === 1 ? '' : `, ${times} times until ${timeOf(lastAtMs)}`;
   return `${step}${step === '' ? '' : ' '}${DEEDS[what]}${again}${reason === '' ? '' : `: ${reason}`}`;
 }

@@ -2,7 +2,7 @@
 //
 // It is not brought back when it ends by itself: its books would be gone, so nobody could tell any more
 // whether the world kept its word. Where it could not be started at all, it is tried again.
-import type { Child, ChildListener, Ended } from '../adapters/node/processes/children.ts';
+import type { Child, ChildListener, ChildExit } from '../adapters/node/processes/children.ts';
 import type { CrowdResult, CrowdStats, FromCrowd, ToCrowd } from '../crowd/messages.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { restartDelayMs } from './node-process.ts';
@@ -15,20 +15,20 @@ const GATHER_MS_MAX: number = 2 * 60_000;
 export class CrowdProcess {
   readonly #clock: Clock;
   readonly #start: (listener: ChildListener) => Child;
-  readonly #end: (how: Ended) => void;
+  readonly #end: (how: ChildExit) => void;
   readonly #gathered = Promise.withResolvers<boolean>();
   #child: Child | undefined;
   #cancelRestart: () => void = () => {};
   #isWanted = true;
   /** Resolves when the process is gone, whatever it left. */
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<ChildExit>;
   #stats: CrowdStats | undefined;
   #result: CrowdResult | undefined;
 
   constructor(clock: Clock, start: (listener: ChildListener) => Child) {
     this.#clock = clock;
     this.#start = start;
-    const { promise, resolve } = Promise.withResolvers<Ended>();
+    const { promise, resolve } = Promise.withResolvers<ChildExit>();
     this.ended = promise;
     this.#end = resolve;
     const cancel = clock.wakeAt(clock.monotonicMs() + GATHER_MS_MAX, () => this.#gathered.resolve(false));
@@ -93,7 +93,7 @@ export class CrowdProcess {
   }
 }
 
-export function describeCrowdEnd({ code, signal, tail }: Ended): string {
+export function describeCrowdEnd({ code, signal, tail }: ChildExit): string {
   const how = signal ?? (code === undefined ? 'never starting' : `exit code ${code}`);
   return `the test players ended by ${how}${tail === '' ? '' : `: ${tail}`}`;
 }

@@ -5,7 +5,7 @@
 // not, since nothing would change; one that an operator killed stays down until they restart it. The delay
 // is forgotten once it ran well. What keeps a node from running is its `cause`, for as long as it lasts.
 // Invariant: at most one process at a time; nothing is started after `stop` or `abort`.
-import type { Child, ChildListener, Ended } from '../adapters/node/processes/children.ts';
+import type { Child, ChildListener, ChildExit } from '../adapters/node/processes/children.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodeCondition, NodeFacts } from './status/view.ts';
 
@@ -234,7 +234,7 @@ export class NodeProcess implements NodeControl {
     }
   }
 
-  #wasEnded(how: Ended): void {
+  #wasEnded(how: ChildExit): void {
     this.#child = undefined;
     const waiting = this.#whenEnded;
     this.#whenEnded = [];
@@ -244,7 +244,7 @@ export class NodeProcess implements NodeControl {
     for (const resolve of waiting) resolve();
   }
 
-  #fail(how: Ended): void {
+  #fail(how: ChildExit): void {
     this.#intent = 'end';
     this.#condition = 'failed';
     this.#cause = this.#lastWord?.sentence ?? (lastLine(how.tail) || 'it ended without saying why');
@@ -252,7 +252,7 @@ export class NodeProcess implements NodeControl {
     this.#notify('failed', this.#cause);
   }
 
-  #comeBack(how: Ended): void {
+  #comeBack(how: ChildExit): void {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#readyAtMs !== undefined && nowMs - this.#readyAtMs >= RAN_WELL_MS) {
@@ -296,13 +296,13 @@ export function restartDelayMs(failuresInRow: number): number {
   return Math.min(RESTART_MS_MAX, RESTART_MS_MIN * 2 ** failuresInRow);
 }
 
-function describeEnd({ code, signal }: Ended, words: string): string {
+function describeEnd({ code, signal }: ChildExit, words: string): string {
   const how = signal ?? (code === undefined ? "can't be started" : `exit code ${code}`);
   return words === '' ? how : `${how}: ${words}`;
 }
 
 /** No process kills itself so, nor ends in order unless it is asked to. */
-function isFromOutside({ code, signal }: Ended): boolean {
+function isFromOutside({ code, signal }: ChildExit): boolean {
   return signal === 'SIGKILL' || code === EXIT_TOLD;
 }
 

@@ -48,11 +48,11 @@ export interface PlayersOptions {
 /** Runs a crowd to its end; the exit code says whether the world kept its word to it. */
 export async function runPlayers(
   options: PlayersOptions,
-  doors: { readonly terminal: Terminal; readonly parent: ParentLink | undefined },
+  ports: { readonly terminal: Terminal; readonly parent: ParentLink | undefined },
 ): Promise<number> {
   const world = await runningWorld(options.folder);
   if (world === undefined) {
-    doors.terminal.note(`${noWorld(options.folder)}\n`);
+    ports.terminal.note(`${noWorld(options.folder)}\n`);
     return EXIT_NOT_DONE;
   }
   const claim = await claimPlayers(world, options);
@@ -60,15 +60,15 @@ export async function runPlayers(
   const startedAtMs = performance.now();
   let timer: NodeJS.Timeout | undefined;
   void crowd.gathered.then(() => {
-    doors.parent?.report({ kind: 'gathered' } satisfies FromCrowd);
+    ports.parent?.report({ kind: 'gathered' } satisfies FromCrowd);
     if (options.forMs !== undefined) timer = setTimeout(() => crowd.finish(), options.forMs);
   });
   const over = new AbortController();
-  const ignoreStops = doors.terminal.onStop(() => {
+  const ignoreStops = ports.terminal.onStop(() => {
     crowd.finish();
     void leaveWithWorld(crowd, options.folder, over.signal);
   });
-  const stopReports = reportEverySecond(crowd, doors);
+  const stopReports = reportEverySecond(crowd, ports);
   const result = await crowd.run();
   clearTimeout(timer);
   over.abort();
@@ -76,13 +76,13 @@ export async function runPlayers(
   ignoreStops();
   remember(world, options, result);
   await claim.close();
-  if (doors.parent !== undefined) {
+  if (ports.parent !== undefined) {
     const message: FromCrowd = { kind: 'result', result };
-    await doors.parent.deliver(message);
-    doors.parent.close();
+    await ports.parent.deliver(message);
+    ports.parent.close();
     return 0;
   }
-  return judge(world, result, { ...options, durationMs: performance.now() - startedAtMs }, doors);
+  return judge(world, result, { ...options, durationMs: performance.now() - startedAtMs }, ports);
 }
 
 /** A crowd that is asked to end waits for the world to answer, but not for one that has gone. */

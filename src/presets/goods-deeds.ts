@@ -25,7 +25,7 @@ interface Dealer {
 }
 
 /** Returns `drawDeed` itself for a world without a catalogue. Otherwise two actions in five deal with goods. */
-export function withGoodsDeeds(own: readonly Feature[], drawDeed: DrawDeed): DrawDeed {
+export function withEconomyActions(own: readonly Feature[], drawDeed: DrawDeed): DrawDeed {
   if (catalogueOf(own) === undefined) return drawDeed;
   const features = worldFeatures(own);
   const markets = Object.entries({ trade, mail, auctions }).filter(([name]) => includesStock(features, name));

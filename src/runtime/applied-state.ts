@@ -21,7 +21,7 @@ import {
   isHashPlace,
   joined,
   type Walk,
-  type WalkedState,
+  type HashedSnapshot,
   walkToCheckpoint,
 } from './checkpoint-walk.ts';
 import type { Checkpoints } from './checkpoints.ts';
@@ -376,7 +376,7 @@ export class AppliedState {
   }
 
   /** The machine's state is that of the mark. */
-  #replaced(mark: SnapshotMark, state: Pick<WalkedState, 'bytes' | 'stateHash'>): void {
+  #replaced(mark: SnapshotMark, state: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {
     this.#applied = mark.index;
     this.#appliedTerm = mark.term;
     this.#appliedTimeMs = mark.timeMs;
@@ -386,7 +386,7 @@ export class AppliedState {
     this.#o.auditLog?.(markOf(RESUMED, mark.index, mark.timeMs));
   }
 
-  #isKnownAt(mark: SnapshotMark, { bytes, stateHash }: Pick<WalkedState, 'bytes' | 'stateHash'>): void {
+  #isKnownAt(mark: SnapshotMark, { bytes, stateHash }: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {
     this.#checkpoint = mark;
     this.stateHash = stateHash;
     this.#stateBytes = bytes;
@@ -407,7 +407,7 @@ export class AppliedState {
     return this.#log.checkpointHead?.without(bytes) ?? bytes;
   }
 
-  #walked(walked: WalkedState): void {
+  #walked(walked: HashedSnapshot): void {
     const { mark, parts } = walked;
     const isWanted = this.#isWanted;
     this.#isWanted = false;

@@ -13,12 +13,12 @@ import { inPieces, type PieceOptions } from './in-pieces.ts';
 
 /** A state of 16 KiB is hashed each 4,096 entries. */
 export const HASH_PLACES: HashPlaces = { stateHashEvery: 4_096, hashedBytesPerEntry: 4 };
-/** All members walk at the same time, so that no other one makes good for who does: in small pieces. */
+/** All members hash at the same time, so none can stand in for another. They work in small pieces. */
 const HASH_PIECE_MS = 1;
 /** Parts are cut to this: what is summed up at once, and what travels in one message. */
 export const PART_BYTES: number = 256 * 1024;
 
-export interface WalkedState {
+export interface HashedSnapshot {
   readonly mark: SnapshotMark;
   readonly parts: readonly Uint8Array[];
   readonly bytes: number;
@@ -37,7 +37,7 @@ export interface SavingWalk extends Walk {
   /** What comes before the machine's bytes in the file. */
   readonly head?: Uint8Array | undefined;
   /** The bytes are complete, and not yet durable. */
-  walked(state: WalkedState): void;
+  walked(state: HashedSnapshot): void;
   /** The checkpoint is durable. */
   saved(): void;
 }
@@ -48,7 +48,7 @@ export interface InstallingWalk extends Walk {
   /** The machine's own bytes among those. */
   stateIn(bytes: Uint8Array): Uint8Array;
   /** The state is durable and the machine's. */
-  installed(state: Pick<WalkedState, 'bytes' | 'stateHash'>): void;
+  installed(state: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void;
 }
 
 /** Begins at once, with what must be frozen; the rest is done bit by bit. */
@@ -63,16 +63,20 @@ export function walkToCheckpoint(o: SavingWalk): void {
 /** The checkpoint first: it is what a process finds that dies on the way. */
 export function installInPieces(o: InstallingWalk): void {
   const draft = o.checkpoints.draft(o.group, o.mark);
-  inPieces(joined(o.parts, (piece) => draft.add(piece)), o, (bytes) => {
-    draft.publishSoon(() => o.guarded(() => takeOver(o, bytes)));
-  });
+  inPieces(
+    joined(o.parts, (piece) => draft.add(piece)),
+    o,
+    (bytes) => {
+      draft.publishSoon(() => o.guarded(() => takeOver(o, bytes)));
+    },
+  );
 }
 
 function takeOver(o: InstallingWalk, bytes: Uint8Array): void {
   inPieces(restoring(o.machine, o.stateIn(bytes)), o, o.installed);
 }
 
-function* walkOver(o: SavingWalk, draft: CheckpointDraft): Generator<undefined, WalkedState> {
+function* walkOver(o: SavingWalk, draft: CheckpointDraft): Generator<undefined, HashedSnapshot> {
   const made = yield* slicesOf(o.machine);
   const parts: Uint8Array[] = [];
   if (o.head !== undefined) {
@@ -115,7 +119,7 @@ export function* joined(
 function* restoring(
   machine: StateMachine,
   state: Uint8Array,
-): Generator<undefined, Pick<WalkedState, 'bytes' | 'stateHash'>> {
+): Generator<undefined, Pick<HashedSnapshot, 'bytes' | 'stateHash'>> {
   let stateHash = 0;
   for (const part of cut(state)) {
     stateHash = crc32c(part, 0, part.length, stateHash);

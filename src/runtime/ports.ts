@@ -8,7 +8,7 @@ import type { Pace } from '../base/pace.ts';
 import type { AuditLine, Fact } from '../wire/staff/audit-log.ts';
 import type { EventBatch } from '../wire/events/events.ts';
 import type { IssuerLogIn } from '../wire/accounts/log-ins.ts';
-import type { Tapped, TappedQuery } from '../wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../wire/status/tap.ts';
 import type { AuditExtent, Span } from '../wire/staff/audit-spans.ts';
 
 /** The port through which a node reads the time and sets timers. */
@@ -471,7 +471,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
  * A hook by which fault tests observe the logs of groups and regions. It's called for each entry after the node applies
  * it, and before anybody gets an answer. A replay calls it again. It's also called for each query before the answer.
  */
-export type Tap = (log: string, tapped: Tapped | TappedQuery) => void;
+export type Tap = (log: string, tapped: TapRecord | TappedQuery) => void;
 
 /** The port for structured log lines. They never contain a password, token or key. */
 export interface Logger {

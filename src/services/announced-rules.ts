@@ -1,7 +1,8 @@
 // The text in which a node announces the rules that it wants for each log, and how two such texts compare.
 //
-// `releases.ts` sends and reads it. In a world with a map, nodes may know different logs for a moment. They then compare
-// only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with the world.
+// `releases.ts` sends and reads it. Once the topology is in the log, nodes may know different logs for a moment. They
+// then compare only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with
+// the world.
 import { InvalidInputError } from '../base/errors.ts';
 import { sameCallsAs } from '../system/frozen/released-features.ts';
 import { STORE } from '../wire/calls/levels.ts';

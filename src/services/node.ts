@@ -1,6 +1,6 @@
 // One process of the world: everything a node is made of, put together out of the topology.
 //
-// `cli/node` opens the doors and calls `startWorldNode`; tests hand in doors of their own. What is
+// `cli/node` opens the ports and calls `startWorldNode`; tests hand in ports of their own. What is
 // peculiar to a kind of node is in its role; links, readiness, status and the end are here.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
@@ -74,7 +74,7 @@ export interface WorldNode {
   adopt(later: unknown): Topology | undefined;
   /** Returns the topology that the node uses now. */
   topology(): Topology;
-  /** Changes the world's map through its log, for all nodes. The first change creates the map. */
+  /** Changes the topology through its log, for all nodes. The first change puts it there. */
   changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;

@@ -24,7 +24,7 @@ import type { FeatureState } from '../authoring/feature-state.ts';
 import { sessionPlace } from '../wire/calls/command.ts';
 import {
   ABOUT_MAX,
-  aboutOf,
+  sanctionKeyOf,
   isInForce,
   MODERATION,
   type Sanction,
@@ -108,7 +108,7 @@ export function impose(state: Desk, said: Imposed): Row {
 /** Imposes a sanction on one player, and not on the account's other characters. */
 export function imposeAlone({ list, now, tell }: Desk, { forMs, ...said }: Imposed): Row {
   const row = { player: 0, session: 0, call: '', note: '', report: null, ...said };
-  const about = aboutOf(row);
+  const about = sanctionKeyOf(row);
   const untilMs = forMs === null ? null : now + forMs;
   const former = list.get(about);
   const forgottenAtMs = former === undefined ? untilMs : later(former.forgottenAtMs, untilMs);
@@ -138,7 +138,7 @@ export function lift(state: Desk, of: Lifted): boolean {
 }
 
 function liftAlone({ list, now, tell }: Desk, of: Lifted): boolean {
-  const about = aboutOf({ player: 0, session: 0, call: '', ...of });
+  const about = sanctionKeyOf({ player: 0, session: 0, call: '', ...of });
   const row = list.get(about);
   if (row === undefined || !isInForce(row, now)) return false;
   const lifted = list.update(about, { untilMs: 0, change: nextChange(list, now) });
@@ -179,7 +179,7 @@ export function maySignOut({ list, here }: Desk): boolean {
 /** An earlier sign-out stays as it is if it ends more sessions. */
 function endBefore(state: Desk, player: number, first: number): void {
   const ending = { kind: 'signed-out', player, session: sessionPlace(first), call: '' } as const;
-  if ((state.list.get(aboutOf(ending))?.session ?? 0) >= ending.session) return;
+  if ((state.list.get(sanctionKeyOf(ending))?.session ?? 0) >= ending.session) return;
   imposeAlone(state, { ...ending, reason: '', by: THE_PLAYER, forMs: SESSION_OPEN_MS });
 }
 
@@ -272,7 +272,7 @@ type Imposer = Desk & Pick<ContextOf<typeof moderationDefinition>, 'accounts'>;
 
 /** Imposes a sanction, but returns the current one unchanged if that ends later. */
 const imposeUnlessShorter: Impose = (state, said) => {
-  const known = state.list.get(aboutOf({ session: 0, call: '', ...said }));
+  const known = state.list.get(sanctionKeyOf({ session: 0, call: '', ...said }));
   const endsLater = known !== undefined && (known.untilMs ?? Infinity) > state.now + (said.forMs ?? Infinity);
   return endsLater ? known : impose(state, said);
 };

@@ -8,7 +8,7 @@
 import { call, feature, push, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
 import {
   ABOUT_MAX,
-  aboutOf,
+  sanctionKeyOf,
   sanctionColumns,
   SANCTIONS,
   SANCTIONS_AT_ONCE,
@@ -34,9 +34,9 @@ const calls = feature('linearizable', {
   .commandsBy('service', {
     learn: call({ takes: sanctionsPage, returns: sanctionsUpTo }, ({ list, now, tell }, { list: told }) => {
       const news = told.filter(
-        (each) => each.change > (list.get(aboutOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now,
+        (each) => each.change > (list.get(sanctionKeyOf(each))?.change ?? 0) && (each.forgottenAtMs ?? Infinity) > now,
       );
-      for (const each of news) list.put({ about: aboutOf(each), ...each });
+      for (const each of news) list.put({ about: sanctionKeyOf(each), ...each });
       // More changes follow a full page. Gateways then query for all of them.
       if (news.length > 0 && told.length < SANCTIONS_AT_ONCE) tell(GATEWAYS, 'changed', { list: news });
       return { upTo: Math.max(lastChange(list), told.at(-1)?.change ?? 0) };

@@ -4,7 +4,7 @@
 import { type Decision, done, rejected } from '../base/errors.ts';
 import type { GroupRefusal } from '../wire/calls/command.ts';
 import { ELSEWHERE } from '../wire/economy/journeys.ts';
-import { LOOK, look, type Looked, playerPart, TOUCHED, touched } from '../wire/clients/live-queries.ts';
+import { LOOK, look, type LookResult, playerPart, TOUCHED, touched } from '../wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, type Schema } from '../wire/schema.ts';
 import { type Query, query } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
@@ -16,7 +16,7 @@ export function watchedHoldings<View>(
   schema: Schema<View>,
   read: (ledger: ItemLedger, player: number) => Decision<View, string>,
 ): Readonly<Record<string, Query<ItemLedger>>> {
-  const lookedAt = (ledger: ItemLedger, player: number): Looked => {
+  const lookedAt = (ledger: ItemLedger, player: number): LookResult => {
     const result = read(ledger, player);
     const about = { isOwn: true, isTimed: false, reads: [playerPart(player)], isList: false };
     if (result.kind === 'rejected') return { ...about, refused: { reason: result.reason, detail: null }, rows: [] };

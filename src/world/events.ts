@@ -21,7 +21,7 @@ import {
   openEvent,
   pendingEvents,
   trimEvents,
-  type UpTo,
+  type EventCursor,
 } from '../wire/events/events.ts';
 import { isMirrorEvent } from '../wire/events/mirrors.ts';
 import { integer } from '../wire/schema.ts';
@@ -214,7 +214,7 @@ function takeAll(
   { takers, state, taking }: { readonly takers: Takers; readonly state: EventState; readonly taking: Taking },
   { origin, events }: Omit<EventBatch, 'to'>,
   max: number,
-): Decision<UpTo, never> {
+): Decision<EventCursor, never> {
   const zones = zoneHooksOf(taking);
   for (const { number, body } of events) {
     if (number <= cursorOf(state, origin)) continue;

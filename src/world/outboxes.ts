@@ -18,7 +18,7 @@ import {
   EVENT_BYTES_MAX,
   EVENTS_PER_BATCH_MAX,
   type NumberedEvent,
-  type Wanted,
+  type EventsRequest,
 } from '../wire/events/events.ts';
 import type { Keep } from './feature.ts';
 import type { UndoLog } from './tables/undo-log.ts';
@@ -113,7 +113,7 @@ export class Outboxes {
   }
 
   /** The next batch for each destination that has any waiting and is not busy. */
-  batches({ committed, busy, taken }: Wanted): { to: number; events: readonly NumberedEvent[] }[] {
+  batches({ committed, busy, taken }: EventsRequest): { to: number; events: readonly NumberedEvent[] }[] {
     const batches = [];
     for (const [to, box] of this.#boxes) {
       if (busy.includes(to)) continue;

@@ -3,7 +3,7 @@
 // `$touched` of `holdings` and `parties` asks it. Each copy of a log keeps its own record, and saves nothing of it.
 // 1. It may report a change too late in the log, or one too many. It never leaves one out.
 // 2. It starts with the first question, and stops when the questions stop. So an unwatched log pays nothing.
-import { type Touched, TOUCHED_MAX } from '../wire/clients/live-queries.ts';
+import { type TouchedResult, TOUCHED_MAX } from '../wire/clients/live-queries.ts';
 import type { AnyRow } from './tables/row-form.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
@@ -21,7 +21,7 @@ export interface WatchedRows {
 const records = new WeakMap<UndoLog, TouchedPlayers>();
 
 /** Returns the players whose rows have changed after the entry `after`. `order` is the last applied entry. */
-export function touchedAfter(source: WatchedRows, after: number, order: number): Touched {
+export function touchedAfter(source: WatchedRows, after: number, order: number): TouchedResult {
   const known = records.get(source.undoLog);
   const record = known?.isRecording(source) === true ? known : new TouchedPlayers(source, order);
   records.set(source.undoLog, record);
@@ -47,7 +47,7 @@ class TouchedPlayers {
     return rules === this.#source.rules && undoLog.onKeptRow !== undefined;
   }
 
-  after(after: number, order: number): Touched {
+  after(after: number, order: number): TouchedResult {
     for (const player of this.#fresh) {
       this.#orders.delete(player);
       this.#orders.set(player, order);

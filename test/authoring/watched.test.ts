@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, t, table, takes, world } from 'bluemarble';
 import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
-import { changes, type Looked, type PartChange } from '../../src/wire/clients/live-queries.ts';
+import { changes, type LookResult, type PartChange } from '../../src/wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, nothing } from '../../src/wire/schema.ts';
 import { versionOfFeature } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
@@ -57,8 +57,8 @@ test('a part has changed at the latest entry that changed it, and not with other
 test('a result says whether others may see it, and what it was made of', () => {
   const group = opened();
   group.player(1)('notes.write', { text: 'one' });
-  const look = (call: string): Looked =>
-    valueOf(group, 'notes.$look', { player: 2, call, args: encodeWith(nothing, null) }) as Looked;
+  const look = (call: string): LookResult =>
+    valueOf(group, 'notes.$look', { player: 2, call, args: encodeWith(nothing, null) }) as LookResult;
   const about = (call: string): readonly unknown[] => {
     const { isOwn, isTimed, reads } = look(call);
     return [isOwn, isTimed, reads];

@@ -9,7 +9,7 @@ import { surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { encodeCommand, encodeQuery, OF_A_SERVICE } from '../../src/wire/calls/command.ts';
 import { encodeWith, integer, nothing, object, text } from '../../src/wire/schema.ts';
-import type { Tapped, TappedQuery } from '../../src/wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../../src/wire/status/tap.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import { changeRules, RULES_CHANGE } from '../../src/world/feature-versions.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
@@ -29,13 +29,13 @@ function topologyWith(own: Feature): Topology {
 }
 
 /** What a node of that world would write down of additions, behind the opening of the first term. */
-function applied(own: Feature, amounts: readonly number[]): readonly Tapped[] {
+function applied(own: Feature, amounts: readonly number[]): readonly TapRecord[] {
   const topology = topologyWith(own);
   const plan = topology.groups.find(({ name }) => name === 'economy');
   assert.ok(plan);
   const held = [...stockFeatures, own].filter(({ name }) => plan.features.includes(name));
   const machine = createGroupMachine(held, surroundingsOf(topology, plan.number));
-  const entries: Tapped[] = [{ epoch: 1, index: 1, timeMs: 1, applied: undefined }];
+  const entries: TapRecord[] = [{ epoch: 1, index: 1, timeMs: 1, applied: undefined }];
   for (const [at, amount] of amounts.entries()) {
     const bytes = encodeCommand({
       session: 1,
@@ -53,7 +53,7 @@ function applied(own: Feature, amounts: readonly number[]): readonly Tapped[] {
   return entries;
 }
 
-function judged(own: Feature, lives: readonly (readonly (Tapped | TappedQuery)[])[]): OwnTruth {
+function judged(own: Feature, lives: readonly (readonly (TapRecord | TappedQuery)[])[]): OwnTruth {
   const taken = lives.map((entries, at) => ({ node: `global-${at + 1}`, log: 'economy', entries }));
   const features = [...stockFeatures, own];
   return ownTruth({ topology: topologyWith(own), features, own: [own], taken });
@@ -106,7 +106,7 @@ test('a reading is judged by the time that it was given, not by that of its plac
 test('a repeated command stands at its first place alone', () => {
   const own = purse();
   const entries = applied(own, [5]);
-  const again = { ...entries[1], index: 3 } as Tapped;
+  const again = { ...entries[1], index: 3 } as TapRecord;
   const truth = judged(own, [[...entries, again]]);
   assert.deepEqual(
     truth.applied.map(({ order }) => order),
@@ -204,7 +204,7 @@ test('a log whose rules changed is read and decided by those that were in force 
     logRules(plan, { features, studio }),
     surroundingsOf(topology, plan.number),
   );
-  const entries: Tapped[] = [];
+  const entries: TapRecord[] = [];
   const apply = (command: Uint8Array): void => {
     const index = entries.length + 1;
     const { reply } = machine.apply({ index, timeMs: index, command });

@@ -3,20 +3,20 @@ import test from 'node:test';
 import { ByteReader } from '../../src/base/bytes.ts';
 import type { NodeId } from '../../src/base/id.ts';
 import { type FinalLog, TappedLog } from '../../src/chaos/tapped-log.ts';
-import type { Tapped } from '../../src/wire/status/tap.ts';
+import type { TapRecord } from '../../src/wire/status/tap.ts';
 import { COPIES, Copies } from '../support/copies.ts';
 
 const [A, B, C] = COPIES as readonly [NodeId, NodeId, NodeId];
 
 /** An entry whose command is one byte, answered with it; without one it opens its epoch. */
-function entry(epoch: number, index: number, byte?: number, reply?: number): Tapped {
+function entry(epoch: number, index: number, byte?: number, reply?: number): TapRecord {
   const command = Uint8Array.of(byte ?? 0);
   const answer = Uint8Array.of(reply ?? byte ?? 0);
   const applied = byte === undefined ? undefined : { command, reply: answer };
   return { epoch, index, timeMs: index, applied };
 }
 
-function finished(isRegion: boolean, ...lives: readonly (readonly [string, readonly Tapped[]])[]): FinalLog {
+function finished(isRegion: boolean, ...lives: readonly (readonly [string, readonly TapRecord[]])[]): FinalLog {
   const log = new TappedLog(isRegion);
   for (const [node, entries] of lives) log.add(node, entries);
   return log.finish();

@@ -6,7 +6,7 @@ import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { type Child, type Ended, startChild } from '../../src/adapters/node/processes/children.ts';
+import { type Child, type ChildExit, startChild } from '../../src/adapters/node/processes/children.ts';
 import { untilGone } from '../support/processes.ts';
 
 const CHILDREN = new URL('../../src/adapters/node/processes/children.ts', import.meta.url).href;
@@ -21,7 +21,7 @@ function scriptIn(t: TestContext, code: string): string {
 
 function start(script: string, args: readonly string[] = []) {
   const messages: unknown[] = [];
-  const ended = Promise.withResolvers<Ended>();
+  const ended = Promise.withResolvers<ChildExit>();
   const heard = Promise.withResolvers<unknown>();
   const child: Child = startChild(
     { script, args, stderrFile: `${script}.stderr` },

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { openTap, readTaps } from '../../src/adapters/node/files/drill-files.ts';
-import { encodeTapped, type Tapped } from '../../src/wire/status/tap.ts';
+import { encodeTapped, type TapRecord } from '../../src/wire/status/tap.ts';
 
-function entry(index: number): Tapped {
+function entry(index: number): TapRecord {
   return { epoch: 1, index, timeMs: 7, applied: { command: Uint8Array.of(index), reply: Uint8Array.of(9) } };
 }
 

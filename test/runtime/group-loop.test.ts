@@ -13,7 +13,7 @@ import { GroupLoop } from '../../src/runtime/group-loop.ts';
 import { decodeMessage, MessageEncoder } from '../../src/protocols/raft/codec.ts';
 import type { Entry, Message } from '../../src/protocols/raft/messages.ts';
 import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
-import type { Tapped } from '../../src/wire/status/tap.ts';
+import type { TapRecord } from '../../src/wire/status/tap.ts';
 import { MemoryNetwork } from '../support/memory-peers.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
@@ -58,7 +58,7 @@ class World {
   /** Whose machine does not add up as the others' do. */
   readonly wrong = new Set<NodeId>();
   /** What each node applied of the group that all are members of, in its order. */
-  readonly tapped = new Map<NodeId, Tapped[]>(IDS.map((id) => [id, []]));
+  readonly tapped = new Map<NodeId, TapRecord[]>(IDS.map((id) => [id, []]));
   readonly elected: { readonly node: NodeId; readonly term: number }[] = [];
 
   readonly #segmentBytes: number;

@@ -9,7 +9,7 @@ import { loadWorld, planOf } from '../../src/cli/world-file.ts';
 import { remembered, todaysStock } from '../../src/host/code/kept-code.ts';
 import { planChange } from '../../src/host/code/world-change.ts';
 import { readWorldFile } from '../../src/host/code/world-file.ts';
-import { withGoodsDeeds } from '../../src/presets/goods-deeds.ts';
+import { withEconomyActions } from '../../src/presets/goods-deeds.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { logRules } from '../../src/services/topology/log-rules.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
@@ -100,7 +100,7 @@ test('a world that doubles a stack past the ledger fails', { skip: untilNight },
 /** Rehearses a publish of the same file. `seen` collects the kinds that players saw in their bags or slots. */
 async function rehearsed(file: string, seen: Set<string> = new Set()): Promise<readonly string[]> {
   const { features, digest } = await readWorldFile(file);
-  const drawn = withGoodsDeeds(features, drawnCalls(features));
+  const drawn = withEconomyActions(features, drawnCalls(features));
   const drawDeed: DrawDeed = (random, player, known) => {
     const { items = [], stacks = [] } = known.goods?.holdings.get(player) ?? {};
     for (const { kind } of [...items, ...stacks]) seen.add(kind);

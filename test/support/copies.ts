@@ -13,7 +13,7 @@ import { ReplicaSet, type ReplicaSetOptions } from '../../src/runtime/replica-se
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import type { AckLevel, ReadBound } from '../../src/wire/calls/levels.ts';
 import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
-import type { Tapped } from '../../src/wire/status/tap.ts';
+import type { TapRecord } from '../../src/wire/status/tap.ts';
 import { openCopyStorage } from './copy-storage.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -59,7 +59,7 @@ export class Copies {
   readonly reported: unknown[] = [];
   readonly logged: string[] = [];
   /** What each life of each copy applied, in its order. */
-  readonly tapped: { readonly node: string; readonly entries: Tapped[] }[] = [];
+  readonly tapped: { readonly node: string; readonly entries: TapRecord[] }[] = [];
   readonly limits: StateLimits;
   readonly #machineOf: (id: NodeId) => StateMachine;
   readonly #shown: ReplicaSetOptions['shown'];
@@ -81,7 +81,7 @@ export class Copies {
     const disk = this.disks.get(id) as VirtualDisk;
     const peers = this.network.join(id);
     const failures: unknown[] = [];
-    const entries: Tapped[] = [];
+    const entries: TapRecord[] = [];
     this.tapped.push({ node: String(id), entries });
     const set = new ReplicaSet({
       number: REGION,

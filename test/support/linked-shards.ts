@@ -8,7 +8,7 @@ import {
   SERVICE_SESSIONS,
 } from '../../src/wire/calls/command.ts';
 import {
-  askedInstead,
+  redirectOf,
   CARRY,
   carriedReply,
   carry,
@@ -17,7 +17,7 @@ import {
   LATE_PUSH,
   shardOf,
 } from '../../src/wire/economy/journeys.ts';
-import { deliverAfter, type EventBatch, type UpTo } from '../../src/wire/events/events.ts';
+import { deliverAfter, type EventBatch, type EventCursor } from '../../src/wire/events/events.ts';
 import { stacksToBring } from '../../src/wire/economy/goods.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
@@ -146,7 +146,7 @@ export class LinkedShards extends LogLinks {
     for (let followed = 0; followed < 8; followed++) {
       const request = encodeQuery({ player, call, args: log.argsOf(call, null) });
       const reply = decodeReply(log.machine.query(request, log.index, log.timeMs));
-      const next = askedInstead(reply);
+      const next = redirectOf(reply);
       if (next === undefined)
         return reply.kind === 'rejected'
           ? reply.reason
@@ -157,7 +157,7 @@ export class LinkedShards extends LogLinks {
   }
 
   /** Events for shards follow each other closely, as `toShards` sends them. */
-  override deliver(batch: EventBatch): UpTo {
+  override deliver(batch: EventBatch): EventCursor {
     const isShard = (number: number): boolean => [HUB, SECOND, THIRD].includes(number);
     if (!isShard(batch.origin) || !isShard(batch.to)) return super.deliver(batch);
     const args = encodeWith(deliverAfter.args, { origin: batch.origin, after: 0, events: batch.events });

@@ -1,6 +1,12 @@
 // Logs of a test, and the events that go between them when the test says so.
 import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
-import { deliverEvents, type EventBatch, pendingEvents, trimEvents, type UpTo } from '../../src/wire/events/events.ts';
+import {
+  deliverEvents,
+  type EventBatch,
+  pendingEvents,
+  trimEvents,
+  type EventCursor,
+} from '../../src/wire/events/events.ts';
 import type { Shape } from '../../src/wire/calls/call-shape.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
 import { type AskedGroup, serviceCommand } from './asked-group.ts';
@@ -35,11 +41,11 @@ export class LogLinks {
   }
 
   /** Brings a batch to its destination, which says up to where it has taken. */
-  deliver({ origin, to, events }: EventBatch, call = 'events.deliver'): UpTo {
+  deliver({ origin, to, events }: EventBatch, call = 'events.deliver'): EventCursor {
     return this.take(this.log(to), call, encodeWith(deliverEvents.args, { origin, events }));
   }
 
-  protected take(log: AskedGroup, call: string, args: Uint8Array): UpTo {
+  protected take(log: AskedGroup, call: string, args: Uint8Array): EventCursor {
     const upTo = valueOf(deliverEvents, log.apply(serviceCommand(call, args)));
     this.applied(log);
     return upTo;
@@ -48,7 +54,7 @@ export class LogLinks {
   /** A log has taken events. */
   protected applied(_log: AskedGroup): void {}
 
-  acknowledge(origin: number, to: number, { upTo }: UpTo): void {
+  acknowledge(origin: number, to: number, { upTo }: EventCursor): void {
     const command = serviceCommand('events.trim', encodeWith(trimEvents.args, { to, upTo }));
     valueOf(trimEvents, this.log(origin).apply(command));
   }

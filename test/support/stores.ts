@@ -12,7 +12,7 @@ import { decodeReply, encodeCommand, encodeQuery } from '../../src/wire/calls/co
 import type { AckLevel } from '../../src/wire/calls/levels.ts';
 import { decodePeerMessage, type GroupAnswer } from '../../src/wire/peers/peer.ts';
 import { decodeWith, encodeWith } from '../../src/wire/schema.ts';
-import type { Tapped, TappedQuery } from '../../src/wire/status/tap.ts';
+import type { TapRecord, TappedQuery } from '../../src/wire/status/tap.ts';
 import type { ConvergentFeature } from '../../src/world/convergent/feature.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
 import type { Fault } from '../../src/world/entry-work.ts';
@@ -46,7 +46,8 @@ export class Stores {
   /** By so much its wall clock is ahead. */
   readonly aheadMs: Map<NodeId, number> = new Map();
   /** What each life of a copy wrote down, oldest first. */
-  readonly tapped: { readonly node: string; readonly log: string; readonly entries: (Tapped | TappedQuery)[] }[] = [];
+  readonly tapped: { readonly node: string; readonly log: string; readonly entries: (TapRecord | TappedQuery)[] }[] =
+    [];
   /** Of the last answer. */
   lastOrder: number = 0;
   readonly reported: Notice[] = [];
@@ -74,7 +75,7 @@ export class Stores {
   start(id: NodeId): void {
     const peers = this.network.join(id);
     const failures: unknown[] = [];
-    const entries: (Tapped | TappedQuery)[] = [];
+    const entries: (TapRecord | TappedQuery)[] = [];
     this.tapped.push({ node: String(id), log: 'store', entries });
     const here = { number: 1_001, name: 'store', otherRegions: [], homeOf: () => undefined };
     const life = ++this.#life;

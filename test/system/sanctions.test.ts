@@ -5,7 +5,7 @@ import { call, feature, t, table, world } from 'bluemarble';
 import { decodeReply, encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, type Schema } from '../../src/wire/schema.ts';
 import { ConvergentStates } from '../../src/world/convergent/states.ts';
-import { aboutOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
+import { sanctionKeyOf, type Sanction } from '../../src/wire/staff/sanction-calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { chat, REGION_CHANNEL } from '../../src/stock/chat.ts';
 import { friends } from '../../src/stock/friends.ts';
@@ -44,7 +44,7 @@ function open(
       forgottenAtMs: START_MS + 2 * HOUR_MS,
       ...said,
     };
-    assert.equal(reasonOf(group.serve('sanctions.learn', { list: [sanction] })), 'done', aboutOf(sanction));
+    assert.equal(reasonOf(group.serve('sanctions.learn', { list: [sanction] })), 'done', sanctionKeyOf(sanction));
   };
   return { group, learn };
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { InvalidInputError } from '../../src/base/errors.ts';
-import { decodeTapped, encodeTapped, type Tapped } from '../../src/wire/status/tap.ts';
+import { decodeTapped, encodeTapped, type TapRecord } from '../../src/wire/status/tap.ts';
 
-const ENTRIES: readonly Tapped[] = [
+const ENTRIES: readonly TapRecord[] = [
   { epoch: 1, index: 1, timeMs: 1_790_000_000_000, applied: undefined },
   {
     epoch: 1,
@@ -29,7 +29,7 @@ test('entries that were written down are read as they were', () => {
 
 test('wherever the end of the process cuts the last entry off, those before it are read', () => {
   const bytes = written();
-  const before = bytes.length - encodeTapped(ENTRIES[2] as Tapped).length;
+  const before = bytes.length - encodeTapped(ENTRIES[2] as TapRecord).length;
   for (let end = before; end < bytes.length; end++) {
     assert.deepEqual([...decodeTapped(bytes.subarray(0, end))], ENTRIES.slice(0, 2));
   }

@@ -11,7 +11,7 @@ export const inHandOvers: readonly PlantedFault[] = [
   },
   {
     name: 'tile-announced-once',
-    what: "a zone doesn't repeat that it has opened a tile, so the tile's players wait for the map",
+    what: "a zone doesn't repeat that it has opened a tile, so the tile's players wait for the topology",
     changes: [
       {
         file: 'world/space/gains.ts',

@@ -21,7 +21,7 @@ export const inSanctions: readonly PlantedFault[] = [
     changes: [
       {
         file: 'system/sanctions.ts',
-        from: `each.change > (list.get(aboutOf(each))?.change ?? 0)`,
+        from: `each.change > (list.get(sanctionKeyOf(each))?.change ?? 0)`,
         to: `each.change > 0`,
       },
     ],

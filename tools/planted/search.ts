@@ -7,7 +7,7 @@ import { plantedFaults } from './all.ts';
 import { faultWithin } from './cause.ts';
 import type { SoughtFault } from './fault.ts';
 import { recordedSeeds, recordPlan, recordSeed } from './recorded-seeds.ts';
-import type { PlantedWish } from '../../src/cli/sim.ts';
+import type { PlantedOptions } from '../../src/cli/sim.ts';
 import { onAllCores } from '../../src/cli/all-cores.ts';
 import type { PlantedTask, Sought, SoughtOrTrouble } from './worker.ts';
 
@@ -20,23 +20,23 @@ export interface Found extends Sought {
 }
 
 /** Returns the exit code: 0 only if each one was found within so many runs. */
-export async function runPlanted(wish: PlantedWish, terminal: Terminal): Promise<number> {
-  const faults = chosen(wish.names);
-  const print = (text: string): void => (wish.isJson ? terminal.note(text) : terminal.print(text));
+export async function runPlanted(options: PlantedOptions, terminal: Terminal): Promise<number> {
+  const faults = chosen(options.names);
+  const print = (text: string): void => (options.isJson ? terminal.note(text) : terminal.print(text));
   const recorded = recordedSeeds();
   print(`${line(['planted fault', 'worlds', 'seed', 'runs', 'by', 'steps'])}\n`);
   const report = (one: Found): void => {
     print(`${describe(one)}\n`);
     for (const run of one.discounted) print(`  not counted: ${run}\n`);
-    if (wish.records && one.plan !== undefined) recordPlan(one.fault.name, one.plan);
-    if (wish.records && one.by !== undefined) recordSeed(one.fault.name, one.by.seed);
+    if (options.records && one.plan !== undefined) recordPlan(one.fault.name, one.plan);
+    if (options.records && one.by !== undefined) recordSeed(one.fault.name, one.by.seed);
   };
-  const found = await seekPlanted(faults, { ...wish, recorded }, report);
+  const found = await seekPlanted(faults, { ...options, recorded }, report);
   const missed = found.filter(({ by }) => by === undefined);
   const stale = found.filter(({ isStale }) => isStale);
   print(`${found.length - missed.length} of ${found.length} planted faults were found\n`);
   if (stale.length > 0) print(`recorded seeds that find their fault no more: ${stale.length}\n`);
-  if (wish.isJson) {
+  if (options.isJson) {
     const rows = found.map(({ fault, by, runs, steps }) => {
       return { fault: fault.name, worlds: fault.worlds, found: by !== undefined, ...by, runs, steps };
     });

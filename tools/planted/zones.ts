@@ -27,11 +27,16 @@ export const inZones: readonly PlantedFault[] = [
     `if (!zone.isRegion && expiresAtMs <= zone.head.earlierUntilMs) return undefined;`,
     ``,
   ]),
-  fault('owners-without-generation', 'a map takes news of tiles in the order of their arrival', 'base/zone-tiles.ts', [
-    `if (news.generation <= (this.newestAround(news)?.generation ?? 0)) return this;
+  fault(
+    'owners-without-generation',
+    'a topology takes news of tiles in the order of their arrival',
+    'base/zone-tiles.ts',
+    [
+      `if (news.generation <= (this.newestAround(news)?.generation ?? 0)) return this;
     const rest = this.all.filter((owner) => !isInside(owner, news) || owner.generation > news.generation);`,
-    `const rest = this.all.filter((owner) => !isInside(owner, news));`,
-  ]),
+      `const rest = this.all.filter((owner) => !isInside(owner, news));`,
+    ],
+  ),
   fault(
     'move-times-out',
     'the source takes a tile back that its target is slow to confirm',

@@ -18,7 +18,7 @@ import type {
   LoggedLine,
 } from '../../runtime/ports.ts';
 import type { AuditLine } from '../../wire/staff/audit-log.ts';
-import { type FileNames, missingDriver, readTlsFiles, startingWith, tlsFault } from '../node/keys/engine-tls.ts';
+import { type FileNames, missingDriver, readTlsFiles, parseOrFailStart, tlsFault } from '../node/keys/engine-tls.ts';
 import {
   type ArchivedWorld,
   ERASED_AT_ONCE,
@@ -71,8 +71,8 @@ export async function openPostgresArchive(
   world: string,
   stock?: ArchivedWorld['stock'],
 ): Promise<Archive> {
-  const files = startingWith(() => parseArchiveAddress(address));
-  const addresses = startingWith(() => postgresServers(address));
+  const files = parseOrFailStart(() => parseArchiveAddress(address));
+  const addresses = parseOrFailStart(() => postgresServers(address));
   const { default: driver } = await import('pg').catch(missingDriver('pg', 'An archive in PostgreSQL'));
   return new PostgresArchive(driver.Client, { addresses, files }, { world, stock });
 }

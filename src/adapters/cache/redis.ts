@@ -7,7 +7,7 @@ import type { Cluster } from 'ioredis';
 import { parseEngineAddress } from '../../base/engine-address.ts';
 import type { Pace } from '../../base/pace.ts';
 import type { Cache, CachedValue, EngineAnswer } from '../../runtime/ports.ts';
-import { engineTls, type FaultyFiles, missingDriver, reasonOf, startingWith } from '../node/keys/engine-tls.ts';
+import { engineTls, type FaultyFiles, missingDriver, reasonOf, parseOrFailStart } from '../node/keys/engine-tls.ts';
 import { RedisTls } from './redis-tls.ts';
 
 /** Who waits for the cache waits no longer than this. */
@@ -52,7 +52,7 @@ interface Scripted extends Cluster {
  * throws for unusable TLS files, unless `faulty` is `awaited`.
  */
 export async function openRedisCache(address: string, prefix: string, faulty: FaultyFiles = 'refused'): Promise<Cache> {
-  const found = startingWith(() => parseEngineAddress('redis', address));
+  const found = parseOrFailStart(() => parseEngineAddress('redis', address));
   const files = engineTls(found, faulty);
   const { AbstractConnector, Cluster: Opened } = await import('ioredis').catch(
     missingDriver('ioredis', 'A world with Redis'),

@@ -6,7 +6,13 @@
 // Source: etcd 3.5 documentation, "Data inconsistency" (3.5.0 to 3.5.2); 3.4, "Role-based access control".
 import { parseEngineAddress, type Server } from '../../base/engine-address.ts';
 import type { EngineAnswer } from '../../runtime/ports.ts';
-import { type EngineTls, engineTls, type FaultyFiles, isMissingDriver, startingWith } from '../node/keys/engine-tls.ts';
+import {
+  type EngineTls,
+  engineTls,
+  type FaultyFiles,
+  isMissingDriver,
+  parseOrFailStart,
+} from '../node/keys/engine-tls.ts';
 import { EtcdGateway } from './etcd-gateway.ts';
 import { EtcdGrpc } from './etcd-grpc.ts';
 import type {
@@ -49,7 +55,7 @@ export class EtcdMembers {
     faulty: FaultyFiles = 'refused',
     open: (tls: EngineTls | undefined) => Promise<EtcdWire> = openWire,
   ) {
-    const found = startingWith(() => parseEngineAddress('etcd', address));
+    const found = parseOrFailStart(() => parseEngineAddress('etcd', address));
     const { servers, user, password = '' } = found;
     this.#members = servers;
     this.#user = user === undefined ? undefined : { name: user, password };

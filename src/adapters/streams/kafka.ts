@@ -14,7 +14,7 @@ import {
   type FaultyFiles,
   missingDriver,
   reasonOf,
-  startingWith,
+  parseOrFailStart,
 } from '../node/keys/engine-tls.ts';
 
 type Driver = typeof import('@platformatic/kafka');
@@ -49,7 +49,7 @@ export async function openKafkaStreams(
   prefix: string,
   faulty: FaultyFiles = 'refused',
 ): Promise<Streams> {
-  const found = startingWith(() => parseEngineAddress('kafka', address));
+  const found = parseOrFailStart(() => parseEngineAddress('kafka', address));
   const tls = engineTls(found, faulty);
   const driver = await import('@platformatic/kafka').catch(missingDriver('@platformatic/kafka', 'A world with Kafka'));
   return new KafkaStreams(driver, commonOf(found, tls), prefix);

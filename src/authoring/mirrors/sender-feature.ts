@@ -10,7 +10,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import { savedTogether } from '../../base/slices.ts';
 import {
-  type Content,
+  type MirroredContent,
   digestOf,
   MIRRORED_BYTES_MAX,
   MIRRORED_PLAYERS_MAX,
@@ -146,7 +146,7 @@ function sendRows(state: State, region: number, marked: readonly Owed[], context
   state.versions.put({ id: 0, last: version });
   for (const { player, isTooLarge } of news)
     if (isTooLarge) nestedContextOf(context).failed(state.name, tooLarge(player));
-  const limits = { bytesMax: MIRRORED_BYTES_MAX, bytesOf: ({ json }: Content) => PLAYER_BYTES + bytesIn(json) };
+  const limits = { bytesMax: MIRRORED_BYTES_MAX, bytesOf: ({ json }: MirroredContent) => PLAYER_BYTES + bytesIn(json) };
   return inBatches(news, limits).every((players) =>
     context.emit(rowsSent, { sender: state.name, version, players }, { to: region, keep: 'always' }),
   );
@@ -166,7 +166,7 @@ function passOn(
   return context.emit(watchEvent(state.name), watch, { to: home, keep: 'always' });
 }
 
-function contentOf({ rows }: State, player: number): Content {
+function contentOf({ rows }: State, player: number): MirroredContent {
   const data = rows.of(player);
   const json = data === undefined ? '' : JSON.stringify(data);
   return bytesIn(json) > MIRRORED_BYTES_MAX ? { json: '', isTooLarge: true } : { json, isTooLarge: false };

@@ -8,7 +8,7 @@ import {
   isTrimmed,
   linesBeyond,
   trimAuditLog,
-  type Trimmed,
+  type TrimResult,
 } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
@@ -127,7 +127,7 @@ async function fill(archive: Archive, world: World, terminal: Terminal): Promise
 
 const SURE_AFTER_MS: number = 24 * 60 * 60 * 1_000;
 
-interface TrimmedNode extends Trimmed {
+interface TrimmedNode extends TrimResult {
   readonly node: string;
 }
 

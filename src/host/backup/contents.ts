@@ -2,14 +2,14 @@
 //
 // `take.ts` writes it, `bluemarble up --backup` begins worlds from it, and `bluemarble backup --check` compares it with the files.
 import {
-  copySummed,
+  copyWithChecksum,
   digestOf,
-  faultOfSummed,
+  checksumFault,
   finishFolder,
   moveInto,
-  type SummedFile,
+  type ChecksummedFile,
 } from '../../adapters/node/files/backup-files.ts';
-import { formerIn, keepFormer } from '../../adapters/node/files/data-folder.ts';
+import { formerIncarnationsIn, keepFormerIncarnations } from '../../adapters/node/files/data-folder.ts';
 import { isKeptSource } from '../../adapters/node/code/kept-contents.ts';
 import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -39,7 +39,7 @@ export interface BackupContents {
   readonly nodes: readonly string[];
   /** The nodes whose machines did not answer. In the new world they begin with a new identity and no data. */
   readonly away: readonly string[];
-  readonly files: readonly SummedFile[];
+  readonly files: readonly ChecksummedFile[];
 }
 
 const name = text(1, 32);
@@ -72,7 +72,7 @@ export function readContents(folder: string): BackupContents {
 
 /** What is wrong with the files of a backup; empty when all are as they were written. */
 export function faultsOf(folder: string, { files }: BackupContents): readonly string[] {
-  return files.flatMap((file) => faultOfSummed(folder, file) ?? []);
+  return files.flatMap((file) => checksumFault(folder, file) ?? []);
 }
 
 /**
@@ -154,7 +154,7 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
     const here = only && namedHere(findWorld(backup), only);
     const others = here === undefined ? [] : contents.nodes.filter((name) => !here.includes(name));
     const wanted = contents.files.filter(({ path }) => !others.includes(path.split('/')[0] ?? ''));
-    for (const file of wanted) await copySummed(backup, `${folder}/${DRAFT}`, file);
+    for (const file of wanted) await copyWithChecksum(backup, `${folder}/${DRAFT}`, file);
     const former = contents.nodes.flatMap((name) => knownIn(`${backup}/${name}`)).map(({ incarnation }) => incarnation);
     for (const name of contents.nodes.filter((each) => !others.includes(each)))
       renew(`${folder}/${DRAFT}/${name}`, contents, former);
@@ -171,7 +171,7 @@ function renew(node: string, { takenAtMs }: BackupContents, former: readonly str
     return { ...each, incarnation: digestOf(`${each.incarnation} ${takenAtMs}`).slice(0, 2 * INCARNATION_BYTES) };
   });
   if (known.length > 0) publishJson(node, INCARNATIONS_FILE, known);
-  keepFormer(node, [...new Set([...former, ...formerIn(node)])].slice(0, FORMER_MAX));
+  keepFormerIncarnations(node, [...new Set([...former, ...formerIncarnationsIn(node)])].slice(0, FORMER_MAX));
 }
 
 function knownIn(node: string): readonly KnownNode[] {

@@ -6,12 +6,12 @@
 // and region has a majority without it.
 // Invariants: nothing is copied unless all nodes stood still at the same time; the folder gets its name when all is in it.
 import {
-  copySummed,
+  copyWithChecksum,
   filesBelow,
   finishFolder,
-  type SummedFile,
-  summed,
-  writeSummed,
+  type ChecksummedFile,
+  withChecksum,
+  writeWithChecksum,
 } from '../../adapters/node/files/backup-files.ts';
 import { makeFolder, namesIn, publishJson, removeFile, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -54,8 +54,8 @@ export interface TakeBackupOptions {
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
-export async function takeBackup(options: TakeBackupOptions, doors: CommandPorts): Promise<number> {
-  const { terminal } = doors;
+export async function takeBackup(options: TakeBackupOptions, ports: CommandPorts): Promise<number> {
+  const { terminal } = ports;
   const stopping = new AbortController();
   // A second Ctrl-C ends the process immediately. The supervisors then notice the silence.
   const stopListening = terminal.onStop(() => {
@@ -63,7 +63,7 @@ export async function takeBackup(options: TakeBackupOptions, doors: CommandPorts
     stopping.abort(new StartError('Stopped. No backup was made, and the world is unchanged.'));
   });
   try {
-    await writeBackup(options, { ...doors, stopped: stopping.signal });
+    await writeBackup(options, { ...ports, stopped: stopping.signal });
     return 0;
   } catch (cause) {
     if (!(cause instanceof StartError) || cause !== stopping.signal.reason) throw cause;
@@ -79,8 +79,8 @@ interface StoppablePorts extends CommandPorts {
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson }: TakeBackupOptions, doors: StoppablePorts): Promise<void> {
-  const { clock, terminal } = doors;
+async function writeBackup({ folder, into, isJson }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
+  const { clock, terminal } = ports;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
   removeUnfinished(draft);
@@ -93,12 +93,12 @@ async function writeBackup({ folder, into, isJson }: TakeBackupOptions, doors: S
         `The log of ${outside.name} is in etcd: stop the world, and back up its folder and etcd together.`,
       );
     }
-    await calm(parts, doors);
+    await calm(parts, ports);
     const moment = await cutAll(parts, clock);
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
     keepFolderOutOfGit(draft);
-    const files = [...(await fetchAll(parts, moment, draft, doors)), ...(await describe(parts, moment, draft))];
+    const files = [...(await fetchAll(parts, moment, draft, ports)), ...(await describe(parts, moment, draft))];
     const { takenAtMs, heldMs, nodes, away } = moment;
     const contents: BackupContents = {
       format: 1,
@@ -205,8 +205,8 @@ async function fetchAll(
   { cuts }: Moment,
   draft: string,
   { clock, stopped }: StoppablePorts,
-): Promise<readonly SummedFile[]> {
-  const fetched = new Map<string, SummedFile>();
+): Promise<readonly ChecksummedFile[]> {
+  const fetched = new Map<string, ChecksummedFile>();
   const read = async (file: FetchedFile, from: number): Promise<Uint8Array> => {
     // Local files are copied without a turn of the event loop, which signals and timers need.
     await waitFor(clock, 0).over;
@@ -219,7 +219,7 @@ async function fetchAll(
       for (const file of cut.files) {
         // The code of a studio's features is the same on all machines.
         if (fetched.has(file.path)) continue;
-        fetched.set(file.path, await writeSummed(draft, file, (from) => read({ host, cut, file }, from)));
+        fetched.set(file.path, await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from)));
       }
     }
   } finally {
@@ -229,9 +229,9 @@ async function fetchAll(
 }
 
 /** A world from before 0.3.0 keeps its code under names that a project's compiler would check. */
-function withRenamedCode(draft: string, files: readonly SummedFile[]): readonly SummedFile[] {
+function withRenamedCode(draft: string, files: readonly ChecksummedFile[]): readonly ChecksummedFile[] {
   renameKeptSources(`${draft}/${CODE}`);
-  const code = filesBelow(draft, CODE).map(({ path }) => summed(draft, path));
+  const code = filesBelow(draft, CODE).map(({ path }) => withChecksum(draft, path));
   return [...files.filter(({ path }) => path.split(/[/\\]/)[0] !== CODE), ...code];
 }
 
@@ -240,7 +240,7 @@ async function describe(
   { world, isApart, isRunning }: Parts,
   { nodes }: Moment,
   draft: string,
-): Promise<readonly SummedFile[]> {
+): Promise<readonly ChecksummedFile[]> {
   const { topology: latest } = withKeptTopologies({ folder: draft, topology: world.topology });
   const [change] = isRunning ? unfinishedChanges(latest) : [];
   if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
@@ -251,10 +251,10 @@ async function describe(
   const topology = editedOffline(latest, blank.reduce(withAnother, latest));
   const { own, stock, basePort, inForce } = world;
   publishWorld({ folder: draft, basePort, topology, own, stock, inForce });
-  const described = ['world.json', 'topology.json'].map((path) => summed(draft, path));
+  const described = ['world.json', 'topology.json'].map((path) => withChecksum(draft, path));
   if (isApart) return described;
   const keys = KEYS.flatMap((name) => filesBelow(world.folder, name));
-  return [...described, ...(await Promise.all(keys.map((file) => copySummed(world.folder, draft, file))))];
+  return [...described, ...(await Promise.all(keys.map((file) => copyWithChecksum(world.folder, draft, file))))];
 }
 
 /** A node without data begins anew: under its old identity it would have forgotten what it promised. */

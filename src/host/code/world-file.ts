@@ -12,7 +12,7 @@ import {
 } from '../../adapters/node/code/module-file.ts';
 import { tryKept } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import { withGoodsDeeds } from '../../presets/goods-deeds.ts';
+import { withEconomyActions } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
 import type { DrawDeed } from '../../world/deed.ts';
@@ -65,13 +65,13 @@ export async function readDrawnWorldFile(file: string): Promise<DrawnWorldFile> 
   const { nextAction, drawDeed = nextAction } = loaded.exports;
   const world = worldFileOf(file, loaded);
   if (typeof drawDeed === 'function')
-    return { ...world, drawDeed: withGoodsDeeds(world.features, drawDeed as DrawDeed) };
+    return { ...world, drawDeed: withEconomyActions(world.features, drawDeed as DrawDeed) };
   if (drawDeed !== undefined) throw new StartError(`${file} exports a drawDeed or nextAction that isn't a function`);
   if (studioFeatures(world.features).length === 0) return { ...world, drawDeed: readHoldings };
   const missing = (why: string): string =>
     `${file} must export a function nextAction, which says what players do: ${why}`;
   const drawn = orRefuse(() => drawnCalls(world.features), missing);
-  return { ...world, drawDeed: withGoodsDeeds(world.features, drawn) };
+  return { ...world, drawDeed: withEconomyActions(world.features, drawn) };
 }
 
 /** Throws `StartError` unless a kept copy of the file loads and has the same features. Nodes run that copy. */

@@ -78,13 +78,14 @@ interface Certified {
 }
 
 /** Throws `StartError` if the topology file is invalid, or if a file can't be read or written. */
-export async function makeCertificates(wish: CertsOptions, terminal: Terminal): Promise<void> {
-  const out = makeFolder(wish.out);
-  const given = topologyIn(wish.topologyFile);
+export async function makeCertificates(options: CertsOptions, terminal: Terminal): Promise<void> {
+  const out = makeFolder(options.out);
+  const given = topologyIn(options.topologyFile);
   const [fault] = addressFaults(given);
-  if (fault !== undefined) throw new StartError(`${wish.topologyFile} names no machines that others reach: ${fault}`);
-  const topology = await latestOf(given, { ...wish, out }, terminal);
-  const machines = machinesOf(topology, wish.added ?? []);
+  if (fault !== undefined)
+    throw new StartError(`${options.topologyFile} names no machines that others reach: ${fault}`);
+  const topology = await latestOf(given, { ...options, out }, terminal);
+  const machines = machinesOf(topology, options.added ?? []);
   const hosts = [...machines.keys()].map((host) => folderOf(out, host).slice(out.length + 1));
   keepOutOfGit(out, [KEY_FILE, GATEWAY_KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
   const authority = await authorityIn(out, topology.world);
@@ -97,12 +98,12 @@ export async function makeCertificates(wish: CertsOptions, terminal: Terminal): 
   for (const [host, nodes] of machines) {
     const folder = makeFolder(folderOf(out, host));
     writeWorldKey(`${folder}/${KEY_FILE}`, storing.has(host) ? key : gatewayKeyOf(key));
-    for (const { name } of nodes) made.push(await certify(authority, name, { ...wish, folder, topology }));
+    for (const { name } of nodes) made.push(await certify(authority, name, { ...options, folder, topology }));
   }
   const folder = makeFolder(`${out}/${OPERATOR}`);
-  made.push(await certify(authority, OPERATOR, { ...wish, folder, topology }));
+  made.push(await certify(authority, OPERATOR, { ...options, folder, topology }));
   publishJson(folder, TOPOLOGY_FILE, topology);
-  printResult(terminal, wish.isJson, made, linesOf(made));
+  printResult(terminal, options.isJson, made, linesOf(made));
 }
 
 /** Returns the files in `out` that get the whole key, by the operator's last topology. Throws `StartError` without one. */
@@ -147,7 +148,7 @@ async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, te
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
   if (lineageOf(given, known).kind !== 'earlier') return { ...given, ...(known.revoked && { revoked: known.revoked }) };
-  // The file only founds a world with a map, so nobody needs to update it.
+  // The log holds the topology by now, so nobody needs to update the file.
   if (isInLog(known)) return known;
   const moved = known.nodes.filter(({ host, name }) =>
     given.nodes.some((node) => node.name === name && node.host !== host),

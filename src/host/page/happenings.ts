@@ -4,7 +4,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { chatMessage } from '../../wire/calls/regional-calls.ts';
 import type { PlayerNotice } from '../../wire/page/share.ts';
-import type { ChatLine, Deeds, Happening, HappeningKind } from '../../wire/page/watch.ts';
+import type { ChatLine, PlayerActions, Happening, HappeningKind } from '../../wire/page/watch.ts';
 import type { NodeCondition, NodeView } from '../../wire/status/world-view.ts';
 import { setBounded } from '../status/agreement.ts';
 import type { ProcessEvent } from '../node-process.ts';
@@ -100,9 +100,9 @@ export class RecentActions {
   }
 
   /** What gathered since the last time; `undefined` for nothing. */
-  take(): Deeds | undefined {
+  take(): PlayerActions | undefined {
     if (this.#trades.length + this.#said.length + this.#others === 0) return undefined;
-    const deeds: Deeds = { kind: 'deeds', trades: this.#trades, said: this.#said, others: this.#others };
+    const deeds: PlayerActions = { kind: 'deeds', trades: this.#trades, said: this.#said, others: this.#others };
     this.#trades = [];
     this.#said = [];
     this.#others = 0;

@@ -6,9 +6,9 @@ import { bearer } from '../../adapters/node/http/bearer.ts';
 import {
   loadOrCreateKey,
   loadOrCreateWorldKey,
-  operatorWord,
+  operatorToken,
   sharedHalfOf,
-  supervisorWord,
+  supervisorToken,
 } from '../../adapters/node/keys/world-key.ts';
 import { loadPage, openPageServer } from '../../adapters/node/http/page-server.ts';
 import { playersAddress } from '../../crowd/gateways.ts';
@@ -64,7 +64,7 @@ export function openBroadcaster(o: {
         ...(o.isOneProcess === true && { isOneProcess: true }),
       };
     },
-    authorization: () => bearer(supervisorWord(key, o.world().topology.salts?.tokens)),
+    authorization: () => bearer(supervisorToken(key, o.world().topology.salts?.tokens)),
     copies: openCopies(o.world),
   });
 }
@@ -80,7 +80,7 @@ export function openCopies(world: () => World): CopyReader {
   const key = keyIn(world().folder);
   return new CopyReader({
     topology: () => world().topology,
-    authorization: () => bearer(supervisorWord(key, world().topology.salts?.tokens)),
+    authorization: () => bearer(supervisorToken(key, world().topology.salts?.tokens)),
   });
 }
 
@@ -101,7 +101,7 @@ export async function openPage(o: {
   const { folder, basePort } = o.world();
   const page = loadPage();
   const broadcaster = openBroadcaster({ ...o, build: page?.build ?? '' });
-  const operatorKey = operatorWord(loadOrCreateKey(`${folder}/${OPERATOR_KEY_FILE}`, 'operator'));
+  const operatorKey = operatorToken(loadOrCreateKey(`${folder}/${OPERATOR_KEY_FILE}`, 'operator'));
   const gateways = (): readonly string[] =>
     o
       .world()

@@ -13,7 +13,7 @@ import {
   type Land,
   type LiveInvariant,
   type LookBody,
-  type Named,
+  type PlayerNameList,
   offersStock,
   type PlayerFound,
   type WorldFacts,
@@ -240,7 +240,7 @@ function auditFacts(audits: Sample['audits']): readonly AuditFact[] {
  * `page-stream.ts` hands in questions and sends the answers.
  * Numbers that nobody has been given yet have no name.
  */
-async function namesOf(players: readonly number[], copies: CopyReader): Promise<Named> {
+async function namesOf(players: readonly number[], copies: CopyReader): Promise<PlayerNameList> {
   const asked = players.filter((player) => player > 0);
   const answers = await copies.read(
     'names.of',

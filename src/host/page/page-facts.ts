@@ -8,7 +8,7 @@ import { nodeName, type RegionPlan, type Topology } from '../../services/topolog
 import { isPlace, placesFor } from '../../wire/calls/parcel-arguments.ts';
 import { formOf } from '../../wire/schema.ts';
 import type { GroupAudit, NodeStatus } from '../../wire/status/status.ts';
-import type { CallFacts, FeatureFacts, RegionStanding, UnderWay, WorldFacts } from '../../wire/page/watch.ts';
+import type { CallFacts, FeatureFacts, RegionStanding, PendingWork, WorldFacts } from '../../wire/page/watch.ts';
 import type { Feature } from '../../world/feature.ts';
 import { hasMaps } from '../../world/maps/plots.ts';
 import { sagasIn } from '../status/audits.ts';
@@ -172,7 +172,7 @@ function primaryOf(topology: Topology, { number, copies }: RegionPlan, { placeme
 }
 
 /** What is being worked on across a world's logs and copies, in numbers: each comes to 0 by itself in a sound world. */
-export function underWay(statuses: ReadonlyMap<string, NodeStatus>, audits: readonly GroupAudit[]): UnderWay {
+export function underWay(statuses: ReadonlyMap<string, NodeStatus>, audits: readonly GroupAudit[]): PendingWork {
   const all = [...statuses.values()];
   const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0);
   const logs = all.flatMap(({ groups, copies }) => [...groups, ...copies]);

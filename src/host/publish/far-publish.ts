@@ -27,16 +27,16 @@ export interface StatePorts extends CommandPorts {
 /** Runs `publish` in a folder that has the world's state, and returns its exit code. A copy is removed afterwards. */
 export async function withWorldState(
   folder: string,
-  doors: StatePorts,
+  ports: StatePorts,
   publish: (folder: string) => Promise<number>,
 ): Promise<number> {
   if (!isOperatorsFolder(folder)) return publish(folder);
-  const { terminal } = doors;
+  const { terminal } = ports;
   const status = await ask({ folder, isJson: false }, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
   return withWorkFolder(folder, async (state) => {
-    const code = await fetchState(folder, state, doors);
-    return code === 0 ? publishIn({ state, folder, status }, doors, publish) : code;
+    const code = await fetchState(folder, state, ports);
+    return code === 0 ? publishIn({ state, folder, status }, ports, publish) : code;
   });
 }
 

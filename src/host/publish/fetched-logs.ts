@@ -1,7 +1,7 @@
 // Fetches the logs of which this machine has no current copy, so that a change is tried on the world's real rows.
 //
 // `publish.ts` calls it before the trial. The copies lie in a hidden folder until the command ends.
-import { writeSummed } from '../../adapters/node/files/backup-files.ts';
+import { writeWithChecksum } from '../../adapters/node/files/backup-files.ts';
 import { lookInto } from '../../adapters/node/files/disk.ts';
 import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -145,7 +145,7 @@ async function copyFiles(folder: string, ask: AskForFiles): Promise<boolean> {
   };
   try {
     if (!listed.files.every(({ path }) => /^\w[\w.-]*$/.test(path))) return false;
-    for (const file of listed.files) await writeSummed(folder, file, (from) => read(file.path, from));
+    for (const file of listed.files) await writeWithChecksum(folder, file, (from) => read(file.path, from));
     return true;
   } catch (cause) {
     if (cause instanceof PieceMissing) return false;

@@ -51,8 +51,8 @@ export interface PublishOptions extends AskOptions {
 }
 
 /** Returns the exit code. Throws `StartError` if the world can't use this file. */
-export async function publishFile(options: PublishOptions, doors: CommandPorts): Promise<number> {
-  const { terminal } = doors;
+export async function publishFile(options: PublishOptions, ports: CommandPorts): Promise<number> {
+  const { terminal } = ports;
   const { folder, file, isDryRun, isJson } = options;
   const status = await ask(options, { kind: 'status' }, terminal);
   if (status?.kind !== 'status') return refuse(status, terminal);
@@ -86,7 +86,7 @@ export async function publishFile(options: PublishOptions, doors: CommandPorts):
   }
   const obstacles = supports(status, 'revisions') ? [] : checkDuringUpgrade(maps, catalogue);
   const change = { world, read, topology, logs: changing, view: status.view, obstacles };
-  const { logs, rehearsed, rollback } = await runTrials(change, options, doors);
+  const { logs, rehearsed, rollback } = await runTrials(change, options, ports);
   const losses = [...lossLines(logs), ...hiddenValueLines(former, read.features)];
   const notify = (published?: Published): void => {
     const lines =
@@ -104,10 +104,10 @@ export async function publishFile(options: PublishOptions, doors: CommandPorts):
   }
   keepCode(folder, read);
   if (loading.length > 0) await loadInSupervisor(read.digest, options);
-  const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, doors);
+  const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, ports);
   if (answer?.kind !== 'published') return refuse(answer, terminal);
   const { kind, text } = answer.published;
-  const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, doors) : [];
+  const remedy = kind === 'refused' ? await restorePrevious({ world, read, refusal: text }, options, ports) : [];
   notify({ kind, text: [text, ...remedy].join('\n') });
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
@@ -201,7 +201,7 @@ async function askUntilDecided(
 async function restorePrevious(
   { world, read, refusal }: { readonly world: World; readonly read: WorldFile; readonly refusal: string },
   options: AskOptions,
-  doors: PublishPorts,
+  ports: PublishPorts,
 ): Promise<readonly string[]> {
   // An interrupted command has recorded the file already. Then only the refusal shows that the removal is unfinished.
   const isRepeated = world.own?.digest === read.digest;
@@ -213,7 +213,7 @@ async function restorePrevious(
   const own = isRepeated ? previousCode(world, leaving) : world.own;
   // A world's API level never falls, so the previous code must have the same level.
   if (own !== undefined && levelOf({ ...world, own }) === read.code?.apiLevel) {
-    const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, doors);
+    const answer = await askUntilDecided({ file: own.file, digest: own.digest, over: read.digest }, options, ports);
     if (answer?.kind === 'published' && answer.published.kind === 'in-force')
       return ['The previous file applies again.'];
   }

@@ -6,17 +6,17 @@ import { playerLabel, namesOf } from './cases.ts';
 import { formatDuration } from '../duration.ts';
 import { plainText, printResult, untilWhen } from '../lines.ts';
 
-export async function listAppeals({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const answer = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+export async function listAppeals({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const answer = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, ports));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, appeals } = answer.value as { readonly open: number; readonly appeals: readonly ShownAppeal[] };
   const names = await namesOf(
     world,
     appeals.map(({ player }) => player),
-    doors,
+    ports,
   );
-  const nowMs = doors.clock.wallMs();
+  const nowMs = ports.clock.wallMs();
   const lines = appeals.flatMap(({ appeal, kind, player, reason, by, untilMs, report, text, atMs }) => [
     `${appeal}  ${playerLabel(player, names)}  ${kind} by ${plainText(by)} ${untilWhen(untilMs)}: ${plainText(reason)}${report === null ? '' : ` (report ${report})`}`,
     `    ${formatDuration(nowMs - atMs)} ago: "${plainText(text)}"`,
@@ -24,7 +24,7 @@ export async function listAppeals({ folder, isJson }: AskOptions, doors: Command
   const more = open > appeals.length ? [`and ${open - appeals.length} newer ones`] : [];
   const next = ['Decide with `bluemarble appeals NUMBER --accept "…"` or `--reject "…"`. The player reads your words.'];
   printResult(
-    doors.terminal,
+    ports.terminal,
     isJson,
     { open, appeals },
     appeals.length === 0 ? ['There are no open appeals.'] : [...lines, ...more, ...next],
@@ -42,23 +42,23 @@ export interface Decision {
 export async function decideAppeal(
   decision: Decision,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
   const { appeal, isAccepted, answer } = decision;
-  const world = worldIn(folder, doors.terminal);
-  const listed = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, doors));
+  const world = worldIn(folder, ports.terminal);
+  const listed = world && (await callOrReport(world, { call: 'moderation.appeals', args: { player: null } }, ports));
   if (world === undefined || listed === undefined) return EXIT_NOT_DONE;
   const found = (listed.value as { readonly appeals: readonly ShownAppeal[] }).appeals.find(
     (each) => each.appeal === appeal,
   );
   if (found === undefined) {
-    doors.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
+    ports.terminal.note(`There is no open appeal ${appeal}. \`bluemarble appeals\` lists the oldest that are.\n`);
     return EXIT_NOT_DONE;
   }
   const isDecided = await callOrReport(
     world,
     { call: 'moderation.decideAppeal', args: { ...decision, player: found.player }, why: answer },
-    doors,
+    ports,
     (reason) => {
       if (reason === 'already-decided') return `Appeal ${appeal} is decided already.`;
       return reason === 'same-person'
@@ -67,7 +67,7 @@ export async function decideAppeal(
     },
   );
   if (isDecided === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, decision, [
+  printResult(ports.terminal, isJson, decision, [
     isAccepted
       ? `Appeal ${appeal} is accepted, and the ban or mute has ended.`
       : `Appeal ${appeal} is rejected. The player reads your answer.`,

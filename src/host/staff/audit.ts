@@ -52,16 +52,16 @@ export interface AuditRequest {
 export async function showAudit(
   { kind, of }: AuditRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal } = doors;
+  const { terminal } = ports;
   const world = findWorld(folder);
   const others = await openOthers(folder);
   if (others === undefined && world === undefined) {
     terminal.note(`There is no world in ${folder}: name its folder with --data.\n`);
     return EXIT_NOT_DONE;
   }
-  const subject = await subjectOf({ kind, of }, operatedWorld(folder), doors);
+  const subject = await subjectOf({ kind, of }, operatedWorld(folder), ports);
   if (typeof subject === 'number') return subject;
   const { told, silent, missing, expected } = await storyAbout(
     subject,
@@ -136,16 +136,16 @@ function mayBeIn(log: string, { kind }: Subject, topology: Topology | undefined)
 async function subjectOf(
   { kind, of = '' }: AuditRequest,
   world: World | undefined,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Subject | number> {
   if (kind === 'staff' || kind === 'topology') return { kind, id: 0 };
   const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
   if (number > 0) return { kind, id: number };
   if (kind === 'player' && of !== '' && world !== undefined) {
-    const found = await playerMeant(world, of, doors);
+    const found = await playerMeant(world, of, ports);
     return typeof found === 'number' ? found : { kind, id: found.player };
   }
-  doors.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} 12\`.\n`);
+  ports.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} 12\`.\n`);
   return EXIT_USAGE;
 }
 

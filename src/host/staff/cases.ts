@@ -18,52 +18,52 @@ const NO_REPORTS = `Players can't send reports. ${missingStock('reports')}`;
 /** Maps player numbers to names. Players without a name are missing. */
 type Names = ReadonlyMap<number, string>;
 
-export async function listCases({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const answer = world && (await callOrReport(world, { call: 'cases.list', args: {} }, doors, withoutCases));
+export async function listCases({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const answer = world && (await callOrReport(world, { call: 'cases.list', args: {} }, ports, withoutCases));
   if (world === undefined || answer === undefined) return EXIT_NOT_DONE;
   const { open, cases } = answer.value as { readonly open: number; readonly cases: readonly ShownCase[] };
   // A world that gave up `reports` may still have open cases.
   if (open === 0 && !(await readStock(world))('reports')) {
-    doors.terminal.note(`${NO_REPORTS}\n`);
+    ports.terminal.note(`${NO_REPORTS}\n`);
     return EXIT_NOT_DONE;
   }
   const names = await namesOf(
     world,
     cases.map(({ player }) => player),
-    doors,
+    ports,
   );
-  const nowMs = doors.clock.wallMs();
+  const nowMs = ports.clock.wallMs();
   const more = open > cases.length ? [`and ${open - cases.length} more that are less urgent`] : [];
   const lines =
     cases.length === 0 ? ['There are no open reports.'] : [...cases.map((each) => lineOf(each, names, nowMs)), ...more];
-  printResult(doors.terminal, isJson, { open, cases }, lines);
+  printResult(ports.terminal, isJson, { open, cases }, lines);
   return 0;
 }
 
 /** Shows a case with the surrounding chat, its reporters, and the other reports about the player. */
-export async function showCase(number: number, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const found = world && (await caseNumbered(number, world, doors));
+export async function showCase(number: number, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const found = world && (await caseNumbered(number, world, ports));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
-  const chat = await chatAround(world, found.case, doors.clock);
+  const chat = await chatAround(world, found.case, ports.clock);
   const names = await namesOf(
     world,
     [found.case.player, ...found.reports.map(({ by }) => by), ...(chat ?? []).map(({ player }) => player)],
-    doors,
+    ports,
   );
   printResult(
-    doors.terminal,
+    ports.terminal,
     isJson,
     { ...found, chat: chat ?? null },
-    linesOf(found, chat, names, doors.clock.wallMs()),
+    linesOf(found, chat, names, ports.clock.wallMs()),
   );
   return 0;
 }
 
 /** If the case doesn't exist or the world doesn't answer, it prints why and returns `undefined`. */
-export async function caseNumbered(number: number, world: World, doors: CommandPorts): Promise<FoundCase | undefined> {
-  const answer = await callOrReport(world, { call: 'cases.get', args: { case: number } }, doors, explained(number));
+export async function caseNumbered(number: number, world: World, ports: CommandPorts): Promise<FoundCase | undefined> {
+  const answer = await callOrReport(world, { call: 'cases.get', args: { case: number } }, ports, explained(number));
   return answer && (answer.value as FoundCase);
 }
 
@@ -90,20 +90,20 @@ export function isMeantBy({ player, region, number }: ShownCase, said: ChatMessa
 export async function closeCase(
   request: { readonly case: number; readonly note: string; readonly isActedOn: boolean },
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const found = world && (await caseNumbered(request.case, world, doors));
+  const world = worldIn(folder, ports.terminal);
+  const found = world && (await caseNumbered(request.case, world, ports));
   if (world === undefined || found === undefined) return EXIT_NOT_DONE;
   const { player } = found.case;
   const isClosed = await callOrReport(
     world,
     { call: 'cases.close', args: { ...request, player }, why: request.note },
-    doors,
+    ports,
     explained(request.case),
   );
   if (isClosed === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, request, [
+  printResult(ports.terminal, isJson, request, [
     `Report ${request.case} is closed. Those who reported it hear that somebody has looked at it.`,
   ]);
   return 0;

@@ -41,20 +41,20 @@ type Reviewed = Waiting & {
   readonly receivers?: ShownReceivers | null;
 };
 
-export async function listWaiting({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
+export async function listWaiting({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const list: Reviewed[] = [];
   for (;;) {
     const args = { after: list.at(-1)?.staffCall ?? 0 };
-    const page = (await callOrReport(world, { call: 'staff.waiting', args }, doors))?.value as Waiting[] | undefined;
+    const page = (await callOrReport(world, { call: 'staff.waiting', args }, ports))?.value as Waiting[] | undefined;
     if (page === undefined) return EXIT_NOT_DONE;
     if (page.length === 0) break;
-    for (const each of page) list.push(await reviewed(each, world, doors));
+    for (const each of page) list.push(await reviewed(each, world, ports));
   }
   const next = 'Decide with `bluemarble confirm NUMBER` or `bluemarble decline NUMBER --why "…"`.';
   const lines = list.length === 0 ? ['No call waits for a second person.'] : [...list.flatMap(linesOf), next];
-  printResult(doors.terminal, isJson, list, lines);
+  printResult(ports.terminal, isJson, list, lines);
   return 0;
 }
 
@@ -62,18 +62,18 @@ export async function listWaiting({ folder, isJson }: AskOptions, doors: Command
 export async function previewWaiting(
   staffCall: number,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const page = world && (await callOrReport(world, { call: 'staff.waiting', args: { after: staffCall - 1 } }, doors));
+  const world = worldIn(folder, ports.terminal);
+  const page = world && (await callOrReport(world, { call: 'staff.waiting', args: { after: staffCall - 1 } }, ports));
   if (world === undefined || page === undefined) return EXIT_NOT_DONE;
   const waiting = numbered(staffCall, page.value);
   if (waiting === undefined) {
-    doors.terminal.note(`Staff call ${staffCall} doesn't wait. \`bluemarble confirm\` lists the calls that do.\n`);
+    ports.terminal.note(`Staff call ${staffCall} doesn't wait. \`bluemarble confirm\` lists the calls that do.\n`);
     return EXIT_NOT_DONE;
   }
-  const shown = await reviewed(waiting, world, doors, PREVIEWED_MAX);
-  printResult(doors.terminal, isJson, shown, [...linesOf(shown), 'Nothing was confirmed.']);
+  const shown = await reviewed(waiting, world, ports, PREVIEWED_MAX);
+  printResult(ports.terminal, isJson, shown, [...linesOf(shown), 'Nothing was confirmed.']);
   return 0;
 }
 
@@ -84,7 +84,7 @@ function numbered(staffCall: number, page: unknown): Waiting | undefined {
 async function reviewed(
   waiting: Waiting,
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
   namesMax: number = SHOWN_MAX,
 ): Promise<Reviewed> {
   const { call, args } = waiting;
@@ -92,10 +92,10 @@ async function reviewed(
   const { gift } = (args ?? {}) as { readonly gift?: unknown };
   const isGift = call === 'gifts.open' && typeof gift === 'number';
   const shown = isGift
-    ? { ...waiting, receivers: await receiversOfGift({ gift, max: namesMax }, world, doors) }
+    ? { ...waiting, receivers: await receiversOfGift({ gift, max: namesMax }, world, ports) }
     : waiting;
   try {
-    const lossesOf = (plan: number) => new SavedPlans(world, doors.clock).losses(plan);
+    const lossesOf = (plan: number) => new SavedPlans(world, ports.clock).losses(plan);
     const mayHaveStacks = world.stock === undefined || hasStacks(world.stock['holdings']);
     return { ...shown, totals: await totalsOf(call, args, lossesOf, mayHaveStacks) };
   } catch (cause) {
@@ -127,12 +127,12 @@ function linesOf(waiting: Reviewed): readonly string[] {
 export async function confirmCall(
   staffCall: number,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
+  const { terminal, clock } = ports;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  if (!isJson) await showBefore(staffCall, world, doors);
+  if (!isJson) await showBefore(staffCall, world, ports);
   const request = { call: 'staff.confirm', args: undefined, region: undefined, confirms: staffCall };
   const hindrance = await whyNotToErase(world, staffCall, clock);
   const outcome: StaffAnswer =
@@ -146,24 +146,24 @@ export async function confirmCall(
 }
 
 /** Shows the call and its totals. If it can't be read, the answer to the confirmation says why. */
-async function showBefore(staffCall: number, world: World, doors: CommandPorts): Promise<void> {
+async function showBefore(staffCall: number, world: World, ports: CommandPorts): Promise<void> {
   const request = { call: 'staff.waiting', args: JSON.stringify({ after: staffCall - 1 }), region: undefined };
-  const page = await callAsOperator(world, request, doors.clock);
+  const page = await callAsOperator(world, request, ports.clock);
   const waiting = page.kind === 'done' ? numbered(staffCall, page.value) : undefined;
-  if (waiting !== undefined) doors.terminal.note(`${linesOf(await reviewed(waiting, world, doors)).join('\n')}\n`);
+  if (waiting !== undefined) ports.terminal.note(`${linesOf(await reviewed(waiting, world, ports)).join('\n')}\n`);
 }
 
 export async function declineCall(
   { staffCall, why }: { readonly staffCall: number; readonly why: string },
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
+  const world = worldIn(folder, ports.terminal);
   const order = { call: 'staff.decline', args: { staffCall }, why };
-  const declined = world && (await callOrReport(world, order, doors, (reason) => whyNotDeclined(staffCall, reason)));
+  const declined = world && (await callOrReport(world, order, ports, (reason) => whyNotDeclined(staffCall, reason)));
   if (declined === undefined) return EXIT_NOT_DONE;
   const line = `Staff call ${staffCall} is declined. Nobody can confirm it any more.`;
-  printResult(doors.terminal, isJson, { staffCall, isDeclined: true }, [line]);
+  printResult(ports.terminal, isJson, { staffCall, isDeclined: true }, [line]);
   return 0;
 }
 

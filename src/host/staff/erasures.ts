@@ -40,16 +40,16 @@ interface EraseRequest {
 export async function erasePlayer(
   { player: text, why, days, isCancelled }: EraseRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
-  const meant = await playerInWorld(folder, text, doors);
+  const { terminal, clock } = ports;
+  const meant = await playerInWorld(folder, text, ports);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
   const { player, name, logIn, isRemoved } = found;
   const who = `${player} (${name ?? (isRemoved === true ? REMOVED_GUEST : logIn)})`;
   if (isCancelled) {
-    const kept = await callOrReport(world, { call: 'erasures.keep', args: { player }, why }, doors, reasonFor(player));
+    const kept = await callOrReport(world, { call: 'erasures.keep', args: { player }, why }, ports, reasonFor(player));
     if (kept !== undefined) printResult(terminal, isJson, { player, isCancelled }, [`Player ${who} stays.`]);
     return kept === undefined ? EXIT_NOT_DONE : 0;
   }
@@ -149,15 +149,15 @@ export interface ShownErasure extends ListedErasure {
   readonly left: readonly string[];
 }
 
-export async function listErasures({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const { terminal } = doors;
+export async function listErasures({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const { terminal } = ports;
   const world = wholeWorldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const erasures: ListedErasure[] = [];
   let logs: Erasures['logs'] = [];
   // People get the latest page, and `--json` gets all pages. Waiting erasures may fill the first page.
   for (let before: number | null = null; before !== 0;) {
-    const found = await callOrReport(world, { call: 'erasures.list', args: { before } }, doors);
+    const found = await callOrReport(world, { call: 'erasures.list', args: { before } }, ports);
     if (found === undefined) return EXIT_NOT_DONE;
     const page = found.value as Erasures;
     erasures.push(...(isJson && before === null ? page.erasures.filter(({ number }) => number === 0) : page.erasures));

@@ -29,7 +29,7 @@ import type { World } from '../world-folder.ts';
 
 type Lacks = Pick<MergedStory, 'silent' | 'missing' | 'expected'>;
 
-interface ExportWish {
+interface ExportRequest {
   /** Any name of the player. */
   readonly player: string;
   readonly why: string;
@@ -40,17 +40,17 @@ interface ExportWish {
  * look complete.
  */
 export async function exportPlayer(
-  { player: text, why }: ExportWish,
+  { player: text, why }: ExportRequest,
   { folder }: Pick<AskOptions, 'folder'>,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
+  const { terminal, clock } = ports;
   const world = wholeWorldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  const found = await playerMeant(world, text, doors);
+  const found = await playerMeant(world, text, ports);
   if (typeof found === 'number') return found;
   const { player, logIn, name = null } = found;
-  const characters = await charactersInWorld(world, player, doors);
+  const characters = await charactersInWorld(world, player, ports);
   if (typeof characters === 'number') return characters;
   const hasSeveral = characters.length > 1;
   terminal.print(

@@ -69,11 +69,11 @@ export async function findPlayers(
 export async function playerInWorld(
   folder: string,
   text: string,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<{ readonly world: World; readonly found: FoundPlayer } | number> {
-  const world = worldIn(folder, doors.terminal);
+  const world = worldIn(folder, ports.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
-  const found = await playerMeant(world, text, doors);
+  const found = await playerMeant(world, text, ports);
   return typeof found === 'number' ? found : { world, found };
 }
 

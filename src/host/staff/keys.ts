@@ -30,16 +30,16 @@ export interface KeyRequest {
 export async function addKey(
   { days, ...request }: KeyRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
+  const { terminal, clock } = ports;
   const { name, may } = request;
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const caller = { ...request, role: 'program', endsAtMs, players: [] } as const;
   const key = await registerKey(
     caller,
     folder,
-    doors,
+    ports,
     `"${name}" has a key already. Revoke that first with \`bluemarble keys revoke ${name}\`, or choose another name.`,
   );
   if (key === undefined) return EXIT_NOT_DONE;
@@ -55,15 +55,15 @@ export async function addKey(
 export async function registerKey(
   caller: Omit<NewCaller, 'keyNumber'>,
   folder: string,
-  doors: CommandPorts,
+  ports: CommandPorts,
   nameIsTaken: string,
 ): Promise<string | undefined> {
-  const world = signingWorld(folder, doors);
+  const world = signingWorld(folder, ports);
   if (world === undefined) return undefined;
   const { name } = caller;
   const { number: keyNumber, text: key } = await newKey(world, name);
   const order = { call: ADD_CALLER, args: { ...caller, keyNumber }, why: `a key for ${name}` };
-  const isAdded = await callOrReport(world, order, doors, (reason, detail) =>
+  const isAdded = await callOrReport(world, order, ports, (reason, detail) =>
     reason === 'name-taken' ? nameIsTaken : reason === 'bad-arguments' ? `No key was made: ${detail}.` : undefined,
   );
   return isAdded && key;
@@ -73,15 +73,15 @@ export async function registerKey(
 export async function renewKey(
   { name, days }: Pick<KeyRequest, 'name' | 'days'>,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
-  const world = signingWorld(folder, doors);
+  const { terminal, clock } = ports;
+  const world = signingWorld(folder, ports);
   if (world === undefined) return EXIT_NOT_DONE;
   const { number: keyNumber, text: key } = await newKey(world, name);
   const endsAtMs = clock.wallMs() + days * DAY_MS;
   const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `another key for ${name}` };
-  const isRenewed = await callOrReport(world, order, doors, (reason) =>
+  const isRenewed = await callOrReport(world, order, ports, (reason) =>
     reason === 'no-such-caller' ? `"${name}" has no key that works. \`bluemarble keys\` lists them.` : undefined,
   );
   if (isRenewed === undefined) return EXIT_NOT_DONE;
@@ -109,28 +109,28 @@ export async function newKey({ folder }: Pick<World, 'folder'>, name: string): P
   return makeCallerKey(openSecrets(loadWholeKey(`${folder}/${KEY_FILE}`)), systemEntropy, name);
 }
 
-export async function revokeKey(name: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
+export async function revokeKey(name: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
   const order = { call: 'staff.revokeCaller', args: { name }, why: `the key of ${name} is revoked` };
   const isRevoked =
     world &&
-    (await callOrReport(world, order, doors, (reason) =>
+    (await callOrReport(world, order, ports, (reason) =>
       reason === 'no-such-caller' ? `There is no key for "${name}". \`bluemarble keys\` lists them.` : undefined,
     ));
   if (isRevoked === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
+  printResult(ports.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
   return 0;
 }
 
-export async function listKeys({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const keys = world && (await callersIn(world, true, doors));
+export async function listKeys({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const keys = world && (await callersIn(world, true, ports));
   if (keys === undefined) return EXIT_NOT_DONE;
-  const nowMs = doors.clock.wallMs();
+  const nowMs = ports.clock.wallMs();
   const none = 'There are no keys. Make one with `bluemarble keys add NAME --may CALL`.';
   const lines = keys.length === 0 ? [none] : keys.map((key) => lineOf(key, nowMs));
   printResult(
-    doors.terminal,
+    ports.terminal,
     isJson,
     keys.map(({ keyNumber: _, ...key }) => key),
     lines,

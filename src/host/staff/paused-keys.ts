@@ -13,13 +13,13 @@ export type ListedCaller = ShownCaller & { readonly isPaused: boolean };
 export async function callersIn(
   world: Operated,
   programs: boolean,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<readonly ListedCaller[] | undefined> {
-  const listed = await callOrReport(world, { call: 'staff.callers', args: { programs } }, doors);
+  const listed = await callOrReport(world, { call: 'staff.callers', args: { programs } }, ports);
   if (listed === undefined) return undefined;
-  const names = await pausedIn(world, doors);
+  const names = await pausedIn(world, ports);
   if (names === undefined) {
-    doors.terminal.note(
+    ports.terminal.note(
       "The world didn't say which keys are paused. Repeat the command, or see `bluemarble status`.\n",
     );
     return undefined;
@@ -47,11 +47,11 @@ export interface KeepRequest {
 export async function keepKeys(
   { names, programs }: KeepRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
+  const { terminal, clock } = ports;
   const world = worldIn(folder, terminal);
-  const callers = world && (await callersIn(world, programs, doors));
+  const callers = world && (await callersIn(world, programs, ports));
   if (world === undefined || callers === undefined) return EXIT_NOT_DONE;
   const kept = callers.filter(
     ({ name, isRevoked, endsAtMs }) => names.includes(name) && !isRevoked && endsAtMs > clock.wallMs(),
@@ -70,7 +70,7 @@ export async function keepKeys(
   }
   for (const { name, keyNumber, endsAtMs } of kept.filter(({ isPaused }) => isPaused)) {
     const order = { call: 'staff.renewCaller', args: { name, keyNumber, endsAtMs }, why: `the key of ${name} is kept` };
-    if ((await callOrReport(world, order, doors)) === undefined) return EXIT_NOT_DONE;
+    if ((await callOrReport(world, order, ports)) === undefined) return EXIT_NOT_DONE;
   }
   printResult(
     terminal,

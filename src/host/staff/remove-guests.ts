@@ -39,18 +39,18 @@ export interface SweptWorld {
 export async function removeGuests(
   removal: GuestRemoval,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const world = wholeWorldIn(folder, doors.terminal);
+  const world = wholeWorldIn(folder, ports.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const { groups, regions } = world.topology;
   const count = await sweepGuests(removal, {
-    ask: (call, args, more) => callOrReport(world, { call, args, ...more }, doors),
+    ask: (call, args, more) => callOrReport(world, { call, args, ...more }, ports),
     logs: [...[...groups, ...regions].map(({ name }) => name), STORE_AS_LOG],
   });
   if (count === undefined) return EXIT_NOT_DONE;
   const isRemoved = removal.why !== undefined;
-  printResult(doors.terminal, isJson, { ...count, isRemoved }, [
+  printResult(ports.terminal, isJson, { ...count, isRemoved }, [
     `Guests ${isRemoved ? 'removed' : 'who never played'}: ${count.guests}.`,
     ...(count.kept === 0
       ? []

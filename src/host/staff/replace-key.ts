@@ -19,11 +19,11 @@ const AFTERWARDS = [
 ];
 
 /** Returns the exit code. */
-export async function endSessions(why: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const done = world && (await callOrReport(world, { call: 'sessions.endAll', args: {}, why }, doors));
+export async function endSessions(why: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const done = world && (await callOrReport(world, { call: 'sessions.endAll', args: {}, why }, ports));
   if (done === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, { staffCall: done.staffCall }, [
+  printResult(ports.terminal, isJson, { staffCall: done.staffCall }, [
     'All sessions have ended. Players log in again, and remembered devices do that by themselves.',
   ]);
   return 0;

@@ -11,18 +11,18 @@ import { printResult } from '../lines.ts';
 export async function resetPlayer(
   { name, why }: { readonly name: string; readonly why: string },
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal } = doors;
-  const meant = await playerInWorld(folder, name, doors);
+  const { terminal } = ports;
+  const meant = await playerInWorld(folder, name, ports);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
-  const characters = await charactersInWorld(world, found.player, doors);
+  const characters = await charactersInWorld(world, found.player, ports);
   if (typeof characters === 'number') return characters;
   // Only the account logs in.
   const [player = found.player] = characters;
   const code = formatCode(player, systemEntropy.bytes(CODE_BYTES));
-  const added = await callOrReport(world, { call: 'proofs.addCode', args: { player, code: digest(code) }, why }, doors);
+  const added = await callOrReport(world, { call: 'proofs.addCode', args: { player, code: digest(code) }, why }, ports);
   if (added === undefined) return EXIT_NOT_DONE;
   const { endsAtMs } = added.value as { readonly endsAtMs: number };
   printResult(terminal, isJson, { player, code, endsAtMs, staffCall: added.staffCall }, [code]);

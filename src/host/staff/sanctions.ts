@@ -48,20 +48,20 @@ export interface Imposing {
 export async function imposeOn(
   { kind, player: text, report, mayShorten, ...said }: Imposing,
   options: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
   const { forMs, reason, note } = said;
-  return runForPlayer(text, options, doors, async (world, found) => {
-    const reported = report === undefined ? undefined : (await caseNumbered(report, world, doors))?.case;
+  return runForPlayer(text, options, ports, async (world, found) => {
+    const reported = report === undefined ? undefined : (await caseNumbered(report, world, ports))?.case;
     if (report !== undefined && reported === undefined) return undefined;
     if (reported !== undefined && reported.player !== found.player) {
-      doors.terminal.note(
+      ports.terminal.note(
         `Report ${report} is about player ${reported.player}, and ${named(found)} is another, so nothing was done.\n`,
       );
       return undefined;
     }
-    const former = await sanctionOf({ kind, player: found.player }, world, doors);
-    const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, doors));
+    const former = await sanctionOf({ kind, player: found.player }, world, ports);
+    const isLonger = kind === 'ban' && (isLong(forMs) || isLongBan(former, ports));
     const why = shortened(note === '' ? reason : `${reason}. ${note}`, WHY_MAX);
     const done = await callOrReport(
       world,
@@ -70,7 +70,7 @@ export async function imposeOn(
         args: { ...said, ...(mayShorten ? { kind } : {}), player: found.player, report: report ?? null },
         why,
       },
-      doors,
+      ports,
       (_reason, detail) =>
         isLonger && needsRole(detail) ? onlyLeads(found, isLong(forMs) ? undefined : former) : undefined,
     );
@@ -87,7 +87,7 @@ export async function imposeOn(
     // An earlier, interrupted run of this command may have closed the report already.
     if (report === undefined || reported?.isOpen !== true) return { result, lines };
     // One command prints one result.
-    const quiet = { ...doors, terminal: { ...doors.terminal, print: () => {} } };
+    const quiet = { ...ports, terminal: { ...ports.terminal, print: () => {} } };
     const isHalf =
       (await closeCase({ case: report, note: `${kind}: ${reason}`, isActedOn: true }, options, quiet)) !== 0;
     return { result, lines: isHalf ? lines : [...lines, `Report ${report} is closed.`], isHalf };
@@ -97,17 +97,17 @@ export async function imposeOn(
 export async function liftFrom(
   { kind, player: text, why }: { readonly kind: Imposed; readonly player: string; readonly why: string },
   options: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
   const { lift, lifted, none } = WORDS[kind];
-  return runForPlayer(text, options, doors, async (world, found) => {
+  return runForPlayer(text, options, ports, async (world, found) => {
     const { player } = found;
-    const former = kind === 'ban' ? await sanctionOf({ kind, player }, world, doors) : undefined;
-    const isLonger = isLongBan(former, doors);
+    const former = kind === 'ban' ? await sanctionOf({ kind, player }, world, ports) : undefined;
+    const isLonger = isLongBan(former, ports);
     const done = await callOrReport(
       world,
       { call: `moderation.${lift}${isLonger ? 'Longer' : ''}`, args: { player }, why },
-      doors,
+      ports,
       (reason, detail) => {
         if (isLonger && needsRole(detail)) return onlyLeads(found, former);
         return reason.startsWith('not-') && reason !== 'not-allowed' ? `${named(found)} ${none}.` : undefined;
@@ -120,11 +120,11 @@ export async function liftFrom(
 export async function signOut(
   { player: text, why }: { readonly player: string; readonly why: string },
   options: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  return runForPlayer(text, options, doors, async (world, found) => {
+  return runForPlayer(text, options, ports, async (world, found) => {
     const { player } = found;
-    const done = await callOrReport(world, { call: 'proofs.signOut', args: { player }, why }, doors);
+    const done = await callOrReport(world, { call: 'proofs.signOut', args: { player }, why }, ports);
     return (
       done && {
         result: { player, staffCall: done.staffCall },
@@ -148,9 +148,9 @@ export interface Closing {
 export async function closeCalls(
   { calls, why, isClosed }: Closing,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal } = doors;
+  const { terminal } = ports;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const known = isClosed ? await callsOf(world) : undefined;
@@ -177,7 +177,7 @@ export async function closeCalls(
     const done = await callOrReport(
       world,
       { call: `moderation.${isClosed ? 'close' : 'open'}`, args, why },
-      doors,
+      ports,
       explain(call),
     );
     if (done === undefined && !refused.has(call)) return EXIT_NOT_DONE;
@@ -200,16 +200,16 @@ interface Listed {
   readonly untilMs: number | null;
 }
 
-export async function listSanctions(options: AskOptions, doors: CommandPorts): Promise<number> {
-  const { terminal } = doors;
+export async function listSanctions(options: AskOptions, ports: CommandPorts): Promise<number> {
+  const { terminal } = ports;
   const world = worldIn(options.folder, terminal);
-  const done = world && (await callOrReport(world, { call: 'moderation.list', args: { player: null } }, doors));
+  const done = world && (await callOrReport(world, { call: 'moderation.list', args: { player: null } }, ports));
   if (world === undefined || done === undefined) return EXIT_NOT_DONE;
   const list = done.value as readonly Listed[];
   const names = await namesOf(
     world,
     list.flatMap(({ player }) => (player === 0 ? [] : [player])),
-    doors,
+    ports,
   );
   const lines = list.map(({ kind, player, call, reason, note, by, untilMs }) => {
     const what = kind === 'closed' ? call : `${playerLabel(player, names)}, ${untilWhen(untilMs)}`;
@@ -263,9 +263,9 @@ function onlyLeads(found: FoundPlayer, former: Listed | undefined): string {
 async function sanctionOf(
   { kind, player }: Pick<Listed, 'kind' | 'player'>,
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Listed | undefined> {
-  const done = await callOrReport(world, { call: 'moderation.list', args: { player } }, doors);
+  const done = await callOrReport(world, { call: 'moderation.list', args: { player } }, ports);
   return ((done?.value ?? []) as readonly Listed[]).find((each) => each.kind === kind);
 }
 
@@ -280,15 +280,15 @@ interface Told {
 async function runForPlayer(
   text: string,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
   work: (world: World, found: FoundPlayer) => Promise<Told | undefined>,
 ): Promise<number> {
-  const meant = await playerInWorld(folder, text, doors);
+  const meant = await playerInWorld(folder, text, ports);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
   const told = await work(world, found);
   if (told === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, told.result, told.lines);
+  printResult(ports.terminal, isJson, told.result, told.lines);
   return told.isHalf === true ? EXIT_NOT_DONE : 0;
 }
 

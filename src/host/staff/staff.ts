@@ -33,15 +33,15 @@ export interface PersonRequest {
 export async function addPerson(
   { days, players: named, ...request }: PersonRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
+  const { terminal, clock } = ports;
   const { name, role } = request;
   const world = worldIn(folder, terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   const players: number[] = [];
   for (const text of named) {
-    const found = await playerMeant(world, text, doors);
+    const found = await playerMeant(world, text, ports);
     if (typeof found === 'number') return found;
     players.push(found.player);
   }
@@ -60,7 +60,7 @@ export async function addPerson(
   const key = await registerKey(
     { ...person, may: [] },
     folder,
-    doors,
+    ports,
     `${name} has a key already. End that first with \`bluemarble staff remove ${name}\`.`,
   );
   if (key === undefined) return EXIT_NOT_DONE;
@@ -74,29 +74,29 @@ export async function addPerson(
   return 0;
 }
 
-export async function removePerson(name: string, { folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
+export async function removePerson(name: string, { folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
   const order = { call: 'staff.revokeCaller', args: { name }, why: `${name} leaves the staff` };
   const isRemoved =
     world &&
-    (await callOrReport(world, order, doors, (reason) =>
+    (await callOrReport(world, order, ports, (reason) =>
       reason === 'no-such-caller'
         ? `Nobody of the staff is called "${name}". \`bluemarble staff\` lists them.`
         : undefined,
     ));
   if (isRemoved === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
+  printResult(ports.terminal, isJson, { name, isRevoked: true }, [`The key of ${name} opens nothing any more.`]);
   return 0;
 }
 
-export async function listPeople({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const people = world && (await callersIn(world, false, doors));
+export async function listPeople({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const people = world && (await callersIn(world, false, ports));
   if (people === undefined) return EXIT_NOT_DONE;
-  const nowMs = doors.clock.wallMs();
+  const nowMs = ports.clock.wallMs();
   const none = 'Nobody has a key of their own. Add somebody with `bluemarble staff add NAME --role support`.';
   printResult(
-    doors.terminal,
+    ports.terminal,
     isJson,
     people.map(({ keyNumber: _, ...person }) => person),
     people.length === 0 ? [none] : people.map((person) => lineOf(person, nowMs)),

@@ -23,18 +23,18 @@ export interface Unlinking {
 export async function unlinkIdentity(
   { name, identity, why }: Unlinking,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal } = doors;
+  const { terminal } = ports;
   if (identity !== undefined && why === undefined) {
     terminal.note('Nothing was done. Give a reason for the audit log with --why.\n');
     return EXIT_USAGE;
   }
-  const named = await playerInWorld(folder, name, doors);
+  const named = await playerInWorld(folder, name, ports);
   if (typeof named === 'number') return named;
   const { world, found } = named;
   const { player } = found;
-  const known = await callOrReport(world, { call: 'proofs.of', args: { player } }, doors);
+  const known = await callOrReport(world, { call: 'proofs.of', args: { player } }, ports);
   if (known === undefined) return EXIT_NOT_DONE;
   const { identities, hasPassword } = known.value as Proofs;
   const lines = identities.length === 0 ? [`Player ${player} has no linked account.`] : identities.map(lineOf);
@@ -50,7 +50,7 @@ export async function unlinkIdentity(
     );
     return meant === undefined ? EXIT_NOT_DONE : EXIT_USAGE;
   }
-  const done = await callOrReport(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, doors);
+  const done = await callOrReport(world, { call: 'proofs.removeIdentity', args: { player, ...meant }, why }, ports);
   if (done === undefined) return EXIT_NOT_DONE;
   const reset = `\`bluemarble reset "#${player}"\``;
   printResult(terminal, isJson, { player, ...meant, staffCall: done.staffCall }, [

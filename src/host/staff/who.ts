@@ -22,10 +22,10 @@ interface WhoRequest {
 export async function showPlayer(
   { player: text, why }: WhoRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal, clock } = doors;
-  const meant = await playerInWorld(folder, text, doors);
+  const { terminal, clock } = ports;
+  const meant = await playerInWorld(folder, text, ports);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
   const shown = await lookAt(world, found, why, clock);

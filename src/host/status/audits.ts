@@ -4,7 +4,7 @@
 // log it uses the most advanced copy. Each log is counted at a different moment. It's pure.
 import { InvalidInputError } from '../../base/errors.ts';
 import { itemsAudit } from '../../wire/economy/goods.ts';
-import { describeSaga, listSagas, type SagaDeed, type SagaView } from '../../wire/calls/saga-calls.ts';
+import { describeSaga, listSagas, type SagaAction, type SagaView } from '../../wire/calls/saga-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { auditShards } from '../../wire/economy/shard-calls.ts';
 import type { GroupAudit, NodeAudit } from '../../wire/status/status.ts';
@@ -168,7 +168,7 @@ export function shardsIn(audits: readonly GroupAudit[]): readonly ShardView[] {
 export interface NamedSaga extends SagaView {
   readonly feature: string;
   /** Only `findSaga` fills this in. */
-  readonly history?: readonly SagaDeed[];
+  readonly history?: readonly SagaAction[];
 }
 
 /** Gives access to the copies of a world. */

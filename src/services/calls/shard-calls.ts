@@ -9,7 +9,7 @@ import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/calls/command.ts';
 import { stacksToBring } from '../../wire/economy/goods.ts';
-import { askedInstead, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/economy/journeys.ts';
+import { redirectOf, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { Travel } from '../../world/feature.ts';
@@ -121,7 +121,7 @@ export class ShardCalls {
     let next: number | undefined;
     const read = (bytes: Uint8Array): Reply => {
       const reply = decodeReply(bytes);
-      next = askedInstead(reply);
+      next = redirectOf(reply);
       return reply;
     };
     this.#ask(call, { log, body, read }, (outcome) => {

@@ -1,4 +1,4 @@
-// Gets the topology from any other node, for a node whose own topology is too old to find the topology's log.
+// Fetches the topology from any other node, if this node's own is too old to find the log.
 //
 // `links/node-links.ts` has one. A node that reaches none of its relays tries all other nodes that it knows, in turn.
 // Each new link brings the other end's revision. If the log hasn't brought that revision soon after, the other end

@@ -9,7 +9,7 @@ import {
   deliverEvents,
   type EventBatch,
   pendingEvents,
-  type Taken,
+  type EventAck,
   trimEvents,
 } from '../../wire/events/events.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
@@ -56,7 +56,7 @@ interface SendWindow {
   isBroken: boolean;
 }
 
-export class EventOutbox implements LogOutbox<EventBatch, Taken> {
+export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
   readonly log: LedLog;
   readonly pace: Pace;
   readonly #way: EventWay;
@@ -86,7 +86,7 @@ export class EventOutbox implements LogOutbox<EventBatch, Taken> {
     return serviceValue(PENDING, this.log.read(serviceQuery(PENDING, wanted))) ?? [];
   }
 
-  send(batch: EventBatch, answered: (taken: Taken | undefined) => void): void {
+  send(batch: EventBatch, answered: (taken: EventAck | undefined) => void): void {
     const { to, events } = batch;
     const window = this.#windows.get(to) ?? { batches: 0, sent: 0, taken: 0, isBroken: false };
     const [first, last] = [events[0]?.number ?? 0, events.at(-1)?.number ?? 0];
@@ -114,8 +114,8 @@ export class EventOutbox implements LogOutbox<EventBatch, Taken> {
   }
 
   /** The log forgets what others have. */
-  record(answers: readonly Taken[]): readonly Recording<Taken>[] {
-    const last = new Map<number, Taken>();
+  record(answers: readonly EventAck[]): readonly Recording<EventAck>[] {
+    const last = new Map<number, EventAck>();
     for (const taken of answers) if (taken.upTo >= (last.get(taken.to)?.upTo ?? 0)) last.set(taken.to, taken);
     return Array.from(last.values(), (taken) => ({ command: serviceCommand(TRIM, taken), answers: [taken] }));
   }

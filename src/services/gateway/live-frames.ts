@@ -4,7 +4,7 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { type Difference, differenceOf } from '../../wire/clients/differences.ts';
 import { listEdits, valueEdits } from '../../wire/clients/edits.ts';
-import type { Looked } from '../../wire/clients/live-queries.ts';
+import type { LookResult } from '../../wire/clients/live-queries.ts';
 import { formatPush, WATCHED_PUSH } from '../../wire/clients/player.ts';
 
 const VALUE = '"value":';
@@ -20,7 +20,7 @@ export interface Result {
 }
 
 export type WholeResult = Result & { readonly whole: string };
-export type Shown = Pick<Looked, 'refused' | 'isList' | 'rows'>;
+export type Shown = Pick<LookResult, 'refused' | 'isList' | 'rows'>;
 
 /** The frames of one change. It writes each form once, when the first watcher needs it. */
 export class ChangeFrames {

@@ -17,7 +17,7 @@ import { ELSEWHERE } from '../../wire/economy/journeys.ts';
 import {
   changes,
   look,
-  type Looked,
+  type LookResult,
   touched,
   unwatchArgs,
   WATCH,
@@ -458,7 +458,7 @@ function* byTurns<Item>(...all: readonly Iterable<Item>[]): Generator<Item> {
 }
 
 /** `undefined`: to be asked again. A query that threw may have thrown for this player alone. */
-function lookedOf(outcome: Outcome<Looked>): (Omit<Looked, 'reads'> & Pick<Seen, 'reads'>) | undefined {
+function lookedOf(outcome: Outcome<LookResult>): (Omit<LookResult, 'reads'> & Pick<Seen, 'reads'>) | undefined {
   if (outcome.kind === 'done') return outcome.value;
   if (outcome.kind !== 'rejected' || outcome.reason === UNKNOWN) return undefined;
   const { reason } = outcome;

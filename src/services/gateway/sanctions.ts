@@ -9,7 +9,7 @@ import type { LoggedIn, OpenedSession } from '../../wire/calls/calls.ts';
 import { serviceQuery } from '../../wire/calls/command.ts';
 import { type CloseName, SIGNED_OUT } from '../../wire/clients/player.ts';
 import {
-  aboutOf,
+  sanctionKeyOf,
   knownSanctions,
   MODERATION,
   type Sanction,
@@ -197,7 +197,7 @@ class KnownSanctions implements SanctionList {
   /** False for what is no news. */
   take(sanction: Sanction): boolean {
     const own = this.#byPlayer.get(sanction.player) ?? new Map<string, Sanction>();
-    const about = aboutOf(sanction);
+    const about = sanctionKeyOf(sanction);
     const known = own.get(about);
     if (known !== undefined && known.change >= sanction.change) return false;
     if (known === undefined) this.#count += 1;

@@ -2,7 +2,7 @@
 //
 // `live-queries.ts` hands in the log's answers to `$touched`. Each result remembers up to which entry it was checked.
 // The next question starts at the lowest of these. So a result that arrives late misses no change.
-import { playerPart, type Touched } from '../../wire/clients/live-queries.ts';
+import { playerPart, type TouchedResult } from '../../wire/clients/live-queries.ts';
 import { LiveSource, type SeenQuery } from './live-source.ts';
 
 export class TouchedSource extends LiveSource {
@@ -15,7 +15,7 @@ export class TouchedSource extends LiveSource {
   }
 
   /** Takes the log's answer, which covers the entries after `after` and up to `order`. */
-  touched({ knownAfter, players }: Touched, { after, order }: { after: number; order: number }): void {
+  touched({ knownAfter, players }: TouchedResult, { after, order }: { after: number; order: number }): void {
     const orders = new Map(players.map((each) => [playerPart(each.player), each.order]));
     // A log that was restored has other entries at the same positions.
     const isRewound = after !== Number.MAX_SAFE_INTEGER && order < after;

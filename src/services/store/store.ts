@@ -240,7 +240,7 @@ export class Store {
       doors.setStoreAside?.();
       doors.logger.log('info', 'copy-closed', { region: STORE_NAME });
       this.#isClosing = false;
-      // The map may want this copy again by now.
+      // The topology may want this copy again by now.
       this.#holdCopy();
     });
   }

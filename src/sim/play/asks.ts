@@ -8,7 +8,7 @@ import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts'
 import { SeenPlaces } from '../../services/calls/region-calls.ts';
 import { ASK_DEADLINE_MS, type RouteAnswer } from '../../services/calls/route.ts';
 import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
-import { askedInstead } from '../../wire/economy/journeys.ts';
+import { redirectOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -94,7 +94,7 @@ export class Asks {
     const { group, mode, body } = call;
     const answer = (answered: RouteAnswer): void => {
       const isRead = mode === 'query' && answered.kind === 'answered';
-      const next = isRead ? askedInstead(decodeReply(answered.reply)) : undefined;
+      const next = isRead ? redirectOf(decodeReply(answered.reply)) : undefined;
       if (next === undefined) return open.settle(answered);
       call.group = next;
       call.notBefore = this.#answerChecker.known(next);

@@ -1,4 +1,4 @@
-// Codes by which a player gets in who has lost all else: `12-7KQF-9XMB-2TRC-0WHE` is for player 12.
+// Formats and parses recovery codes for players who can't log in. `12-7KQF-9XMB-2TRC-0WHE` is for player 12.
 //
 // `bluemarble reset` makes one, and gateways take it (`account.logInByCode`). People read them aloud and type them, so letters that
 // look like digits count as those (Crockford's base 32).

@@ -10,9 +10,9 @@ export const REPORT_PLAYERS = 'attendance.report';
 export const DAY_MS = 86_400_000;
 
 export const reported = { day: t.int, parts: t.list(t.object(setPart), PARTS_MAX) };
-export type Reported = ObjectOf<typeof reported>;
+export type AttendanceReport = ObjectOf<typeof reported>;
 /** A repeat changes nothing. */
-export const reportPlayers: Shape<Reported, null> = shape(schemaOf(reported), nothing, []);
+export const reportPlayers: Shape<AttendanceReport, null> = shape(schemaOf(reported), nothing, []);
 
 export function dayOf(atMs: number): number {
   return Math.floor(atMs / DAY_MS);

@@ -1,4 +1,4 @@
-// By which other services players log in, such as Google or Steam: what a world file exports as `logIns`.
+// Describes a world file's `logIns`: the services that players log in with, such as Google or Steam.
 //
 // `host/code/world-file.ts` reads it there. Gateways then ask the services (`services/gateway/identities.ts`).
 import { InvalidInputError } from '../../base/errors.ts';

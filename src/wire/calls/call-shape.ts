@@ -1,6 +1,6 @@
-// How a call is described: its arguments, its value, and the closed list of reasons to refuse it.
+// Describes a call: its arguments, its result, and all reasons to refuse it.
 //
-// `calls.ts` and `regional-calls.ts` describe the stock world's with it, a studio its own.
+// `calls.ts` and `regional-calls.ts` use it for stock calls, and studios use it for their own.
 import type { Schema } from '../schema.ts';
 
 /** The description of a call: its arguments, its result and its refusals. `shape()` makes one. */

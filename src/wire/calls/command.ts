@@ -1,4 +1,4 @@
-// Commands and queries as they travel to a group, commands as they stand in its log, and the replies.
+// Encodes commands, queries and replies, for the network and for the log.
 //
 // Gateways encode them, `world/group-machine` decodes them and hands the head to `protocols/sessions`.
 // A command names its session and its number within it: that pair is applied at most once, ever.

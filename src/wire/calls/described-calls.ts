@@ -1,7 +1,7 @@
 // How a gateway describes its world's calls to a client: whether each one is repeated as a command, and who answers it.
 //
-// A client that wants it says with its log-in which description it has. The gateway then pushes the present one before
-// the answer, unless they are the same: so a client needs no question of its own, and released ones hear nothing new.
+// A client names the description that it has when it logs in. If the current one differs, the gateway pushes it before
+// the answer. So a client needs no extra request, and a client that names none gets no push.
 import { InvalidInputError } from '../../base/errors.ts';
 import { type CallFacts, isPromise, type PromiseKind } from './feature-calls.ts';
 

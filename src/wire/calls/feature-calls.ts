@@ -1,4 +1,4 @@
-// What everybody who carries a player's call must know of it: its class, and what its feature promises.
+// Defines the facts that clients and gateways need to route a call: its class, and its feature's guarantee.
 /** What a feature promises of its state: docs say what each one means. */
 export const promises = ['linearizable', 'regional', 'tunable', 'convergent', 'ephemeral'] as const;
 /** The consistency that a feature keeps through crashes and network splits. It's the same as `Guarantee`. */

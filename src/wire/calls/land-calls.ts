@@ -1,4 +1,4 @@
-// What others than `land` itself know of it: places as gateways survey them, and prices.
+// Defines the parcels and prices that the feature `land` shares with other code.
 import { boolean, type Infer, integer, object, text } from '../schema.ts';
 
 /** What a claim costs; it leaves the world. */

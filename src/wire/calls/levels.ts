@@ -1,8 +1,7 @@
-// How safe a regional command must be before it is answered, and how old a regional read may be.
+// Defines how many copies must store a regional command, and how stale a regional read may be.
 //
-// Features declare a level for each command, players may ask for another one in their frames, asks carry
-// both to the copy that serves them (`runtime/replica-set`). Linearizable groups know neither: theirs is
-// always a quorum and always the newest.
+// A feature declares a level for each command, and a player's frame may ask for another. The request carries it to the
+// serving copy (`runtime/replica-set`). Linearizable groups always use a quorum and the newest state.
 import { type ByteReader, type ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 

@@ -1,4 +1,4 @@
-// What a world offers the programs that call it: types alone, so a browser's bundle has nothing of the server.
+// Defines the types of a world's calls and pushes. It has no code, so a browser's bundle gets nothing of the server.
 //
 // `world()` of `authoring` returns a type that carries an offer. `bluemarble/client` and `bluemarble/test` read only that.
 import type { PromiseKind } from './feature-calls.ts';

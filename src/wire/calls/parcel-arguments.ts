@@ -1,4 +1,4 @@
-// Which arguments of a call hold parcels: callers name a place for each, and the gateway finds its parcel.
+// Finds the arguments of a call that hold parcels. Callers pass a place, and the gateway finds its parcel.
 //
 // Gateways, descriptions and the dashboard ask here, for calls that are marked as surveyed.
 import { t } from '../columns.ts';

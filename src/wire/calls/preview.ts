@@ -1,4 +1,4 @@
-// What a call would do, as a log returns it for a preview. Nothing of it happens.
+// Describes a preview: the effects that a call would have. The log applies none of them.
 import { shape } from './call-shape.ts';
 import type { Fact, Move } from '../staff/audit-log.ts';
 import { COMMAND_BYTES_MAX } from './command.ts';

@@ -1,7 +1,7 @@
-// What a supervisor reads in a node's own copy of a log: queries as gateways ask them, answered by this copy alone.
+// Encodes the queries that a supervisor sends to one node's own copy of a log.
 //
-// `host/ask-node.ts` asks, `cli/node.ts` lets a node answer. They travel as the query of an address, the
-// replies as the body of the answer, to nobody but a supervisor of the same world.
+// `host/ask-node.ts` asks, and `cli/node.ts` answers. The URL carries the queries, and the response body carries the
+// replies. Only the world's supervisors may ask.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 

@@ -1,4 +1,4 @@
-// The calls that every feature with sagas has: what its log and the node that leads it tell each other, and operators.
+// Describes the calls that every feature with sagas offers to its log's leader and to operators.
 import { type Shape, shape } from './call-shape.ts';
 import { type Infer, integer, list, nothing, nullable, object, octets, oneOf, text } from '../schema.ts';
 
@@ -91,11 +91,11 @@ const deed = object({
   /** What was said the last time. */
   reason,
 });
-export type SagaDeed = Infer<typeof deed>;
+export type SagaAction = Infer<typeof deed>;
 
 /** `history`: by the time at which each happened first. */
 const sagaStory = object({ ...seen, history: list(deed, 1 + STEPS_MAX * sagaDeeds.length) });
-export type SagaStory = Infer<typeof sagaStory>;
+export type SagaHistory = Infer<typeof sagaStory>;
 
 export const startedSaga = ofSaga;
 /** Those after a ticket. `bytesMax`: of the arguments of each. */

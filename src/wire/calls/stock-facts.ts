@@ -1,4 +1,4 @@
-// What a client must know of each call of the stock world to repeat it: its class, and the guarantee of its feature.
+// Lists the class and guarantee of each stock call, which a client needs for safe retries.
 //
 // `client/known-calls.ts` reads it. The features say the same, and a test compares the two.
 // A browser would otherwise load 7 kB of descriptions for these few words. Later features aren't in it: gateways describe

@@ -1,7 +1,7 @@
-// What has changed between two lists of rows, and how a client makes the new one of the old.
+// Computes the difference between two lists of rows, and applies it to the old list.
 //
-// `services/gateway/live-query.ts` finds it, `client/watches.ts` applies it. Rows are the same where their texts are, so
-// nothing has to say what a row's key is, and a list in any order costs what has changed of it.
+// `services/gateway/live-query.ts` computes it, and `client/watches.ts` applies it. Rows are compared by their text, so
+// they need no key. The cost depends on the changes, however the list is sorted.
 
 /** Places in the former list, and in the new one. */
 export interface Difference {

@@ -1,6 +1,6 @@
-// What gateways ask a log for players who watch a query, and what those say to begin and end it.
+// Describes the messages of live queries: from gateways to logs, and between players and gateways.
 //
-// `services/gateway/live-queries.ts` asks, `authoring/watched.ts` answers. What players are sent is further down.
+// `services/gateway/live-queries.ts` asks, and `authoring/watched.ts` answers.
 import { shape } from '../calls/call-shape.ts';
 import type { Edit } from './edits.ts';
 import { CALL_NAME_MAX } from './player.ts';
@@ -45,11 +45,11 @@ const result = object({
   /** As JSON: the items of a list, or one that is the whole result. */
   rows: list(text(0, ROW_MAX), ROWS_MAX),
 });
-export type Looked = Infer<typeof result>;
+export type LookResult = Infer<typeof result>;
 
 /** What `player` would be answered. The call is named without its feature, its arguments are in bytes of its own schema. */
 const looking = object({ player: count, call: text(1, CALL_NAME_MAX), args: octets(ARGS_BYTES_MAX) });
-export type Looking = Infer<typeof looking>;
+export type LookRequest = Infer<typeof looking>;
 export const look = shape(looking, result, []);
 
 /** `order`: no later entry of the log has changed the part. */
@@ -63,7 +63,7 @@ const touchedPlayers = object({
   /** No entry after `order` has changed the player's rows. */
   players: list(object({ player: count, order: count }), TOUCHED_MAX),
 });
-export type Touched = Infer<typeof touchedPlayers>;
+export type TouchedResult = Infer<typeof touchedPlayers>;
 export const touched = shape(object({ after: count }), touchedPlayers, []);
 
 /** Names a player's rows in `reads`, for a feature with `$touched`. */

@@ -1,9 +1,9 @@
-// What players and gateways say to each other in text frames, and how a gateway closes a link.
+// Parses and formats the text frames between players and gateways, and lists the close codes.
 //
-// The gateway parses what players send and formats its answers; the client does the inverse. All text
-// is JSON; the motion lane is binary and lives in `motion.ts`. `docs/reference/protocol.md` tells it to people
-// who write a client in another language. Every frame from outside is bounded and checked here. A field that
-// is `null` is absent, and one that nobody knows is passed over: a later version may have given it a meaning.
+// Gateways and the client both use it. All text is JSON, and `motion.ts` has the binary frames.
+// `docs/reference/protocol.md` describes them for other languages.
+// Every frame from outside is bounded and checked here. A `null` field counts as absent. An unknown field is ignored,
+// because a later version may define it.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { stated } from '../../base/json-text.ts';
 import type { PlaceAtOne } from '../../base/acked-at-one.ts';

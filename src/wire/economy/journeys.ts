@@ -1,7 +1,7 @@
-// Commands in an economy with several shards: where each is decided, and what of its player's goes there.
+// Describes which shard of the economy decides a command, and which of the player's goods travel there.
 //
-// A feature declares it (`travelling` in `world/feature`), the gateway wraps the command into `shards.carry`, and
-// `world/shards` acts by it. Numbers that logs give (offers, say) tell which shard gave them.
+// A feature declares that with `spends`. The gateway wraps the command in `shards.carry`, and `world/shards` runs it.
+// An ID, such as an offer's, shows which shard issued it.
 import { shape } from '../calls/call-shape.ts';
 import { decodeReply, encodeReply, type Reply } from '../calls/command.ts';
 import { type Stacks, stacksSchema } from './goods.ts';
@@ -59,9 +59,9 @@ export const carriedFields = {
 };
 const plainCarried = object(carriedFields);
 /** Only a world with a catalogue carries stacks. */
-export type Carried = Infer<typeof plainCarried> & { readonly stacks?: Stacks | undefined };
+export type CarriedCommand = Infer<typeof plainCarried> & { readonly stacks?: Stacks | undefined };
 /** Stacks follow the other fields, and only if there are any. So other worlds keep their bytes. */
-const carried: Schema<Carried> = {
+const carried: Schema<CarriedCommand> = {
   ...plainCarried,
   encode(writer, value) {
     plainCarried.encode(writer, value);
@@ -72,7 +72,7 @@ const carried: Schema<Carried> = {
     return reader.remaining === 0 ? value : { ...value, stacks: stacksSchema.decode(reader) };
   },
 };
-export type Journey = Omit<Carried, 'call' | 'args'>;
+export type Journey = Omit<CarriedCommand, 'call' | 'args'>;
 /** The value is the reply to what was carried. */
 export const carry = shape(carried, octets(Number.MAX_SAFE_INTEGER), [LATER]);
 
@@ -112,7 +112,7 @@ export function isDeferred(reply: Reply): boolean {
 }
 
 /** The log that is to be asked instead; `undefined` for any other reply. */
-export function askedInstead(reply: Reply): number | undefined {
+export function redirectOf(reply: Reply): number | undefined {
   return reply.kind === 'rejected' && reply.reason === ELSEWHERE ? Number(reply.detail) : undefined;
 }
 

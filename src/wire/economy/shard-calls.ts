@@ -1,4 +1,4 @@
-// The calls of `shards`: what our own services and operators ask, and what players see of their own.
+// Describes the calls of `shards`, for services, operators and players.
 import { shape } from '../calls/call-shape.ts';
 import { CARRIED_ITEMS_MAX, SHARDS_MAX } from './journeys.ts';
 import {

@@ -1,7 +1,7 @@
-// Events as they travel from log to log, and the three calls that carry them.
+// Describes the events between logs, and the three calls that carry them.
 //
-// `world/events` keeps what was emitted and not yet acknowledged, and up to where those of others were
-// taken; the `Events` port carries batches between; nobody but our own nodes may ask these calls.
+// `world/events` keeps the unacknowledged events, and a cursor for each sender. The `Events` port carries the batches.
+// Only nodes may make these calls.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { COMMAND_BYTES_MAX } from '../calls/command.ts';
@@ -57,9 +57,9 @@ const batch = object({ origin: log, to: log, events });
 export type EventBatch = Infer<typeof batch>;
 /** The highest number of that origin, for that destination, that was taken. */
 const upTo = object({ upTo: count });
-export type UpTo = Infer<typeof upTo>;
+export type EventCursor = Infer<typeof upTo>;
 const taken = object({ to: log, upTo: count });
-export type Taken = Infer<typeof taken>;
+export type EventAck = Infer<typeof taken>;
 const wanted = object({
   /** Of the log whose events are asked for: what was emitted after this place may still be undone. */
   committed: count,
@@ -68,7 +68,7 @@ const wanted = object({
   /** Up to where destinations have taken them, though that is not written down yet. */
   taken: list(taken, LOG_NUMBER_MAX),
 });
-export type Wanted = Infer<typeof wanted>;
+export type EventsRequest = Infer<typeof wanted>;
 
 /** Takes what was not taken before; a repeat changes nothing and answers the same or more. */
 export const deliverEvents = shape(object({ origin: log, events }), upTo, []);

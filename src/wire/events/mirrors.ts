@@ -22,7 +22,7 @@ export const UNKNOWN_DIGEST = 0;
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** One player's rows as JSON. The text is empty if the player has none, or if they are too large. */
-export interface Content {
+export interface MirroredContent {
   readonly json: string;
   readonly isTooLarge: boolean;
 }
@@ -57,7 +57,7 @@ export function isMirrorEvent(name: string): boolean {
   return name === rowsSent.name || name.startsWith(SENDER_PREFIX);
 }
 
-export function digestOf({ json, isTooLarge }: Content): number {
+export function digestOf({ json, isTooLarge }: MirroredContent): number {
   const bytes = new ByteWriter().text(json).finish();
   return 1 + (crc32c(bytes) >>> 0) + Number(isTooLarge);
 }

@@ -1,8 +1,7 @@
-// What a region node shows of its players to the supervisor: who stands where, who is near a place, what players
-// were told.
+// Describes a region node's share of the dashboard's data: players' positions, nearby players, and their notices.
 //
-// `services/sharing.ts` makes it, `host/page` puts the shares of all nodes together. It travels as the body of an HTTP
-// answer, to nobody but a supervisor of the same world.
+// `services/sharing.ts` makes it, and `host/page` joins the shares of all nodes. Only the world's supervisors get it,
+// as the body of an HTTP response.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type Dot, DOT_BYTES, readDot, writeDot } from './watch.ts';

@@ -1,8 +1,8 @@
-// A recording: what a dashboard was sent of a world, written down to be replayed later.
+// Encodes a recording of the dashboard's messages, for a later replay.
 //
-// A page keeps its own last minutes, `chaos` writes that of a drill, `sim` that of a failed seed; `bluemarble replay`
-// and any page open them. A line of JSON for each thing that was told, in the order of time. Times are Unix ms in a
-// world that ran, and virtual ones in one that was simulated.
+// The dashboard records its last minutes, `chaos` records a fault test, and `sim` records a failed seed. `bluemarble
+// replay` and the dashboard open recordings. Each message is a line of JSON, in time order. Times are Unix
+// milliseconds, or virtual ones in a simulation.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Crowd, Dot, FromWorld } from './watch.ts';
 

@@ -1,4 +1,4 @@
-// What the page that shows a world asks about its tables, with the operator's key, and what it is answered.
+// Describes the dashboard's requests about tables, and their answers. They need the operator's key.
 //
 // `host/page/open-page.ts` answers.
 import type { StaffAnswer } from '../staff/outside-call.ts';

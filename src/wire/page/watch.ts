@@ -1,8 +1,8 @@
 // Messages between the supervisor and the dashboards that watch its world.
 //
-// `host/page` speaks, the page in the browser listens. Text frames are JSON of `FromWorld`; binary ones begin with a
-// byte that says what they are: `CROWD`, or a tick frame of `motion.ts` for the streets that a page looks at. The
-// page answers each `look` with its number, so that whoever does not keep up is sent less, and nothing waits for it.
+// `host/page` sends them to the browser. Text frames are JSON of `FromWorld`. A binary frame begins with its kind:
+// `CROWD`, or a tick frame of `motion.ts` for the area in view. The page acknowledges each `look` by its number. A slow
+// page gets fewer messages, and delays nobody.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Velocity } from '../../base/dead-reckoning.ts';
 import { LAT_MAX, LON_HALF_TURN, LON_TURN } from '../../base/earth.ts';
@@ -126,7 +126,7 @@ export interface AuditFact {
 }
 
 /** What is being worked on across logs and copies. */
-export interface UnderWay {
+export interface PendingWork {
   /** Calls that wait for a log's or a copy's decision. */
   readonly calls: number;
   /** Changes of convergent features, once for each copy that lacks them. */
@@ -143,7 +143,7 @@ export interface LookBody {
   readonly standings: readonly RegionStanding[];
   readonly invariants: readonly LiveInvariant[];
   readonly audits: readonly AuditFact[];
-  readonly underWay: UnderWay;
+  readonly underWay: PendingWork;
   /** When the crowd of each region was told of last; Unix ms, 0 for never. */
   readonly crowdAtMs: readonly number[];
 }
@@ -163,7 +163,7 @@ export interface ChatLine {
 }
 
 /** What players did in the last quarter of a second, as many as a page can show. */
-export interface Deeds {
+export interface PlayerActions {
   readonly kind: 'deeds';
   /** Who gave something to whom. */
   readonly trades: readonly (readonly [from: number, to: number])[];
@@ -172,8 +172,8 @@ export interface Deeds {
   readonly others: number;
 }
 
-/** What players are called; `null` for who has no name. */
-export interface Named {
+/** Players' names. A player without a name has `null`. */
+export interface PlayerNameList {
   readonly kind: 'named';
   readonly names: readonly (readonly [player: number, name: string | null])[];
 }
@@ -200,7 +200,7 @@ export interface Land {
   readonly parcels: readonly ParcelFacts[];
 }
 
-export type FromWorld = WorldFacts | Look | Deeds | Named | PlayerFound | Land | MapList | MapScene;
+export type FromWorld = WorldFacts | Look | PlayerActions | PlayerNameList | PlayerFound | Land | MapList | MapScene;
 
 /** What a page says, one thing or several. */
 export interface FromPage {

@@ -1,8 +1,7 @@
-// What nodes know of each other's data folders: which one each id was first met with.
+// Records which data folder each node had when the others first met it.
 //
-// `services/topology/incarnations` decides on it, the handshake between nodes carries a node's own, and
-// one message between nodes carries what else is known. The same description reads the file in which a
-// node keeps it.
+// `services/topology/incarnations` decides with these records. The handshake carries a node's own, and a message
+// carries the others. A node's file uses the same schema.
 import type { NodeId } from '../../base/id.ts';
 import { boolean, type Infer, integer, list, object, type Schema, text } from '../schema.ts';
 import { NODES_MAX } from '../topology/topology-calls.ts';

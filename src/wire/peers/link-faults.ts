@@ -1,7 +1,7 @@
-// Faults that an operator lays on the links between nodes: described once, for both who asks and who obeys.
+// Describes the faults that an operator injects into the links between nodes.
 //
-// `host/faults/network` composes them and sends them to each node by the link to its supervisor; the fault gate of the
-// peer adapter obeys. No other node and no player can send them.
+// `host/faults/network` sends them to each node through its supervisor, and the fault gate applies them. Other nodes
+// and players can't send them.
 import type { NodeId } from '../../base/id.ts';
 import { integer, list, object, oneOf, type Schema } from '../schema.ts';
 

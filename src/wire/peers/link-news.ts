@@ -1,4 +1,4 @@
-// What nodes tell each other where links open on demand: that a link ends, who has which player, and who is up to date.
+// Encodes the messages of on-demand links: a link's end, a player's gateway, and which nodes are up to date.
 //
 // `peer.ts` carries these as `link` messages, and `services/links` acts on them. Release 418a08b never gets one.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';

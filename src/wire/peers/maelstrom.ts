@@ -1,8 +1,8 @@
-// What a Maelstrom harness says: envelopes as JSON lines, requests in them, and the errors it knows.
+// Parses the messages of a Maelstrom harness: envelopes as JSON lines, requests and errors.
 //
-// `adapters/maelstrom` reads and writes the lines, `services/maelstrom` answers the requests. What comes
-// in is anybody's: all of it is checked, and what does not fit ends in `InvalidInputError`.
-// Source: Maelstrom, doc/protocol.md; the words are its own.
+// `adapters/maelstrom` reads and writes the lines, and `services/maelstrom` answers the requests. All input is checked,
+// and invalid input throws `InvalidInputError`.
+// Source: Maelstrom, doc/protocol.md, whose terms this file uses.
 import { InvalidInputError } from '../../base/errors.ts';
 import { stated } from '../../base/json-text.ts';
 

@@ -1,4 +1,4 @@
-// A run of outcome checksums: what the entries of a log came to on one node.
+// Encodes a run of checksums, which cover the results of a log's entries on one node.
 //
 // Nodes write runs to disk (`runtime/outcomes`), and send them to the other copies (`services/outcome-checks.ts`).
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';

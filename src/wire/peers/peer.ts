@@ -1,12 +1,13 @@
-// What nodes say to each other: one message is the body of one frame.
+// Encodes the messages between nodes. Each message is the body of one frame.
 //
-// What members of a group, or copies of a region, say among themselves stays opaque here: the codecs of
-// `protocols/raft`, `protocols/primary` and `protocols/gossip` know it. An `ask` is a gateway's command or query to the node
-// that it believes to lead; every ask gets exactly one `answer` while the link stands. `leads` tells
-// gateways at once who was elected, so that nobody waits for a leader that is gone. A `notice` tells a
-// gateway something for one of its players. `incarnations` tell which data folder each node was met with.
-// `clock-asked` is answered by `clock`, so that a node whose clock is wrong learns of it. `release` tells by which rules a
-// node can decide, `prepared` that its copy of a log can change its rules without a pause.
+// Replication messages stay opaque here. `protocols/raft`, `protocols/primary` and `protocols/gossip` encode them.
+// - `ask` takes a command or query to the presumed leader. It gets exactly one `answer` while the link lasts.
+// - `leads` announces a new leader, so that no gateway waits for the old one.
+// - `notice` gives a gateway a push for one of its players.
+// - `incarnations` lists each node's known data folder.
+// - `clock` answers `clock-asked`, so that a node notices a wrong clock.
+// - `release` lists the rules that a node can run.
+// - `prepared` says that a copy of a log can change its rules without a pause.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';

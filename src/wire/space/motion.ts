@@ -1,4 +1,4 @@
-// The motion lane: where players are and go, as packed binary frames beside the text frames of calls.
+// Encodes players' positions and movements as binary frames, which travel beside the text frames of calls.
 //
 // Clients encode updates and decode the rest; region nodes do the reverse. The first byte says what a
 // frame is and so its version: a changed layout gets a new one. Numbers are little-endian, and

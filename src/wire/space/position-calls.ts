@@ -1,4 +1,4 @@
-// The calls about where a player is: of the link and its region, gone with them.
+// Describes the calls about a player's position. Their state lasts only as long as the link and its region.
 //
 // The gateway answers them by itself, and the client makes them through methods of their own.
 import { type Shape, shape } from '../calls/call-shape.ts';

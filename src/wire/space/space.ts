@@ -1,9 +1,8 @@
-// What gateways and the primaries of regions say to each other about players in the world, and what two
-// neighbouring primaries send each other those near their common edge.
+// Encodes the messages about players between gateways and primaries, and between neighbouring primaries.
 //
-// The body of a `space` message between nodes. Those about one player name the
-// stay: the player, under the epoch that their gateway gave them. All may be lost, doubled and late; both
-// sides repeat what matters (`world/space/presence.ts`, `residents.ts`).
+// Each is the body of a `space` message. A message about one player names the stay: the player, and the epoch from
+// their gateway. Messages may be lost, doubled or late, so both sides repeat the important ones
+// (`world/space/presence.ts`, `residents.ts`).
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';

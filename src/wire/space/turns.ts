@@ -1,7 +1,7 @@
-// Rules that look around before they run: what a region's primary writes into an entry for them.
+// Describes the nearby players that a region's primary writes into an entry, for rules that need them.
 //
-// `services/space/turns.ts` looks ten times a second, `authoring/turns.ts` runs the rules. So every copy decides by the same
-// look, also when it replays the log.
+// `services/space/turns.ts` collects them ten times a second, and `authoring/turns.ts` runs the rules. So every copy
+// and every replay sees the same players.
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { formOf, integer, layoutOf, list, nothing, object, type Schema, text } from '../schema.ts';

@@ -1,7 +1,7 @@
 // A call from outside of the game, as HTTP carries it to a region node: `POST /v1/calls/FEATURE.CALL`.
 //
-// Any program of a studio sends it, with whatever speaks HTTP. Arguments and outcome are JSON. `bluemarble call` and older keys use
-// `POST /v1/call/FEATURE.CALL`, whose body is the arguments alone.
+// A studio's programs send it with any HTTP client. Arguments and outcome are JSON. `bluemarble call` and older keys
+// use `POST /v1/call/FEATURE.CALL`, whose body has only the arguments.
 import type { Outcome } from '../../base/errors.ts';
 
 export const CALL_PATH = '/v1/call/';

@@ -46,7 +46,7 @@ export const sanctionColumns = {
 export type Sanction = ObjectOf<typeof sanctionColumns>;
 
 /** Names a sanction: a later one of the same name takes its place. */
-export function aboutOf({
+export function sanctionKeyOf({
   kind,
   player,
   session,

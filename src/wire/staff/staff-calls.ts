@@ -1,6 +1,6 @@
-// How staff calls reach the log that records them: the calls by which a studio's people and programs act on players.
+// Describes how a log records staff calls, by which a studio's people and programs act on players.
 //
-// Gateways record each call there before it is made, and read there what came of it. `system/staff.ts` keeps them.
+// Gateways record each call before they make it, and read its outcome there. `system/staff.ts` keeps the records.
 import { type Column, column, type ObjectOf, schemaOf, t } from '../columns.ts';
 import { type Shape, shape } from '../calls/call-shape.ts';
 import { COMMAND_BYTES_MAX } from '../calls/command.ts';

@@ -1,4 +1,4 @@
-// What the page asks for people who support players, with the operator's key, and what it is answered.
+// Describes the requests of the dashboard's support view, and their answers. They need the operator's key.
 //
 // `host/page/support-desk.ts` answers, `dashboard/support.tsx` shows it. `bluemarble who` shows the same of a player.
 import type { StaffAnswer } from './outside-call.ts';

@@ -1,4 +1,4 @@
-// Prometheus' text format, version 0.0.4: how measurements of this moment are written for a scraper.
+// Writes metrics in Prometheus' text format, version 0.0.4.
 //
 // `services/metrics` says what is measured, a node's HTTP server hands the text out at `/metrics`. A
 // family is named once, with its help and type, before all its samples; one without samples is left out.

@@ -1,4 +1,4 @@
-// What a node reports to its operator at `/v1/status`: complete, typed, cheap to make.
+// Describes the status that a node reports at `/v1/status`. It must be cheap to make.
 //
 // Nodes fill it, the CLI and the live screen read it, `services/metrics` writes it for Prometheus. All
 // times in milliseconds, all counts since the process started unless said otherwise.

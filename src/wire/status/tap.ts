@@ -1,9 +1,8 @@
-// What a node writes down of an entry that it applies and of a query that it answers, so that a drill can
-// hold every answer against the log.
+// Encodes a node's record of each applied entry and answered query. Fault tests compare answers with these records.
 //
-// `runtime` hands them to a tap, `adapters/node/files/drill-files` writes these bytes and reads them again.
-// The layout: the length of the rest as 32 bits, then term or epoch, index and time as varints, one byte that
-// says whether it bears a command or is a query, and if so that and the reply, each behind its length.
+// `runtime` passes them to a tap, and `adapters/node/files/drill-files` writes and reads the bytes.
+// Layout: u32 length of the rest; term or epoch, index and time as varints; one byte for the kind. A command or query
+// then follows with its reply, each after its length.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 
@@ -18,7 +17,7 @@ export interface TappedCommand {
 }
 
 /** An entry of one log, and what it came to where it was applied. */
-export interface Tapped {
+export interface TapRecord {
   /** The term of a group's entry, the epoch of a region's. */
   readonly epoch: number;
   readonly index: number;
@@ -29,13 +28,13 @@ export interface Tapped {
 }
 
 /** A query, where it was answered, and what the state of that place came to at that time of the log. */
-export interface TappedQuery extends Omit<Tapped, 'applied'> {
+export interface TappedQuery extends Omit<TapRecord, 'applied'> {
   /** The log's time that the query was given: an answer may depend on it. */
   readonly timeMs: number;
   readonly asked: { readonly request: Uint8Array; readonly reply: Uint8Array };
 }
 
-export function encodeTapped(tapped: Tapped | TappedQuery): Uint8Array {
+export function encodeTapped(tapped: TapRecord | TappedQuery): Uint8Array {
   const { epoch, index, timeMs } = tapped;
   const writer = new ByteWriter(128).u32(0).varint(epoch).varint(index).varint(timeMs);
   if ('asked' in tapped) writer.u8(QUERY).bytes(tapped.asked.request).bytes(tapped.asked.reply);
@@ -48,7 +47,7 @@ export function encodeTapped(tapped: Tapped | TappedQuery): Uint8Array {
  * Entries and queries in the order in which they were written, as views. A last one that is cut off, by the
  * end of its process, is left out. Throws `InvalidInputError` for bytes that `encodeTapped` did not make.
  */
-export function* decodeTapped(bytes: Uint8Array): Generator<Tapped | TappedQuery, void> {
+export function* decodeTapped(bytes: Uint8Array): Generator<TapRecord | TappedQuery, void> {
   const reader = new ByteReader(bytes);
   while (reader.remaining >= LENGTH_BYTES) {
     const length = reader.u32();
@@ -63,7 +62,7 @@ export function* decodeTapped(bytes: Uint8Array): Generator<Tapped | TappedQuery
   }
 }
 
-function bornBy(reader: ByteReader): Pick<Tapped, 'applied'> | Pick<TappedQuery, 'asked'> {
+function bornBy(reader: ByteReader): Pick<TapRecord, 'applied'> | Pick<TappedQuery, 'asked'> {
   const kind = reader.u8();
   if (kind === BARE) return { applied: undefined };
   if (kind === COMMAND) return { applied: { command: reader.view(), reply: reader.view() } };

@@ -1,4 +1,4 @@
-// What is wrong in a running world: a sentence for each problem, with the entry of the runbook that helps.
+// Lists a running world's problems, each with a sentence and its entry in the runbook.
 //
 // The screen (`host/status/screen.ts`) and the page show them. Pure.
 import type { HoldingsTotals, NodeCondition, WorldView } from './world-view.ts';

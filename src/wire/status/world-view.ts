@@ -1,7 +1,7 @@
-// The running world in one look, as its supervisor sees it: types alone.
+// Defines the types of a supervisor's view of the running world.
 //
-// `host/status/view.ts` makes it once a second out of what the nodes tell; the live screen, `bluemarble status --json` and
-// the page in the browser read it. All times in milliseconds.
+// `host/status/view.ts` builds the view from the nodes' reports once a second. The live screen, `bluemarble status
+// --json` and the dashboard read it. All times are in milliseconds.
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
 
@@ -179,12 +179,12 @@ export interface HoldingsTotals {
   /** Each kind of stack or currency. Absent while the world has none. */
   readonly stacks?: readonly (Totals & { readonly kind: string })[];
   /** Of an economy with several shards. */
-  readonly between?: Between;
+  readonly between?: GoodsInTransit;
   /** How old the oldest of the counts is. Absent if no node says. */
   readonly ageMs?: number;
 }
 
-export interface Between {
+export interface GoodsInTransit {
   /** On their way from one shard to another, as far as both were looked at. */
   readonly gold: number;
   readonly items: number;

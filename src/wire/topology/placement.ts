@@ -1,4 +1,4 @@
-// The calls of `placement`: who is primary of which region, since when, and what that may have cost.
+// Describes the calls of `placement`, which records each region's primary and the writes that a failover lost.
 //
 // Witnesses and region nodes ask them as services, an operator moves primaries; players never do. The
 // appointments that they return are also pushed to nodes after each change.
@@ -76,7 +76,7 @@ const opinionOf = object({
   incarnation: count,
   opinion: oneOf(['trusted', 'suspected', 'failed']),
 });
-export type OpinionOf = Infer<typeof opinionOf>;
+export type NodeOpinion = Infer<typeof opinionOf>;
 
 /** All that one witness thinks at one moment. */
 export const statement = object({

@@ -8,7 +8,7 @@ import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import {
   type NodeStanding,
-  type OpinionOf,
+  type NodeOpinion,
   type PlacedRegion,
   type PlacementView,
   placementState,
@@ -226,7 +226,7 @@ export class Placement {
   }
 }
 
-interface Word extends OpinionOf {
+interface Word extends NodeOpinion {
   readonly witness: NodeId;
 }
 

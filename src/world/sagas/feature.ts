@@ -9,7 +9,7 @@ import {
   findSaga,
   listSagas,
   type SagaState,
-  type SagaStory,
+  type SagaHistory,
   SAGAS_TOLD_MAX,
   skipUndo,
   startedSaga,
@@ -135,7 +135,7 @@ export function isSagaFeature(feature: Feature): feature is SagaFeature {
   return 'sagas' in feature && 'outside' in feature;
 }
 
-function storyFor(states: SagaStates, { saga }: { readonly saga: number }): Decision<SagaStory, 'no-such-saga'> {
+function storyFor(states: SagaStates, { saga }: { readonly saga: number }): Decision<SagaHistory, 'no-such-saga'> {
   const found = states.describe(saga);
   return found === undefined ? rejected('no-such-saga') : done(found);
 }

@@ -8,11 +8,11 @@ import { textWithin } from '../../base/reached-limits.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import {
   REASON_MAX,
-  type SagaDeed,
+  type SagaAction,
   sagaDeeds,
   type SagaState,
   sagaStates,
-  type SagaStory,
+  type SagaHistory,
   type SagaView,
   STEP_BYTES_MAX,
   type StepToDo,
@@ -44,7 +44,7 @@ export interface RunningStep {
 }
 
 /** What has happened, with the place of its step; -1 for the saga itself. */
-export interface Happened extends Omit<SagaDeed, 'step'> {
+export interface Happened extends Omit<SagaAction, 'step'> {
   readonly place: number;
 }
 
@@ -125,7 +125,7 @@ export function viewOf({ saga, name, version, player, state, reason, startedAtMs
   return { saga, name, version, player, state, reason, startedAtMs, steps: seen };
 }
 
-export function storyOf(saga: RunningSaga): SagaStory {
+export function storyOf(saga: RunningSaga): SagaHistory {
   const history = saga.history.map(({ place, ...deed }) => ({ step: saga.steps[place]?.name ?? '', ...deed }));
   return { ...viewOf(saga), history };
 }

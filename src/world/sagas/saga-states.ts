@@ -12,7 +12,7 @@ import type { Loading } from '../../base/slices.ts';
 import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
 import {
   REASON_MAX,
-  type SagaStory,
+  type SagaHistory,
   type SagaView,
   type StepAnswer,
   STEPS_TOLD_MAX,
@@ -123,7 +123,7 @@ export class SagaStates {
     return found && viewOf(found);
   }
 
-  describe(saga: number): SagaStory | undefined {
+  describe(saga: number): SagaHistory | undefined {
     const found = this.#sagaOf(saga);
     return found && storyOf(found);
   }

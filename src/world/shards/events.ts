@@ -6,7 +6,12 @@
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import type { EventShape } from '../../wire/events/events.ts';
 import type { Stack, Stacks } from '../../wire/economy/goods.ts';
-import { CARRIED_BYTES_MAX, CARRIED_ITEMS_MAX, type Carried, carriedFields } from '../../wire/economy/journeys.ts';
+import {
+  CARRIED_BYTES_MAX,
+  CARRIED_ITEMS_MAX,
+  type CarriedCommand,
+  carriedFields,
+} from '../../wire/economy/journeys.ts';
 import { boolean, integer, list, object, type ObjectOf, octets, text } from '../../wire/schema.ts';
 import { widened } from '../../wire/events/wide-events.ts';
 import type { PurseItem, Stake } from '../ledger/stake.ts';
@@ -59,7 +64,7 @@ const visit = {
   ...left,
   ...transfer,
 };
-export type RemoteCommand = CommandOf & Left & Transfer & { readonly command: Carried; readonly home: number };
+export type RemoteCommand = CommandOf & Left & Transfer & { readonly command: CarriedCommand; readonly home: number };
 export const remoteCommand: EventShape<RemoteCommand> = widened('shards.visit', visit, widerFields.remoteCommand);
 
 const answer = {

@@ -6,7 +6,7 @@
 // 3. Goods that come home are never refused. So a bag's places count travelling goods too.
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
 import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/economy/goods.ts';
-import type { Carried } from '../../wire/economy/journeys.ts';
+import type { CarriedCommand } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, integer, list, object, text } from '../../wire/schema.ts';
 import type { StackTraffic } from '../../wire/economy/shard-calls.ts';
 import { wideFormOf } from '../../wire/events/wide-events.ts';
@@ -40,7 +40,7 @@ const flows = { log: id, kind: text(1, 128), sent: id, taken: id };
 const visitors = { items: list(object({ player: id, item: id, home: id }), MANY) };
 const cameWorn = { items: list(id, MANY) };
 
-type DelayedCommand = CommandOf & { readonly command: Carried };
+type DelayedCommand = CommandOf & { readonly command: CarriedCommand };
 
 interface StackFlow extends StackTraffic {
   readonly log: number;
@@ -226,7 +226,7 @@ export class ItemShards extends Shards {
   }
 
   /** Trades don't wait: the items that are away are mostly equipped, and can't be traded. */
-  override delaysCommand({ entry, session, number, player }: CommandOf, command: Carried): boolean {
+  override delaysCommand({ entry, session, number, player }: CommandOf, command: CarriedCommand): boolean {
     if (command.log === 0 || !this.needsLent({ player, items: command.items })) return false;
     const commands = this.delayedCommands.get(player)?.commands ?? [];
     if (commands.length === DELAYED_COMMANDS_MAX) return false;

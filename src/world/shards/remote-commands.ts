@@ -5,7 +5,7 @@ import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
 import {
-  type Carried,
+  type CarriedCommand,
   CARRIED_ITEMS_MAX,
   carryReply,
   type Journey,
@@ -43,7 +43,7 @@ interface Decided {
 
 export function applyCarry(
   state: Shards,
-  carried: Carried,
+  carried: CarriedCommand,
   context: CommandContext,
 ): Decision<Uint8Array, typeof LATER> {
   const within = nestedContextOf(context);
@@ -63,13 +63,13 @@ export function carryRequest(request: NestedCommand, context: EventContext): voi
   const travel = wholeIfRevised(nestedContextOf(context).travelOf(request), context.here);
   const { gold = 0, isAtMost = false, items = [] } = travel;
   const journey = { log: context.here.number, partner: 0, likely: 0, isFirst: false, gold, isAtMost, items };
-  const command: Carried = { ...journey, stacks: state.stacksOf(travel), call, args };
+  const command: CarriedCommand = { ...journey, stacks: state.stacksOf(travel), call, args };
   const of: CommandOf = { entry: context.origin, session, number, player };
   carryLater(state, of, command, context);
 }
 
 /** Carries a command whose own entry is over, so its answer comes late or as an event. */
-export function carryLater(state: Shards, of: CommandOf, command: Carried, context: EntryContext): void {
+export function carryLater(state: Shards, of: CommandOf, command: CarriedCommand, context: EntryContext): void {
   const fate = carryOn(state, of, command, context);
   if (fate.kind !== 'sent') answerTo(state, { ...of, home: 0, command }, fate, context);
 }
@@ -84,7 +84,7 @@ export function answerRequest(
   nestedContextOf(context).emitSurely(answered, answer, context.origin);
 }
 
-function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryContext): Fate {
+function carryOn(state: Shards, of: CommandOf, carried: CarriedCommand, context: EntryContext): Fate {
   const { player, session, number } = of;
   const destination = destinationOf(state, player, carried, context.here);
   if (destination === undefined) return decide(state, of, carried, context);
@@ -128,7 +128,7 @@ function carryOn(state: Shards, of: CommandOf, carried: Carried, context: EntryC
   return { kind: 'sent' };
 }
 
-function decide(state: Shards, of: CommandOf, { call, args }: Carried, context: EntryContext): Decided {
+function decide(state: Shards, of: CommandOf, { call, args }: CarriedCommand, context: EntryContext): Decided {
   const reply = nestedContextOf(context).decide({ ...of, call, args });
   const isAll = !returnAll(state, context).has(of.player);
   return { kind: 'decided', reply, isAll };
@@ -183,7 +183,7 @@ function missingOf(
   state: Shards,
   { session, number, player, command: carried }: RemoteCommand,
   context: EventContext,
-): Carried | undefined {
+): CarriedCommand | undefined {
   if (namesGoods(state, carried) && !(isRevised(context.here) && isStudios(carried, context))) return undefined;
   const travel = wholeIfRevised(
     nestedContextOf(context).travelOf({ session, number, player, ...carried }),
@@ -201,11 +201,11 @@ function missingOf(
   return { ...carried, log: context.here.number, gold, isAtMost, items, stacks };
 }
 
-function namesGoods(state: Shards, carried: Carried): boolean {
+function namesGoods(state: Shards, carried: CarriedCommand): boolean {
   return carried.gold > 0 || carried.items.length > 0 || state.stacksOf(carried).length > 0;
 }
 
-function isStudios({ call }: Carried, context: EventContext): boolean {
+function isStudios({ call }: CarriedCommand, context: EventContext): boolean {
   const name = call.slice(0, call.indexOf('.'));
   return partsOf(context).some(
     ({ feature }) => (feature.name === name || feature.formerly === name) && isOwnFeature(feature),

@@ -10,7 +10,7 @@ import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { encodeReply } from '../../wire/calls/command.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
 import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/economy/goods.ts';
-import type { Carried } from '../../wire/economy/journeys.ts';
+import type { CarriedCommand } from '../../wire/economy/journeys.ts';
 import {
   decodeWith,
   encodeWith,
@@ -501,7 +501,7 @@ export class Shards implements OtherShards {
   takeAlong(_command: CommandOf, _log: number, _goods: Purse): void {}
 
   /** Returns whether a command is kept until the items that it spends are back. */
-  delaysCommand(_of: CommandOf, _command: Carried): boolean {
+  delaysCommand(_of: CommandOf, _command: CarriedCommand): boolean {
     return false;
   }
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { findSaga, idOf, type SagaSources, sagasIn, stuckSagas } from '../../../src/host/status/audits.ts';
-import type { SagaState, SagaStory, SagaView } from '../../../src/wire/calls/saga-calls.ts';
+import type { SagaState, SagaHistory, SagaView } from '../../../src/wire/calls/saga-calls.ts';
 import type { GroupAudit } from '../../../src/wire/status/status.ts';
 
 function view(saga: number, state: SagaState, startedAtMs: number): SagaView {
@@ -41,7 +41,7 @@ test('a saga that nobody can take back is a trouble of the world, and a studio m
 });
 
 test('a saga that is not listed any more is found with its history, and where no copy answers the list has to do', async () => {
-  const story: SagaStory = { ...view(2, 'done', 1), history: [] };
+  const story: SagaHistory = { ...view(2, 'done', 1), history: [] };
   const copies = {
     read: (call: string, _shape: unknown, [asked]: readonly { readonly args: unknown }[]) =>
       Promise.resolve([call === 'shop.story' && (asked?.args as { saga: number }).saga === 2 ? story : undefined]),

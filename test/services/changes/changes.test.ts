@@ -1,4 +1,4 @@
-// What operators' changes make of a topology, and that the nodes finish a drain by themselves.
+// How operators' changes edit the topology, and that the nodes finish a drain by themselves.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 

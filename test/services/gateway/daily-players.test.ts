@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import { DailyPlayers, TOGETHER_MS } from '../../../src/services/gateway/daily-players.ts';
-import { dayOf, type Reported } from '../../../src/wire/accounts/attendance-calls.ts';
+import { dayOf, type AttendanceReport } from '../../../src/wire/accounts/attendance-calls.ts';
 import { playersIn } from '../../../src/wire/player-sets.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -17,7 +17,7 @@ function open() {
   const calls = {
     isInForce: () => log.isThere,
     serve(_name: string, _shape: unknown, args: unknown, settle: (outcome: Outcome<never>) => void) {
-      const { day, parts } = args as Reported;
+      const { day, parts } = args as AttendanceReport;
       if (!log.isAway) reports.push([day, parts.flatMap((part) => [...playersIn(part)])]);
       settle(log.isAway ? { kind: 'uncertain' } : ({ kind: 'done', value: null } as never));
     },

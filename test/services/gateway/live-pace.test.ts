@@ -9,7 +9,7 @@ import { LiveQueries } from '../../../src/services/gateway/live-queries.ts';
 import type { Watcher } from '../../../src/services/gateway/live-requests.ts';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import { decodeQuery } from '../../../src/wire/calls/command.ts';
-import { look, type Looked, RULES_PART, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
+import { look, type LookResult, RULES_PART, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { decodeWith, integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -81,7 +81,7 @@ class Log {
       const { call } = decodeWith(look.args, decodeQuery(body).args);
       this.looks.push(call);
       if (this.throws) return settle({ ...rejected('faulty-call'), order });
-      const value: Looked = {
+      const value: LookResult = {
         isOwn: call === 'mine',
         isTimed: false,
         reads: this.reads,

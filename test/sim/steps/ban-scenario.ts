@@ -9,7 +9,7 @@ import {
   SERVICE_SESSIONS,
   serviceCommand,
 } from '../../../src/wire/calls/command.ts';
-import { aboutOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
+import { sanctionKeyOf, isInForce, knownSanctions, type Sanction } from '../../../src/wire/staff/sanction-calls.ts';
 import { encodeWith } from '../../../src/wire/schema.ts';
 import { SanctionsOutbox } from '../../../src/services/sanctions-outbox.ts';
 import type { Feature } from '../../../src/world/feature.ts';
@@ -156,7 +156,7 @@ class Ban {
     );
     if (wrong === undefined) return undefined;
     const known = this.#listOf(wrong.number)
-      .map((each) => `${aboutOf(each)} (${each.reason}, until ${each.untilMs})`)
+      .map((each) => `${sanctionKeyOf(each)} (${each.reason}, until ${each.untilMs})`)
       .join();
     return `the player is banned, and ${wrong.name} goes by ${known === '' ? 'nothing' : known}`;
   }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Bank, buySword, shopOf } from '../../../src/sim/play/shop.ts';
-import type { SagaStory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/calls/saga-calls.ts';
+import type { SagaHistory, SagaView, StepAnswer, StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { encodeWith, integer, nothing, object } from '../../../src/wire/schema.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { type SagaFeatureDescription, sagaFeature } from '../../../src/world/sagas/feature.ts';
@@ -114,7 +114,7 @@ test('an operator ends what is stuck, and his word is in the log', () => {
   log.restart();
   const reported = log.query(0, 'shop.story', { saga: number });
   assert.ok(reported.kind === 'done', reasonOf(reported));
-  const { history } = reported.value as SagaStory;
+  const { history } = reported.value as SagaHistory;
   assert.deepEqual(
     history.map(({ step, what, times, reason }) => [step, what, times, reason]),
     [

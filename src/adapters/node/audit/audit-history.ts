@@ -21,7 +21,7 @@ import {
   auditFileOf,
   auditFilesOf,
   AuditLogReader,
-  lastOf,
+  recoverAuditEnd,
   type OpenAuditLog,
   openAuditLog,
   readWhole,
@@ -158,7 +158,7 @@ function linesWithin(page: Uint8Array, { after, upTo }: Span): Uint8Array {
 
 /** Records that a restored log goes on at this position without a gap. The copy with the longest history says so. */
 export function noteRestore(folders: readonly string[], log: string, order: number, atMs: number): void {
-  const ends = folders.map((folder) => lastOf(folder, log).last);
+  const ends = folders.map((folder) => recoverAuditEnd(folder, log).last);
   const folder = folders[ends.indexOf(Math.max(...ends))];
   if (folder === undefined || Math.max(...ends) >= order) return;
   publishFile(auditFileOf(folder, log, order), [encodeLine(markOf(COVERED, order, atMs))]);

@@ -1,15 +1,15 @@
-// Takes what erased players wrote out of the older files of audit logs. What changed hands stays, and so does every line's place.
+// Removes erased players' texts from older audit files. Transfers stay, and so does each line's position.
 //
-// `host/forgetting.ts` runs it in a thread. A log says in a line who was erased, and which columns have texts of players. All lines keep their length:
-// whoever reads the file meanwhile reads on.
-// Invariant: a file is replaced whole or not at all, and one that is gone through twice is the same.
+// `host/forgetting.ts` runs it in a thread. An audit line names each erased player, and the columns with players'
+// texts. All lines keep their length, so a concurrent reader can go on.
+// Invariant: a file is replaced whole or not at all, and a second pass changes nothing.
 import { existsSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeLines, type Fact } from '../../../wire/staff/audit-log.ts';
 import { EDIT_ROWS, ERASED, type WrittenColumns } from '../../../wire/personal.ts';
 import { blankedIn, isAbout } from '../../../wire/personal-marks.ts';
 import { blankedRecord } from '../../../wire/staff/staff-records.ts';
-import { type FullAuditFile, fullAuditFilesIn, isTrimMark, saysErased } from './audit-log-file.ts';
+import { type FullAuditFile, fullAuditFilesIn, isTrimMark, recordsErasure } from './audit-log-file.ts';
 import { publishFile } from '../files/publish.ts';
 
 const FORGOTTEN_FILE = 'forgotten.json';
@@ -90,7 +90,7 @@ function erasedIn(files: readonly FullAuditFile[], known: ReadonlySet<number>): 
   let columns: Erased['columns'] = {};
   for (const { file } of files) {
     const bytes = readFileSync(file);
-    if (!saysErased(bytes)) continue;
+    if (!recordsErasure(bytes)) continue;
     for (const { call, facts = [] } of decodeLines(bytes)) {
       if (call !== EDIT_ROWS) continue;
       for (const { of, key, row } of facts) {

@@ -1,8 +1,8 @@
-// The audit log of a group at one member: files of lines that never change, written, read, and trimmed by an operator.
+// Writes, reads and trims the files of one member's audit log.
 //
-// `cli/node` opens it, `host/audit/audit-lines` reads it. Lines are written soon after their entries, not with them: what
-// the end of a process loses comes again when it replays. A snapshot leaves a gap, which `audit-history.ts` fills. The mark of
-// a gap has a file of its own.
+// `cli/node` opens it, and `host/audit/audit-lines` reads it. Lines are written soon after their entries. If a crash
+// loses some, the replay writes them again. A snapshot leaves a gap, which `audit-history.ts` fills. The mark of a gap
+// has its own file.
 import {
   closeSync,
   fstatSync,
@@ -66,7 +66,7 @@ export function auditFilesOf(folder: string, log: string): readonly Pick<FullAud
 
 /** Writes lines in the order of the log; one that is there already is left out. `failed`: some may be missing. */
 export function openAuditLog(folder: string, group: string, failed: (cause: unknown) => void): OpenAuditLog {
-  let { last, file, bytes, endsAtMs } = lastOf(folder, group);
+  let { last, file, bytes, endsAtMs } = recoverAuditEnd(folder, group);
   let out: AuditLogAppender | undefined;
   let closed: Promise<unknown> = Promise.resolve();
   const close = (): void => {
@@ -148,23 +148,23 @@ interface End {
   readonly endsAtMs: number;
 }
 
-/** Where the books go on; what the end of a process has cut off goes. */
-export function lastOf(folder: string, group: string): End {
+/** Returns where the audit log continues, and removes a line that a crash has cut off. */
+export function recoverAuditEnd(folder: string, group: string): End {
   const { file } = auditFilesOf(folder, group).at(-1) ?? {};
   if (file === undefined) return { last: 0, file, bytes: 0, endsAtMs: Infinity };
   const found = readFileSync(file);
   const { order: last, bytes } = endOfLines(found);
   if (bytes === 0) {
     rmSync(file);
-    return lastOf(folder, group);
+    return recoverAuditEnd(folder, group);
   }
   if (bytes < found.length) truncateSync(file, bytes);
   const hasGap = lineHeads(found).some(({ call }) => call === RESUMED);
-  return { last, file: hasGap ? undefined : file, bytes, endsAtMs: saysErased(found) ? 0 : Infinity };
+  return { last, file: hasGap ? undefined : file, bytes, endsAtMs: recordsErasure(found) ? 0 : Infinity };
 }
 
-/** No text of players has the quotes as they are. */
-export function saysErased(bytes: Buffer): boolean {
+/** A player's text can't match, because its quotes are escaped. */
+export function recordsErasure(bytes: Buffer): boolean {
   return bytes.includes(`"${ERASED}"`);
 }
 
@@ -285,7 +285,7 @@ export interface FullAuditFile {
   readonly writtenAtMs: number;
 }
 
-export interface Trimmed {
+export interface TrimResult {
   readonly removedBytes: number;
   readonly leftBytes: number;
 }
@@ -305,7 +305,7 @@ export function trimAuditLog(
     mayGo,
     bytesMax = Infinity,
   }: { readonly mayGo: (auditLog: FullAuditFile) => boolean; readonly bytesMax?: number | undefined },
-): Trimmed {
+): TrimResult {
   const before = auditLogBytes(folder);
   const logs = Map.groupBy(fullAuditFilesIn(folder), ({ log }) => log);
   const gone = new Set([...logs.values()].flatMap((files) => files.slice(0, countWhile(files, mayGo))));

@@ -38,8 +38,8 @@ interface Traced {
 const lastTraced = new Map<string, Traced>();
 let loads = 0;
 
-/** Addresses as their author knows them, also in a stack. */
-export function withoutSave(text: string): string {
+/** Removes the suffix that each load adds to module URLs, also in a stack trace. */
+export function withoutLoadSuffix(text: string): string {
   return text.replace(SAVE, '');
 }
 
@@ -86,7 +86,7 @@ export class ImportTrace {
   }
 
   readonly resolve: ResolveHookSync = (specifier, context, next) => {
-    const parentUrl = withoutSave(context.parentURL ?? '');
+    const parentUrl = withoutLoadSuffix(context.parentURL ?? '');
     const parent = this.#theirs.get(parentUrl);
     let imported: ReturnType<ResolveHookSync>;
     try {
@@ -96,7 +96,7 @@ export class ImportTrace {
       throw cause;
     }
     if (parent === undefined || !imported.url.startsWith('file:')) return imported;
-    const url = withoutSave(imported.url);
+    const url = withoutLoadSuffix(imported.url);
     if (OURS !== SOURCES && url.startsWith(SOURCES)) {
       throw new Error(
         `"${specifier}" is a source of this clone: import "bluemarble/feature", or start with npm run bluemarble`,
@@ -109,7 +109,7 @@ export class ImportTrace {
 
   readonly load: LoadHookSync = (address, context, next) =>
     withReader(undefined, () => {
-      const url = withoutSave(address);
+      const url = withoutLoadSuffix(address);
       const source = this.#theirs.get(url);
       if (source === undefined) return next(address, context);
       const data = this.#data.load(url, context);

@@ -12,7 +12,7 @@ const SOURCE_NAME = /^\d+\.[cm]?[jt]sx?$/;
 const ENDING = '.kept';
 
 /** Each file by the name that it was kept under; the first one is the module itself. */
-export interface Contents {
+export interface KeptContents {
   /** Absent in code that was kept before there were levels. */
   readonly apiLevel?: number;
   readonly files: readonly KeptSource[];
@@ -40,7 +40,7 @@ export function isKeptSource(path: string): boolean {
  * Renames the sources that a release before 0.3.0 kept in `home`. No process may load that code meanwhile. If this is
  * interrupted, the code still loads, and the next call finishes the work. `read` returns the folder's contents.
  */
-export function renameSources(home: string, read: (home: string) => Contents): void {
+export function renameSources(home: string, read: (home: string) => KeptContents): void {
   const found = readdirSync(home).filter((name) => isKeptSource(join(home, name)));
   if (found.length === 0) return;
   const contents = read(home);

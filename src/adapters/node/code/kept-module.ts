@@ -1,8 +1,8 @@
-// A studio's module as it was when it was kept, with all that it imports: loadable for ever after.
+// Stores a copy of a studio's module with all its imports, and loads that copy later.
 //
-// A log that was begun under some code is replayed by that code, whatever the studio's files say by then.
-// The host keeps them in the world's folder, one folder for each digest; the nodes load them.
-// Imports of this package are not kept: they lead to the one that runs, whose face therefore only grows.
+// A log must replay with the code that decided it, even if the studio's files have changed. The host keeps one folder
+// for each digest in the world's folder, and the nodes load them. Imports of this package aren't copied. They resolve
+// to the running release, so its exports may only grow.
 import { createHash } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { createRequire, type RegisterHooksOptions, registerHooks } from 'node:module';
@@ -22,7 +22,7 @@ import { makeWithParents, removeFolder, setAside } from '../files/process-files.
 import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
-import { CONTENTS, type Contents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
+import { CONTENTS, type KeptContents, keptName, type KeptSource, renameSources } from './kept-contents.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
 
 /** Absent if the code read no file, or if a release before 0.2.0 kept it. */
@@ -258,8 +258,8 @@ function hooksFor(home: string, files: readonly KeptSource[]): RegisterHooksOpti
   };
 }
 
-function contentsOf(home: string): Contents {
-  return jsonIn(join(home, CONTENTS)) as Contents;
+function contentsOf(home: string): KeptContents {
+  return jsonIn(join(home, CONTENTS)) as KeptContents;
 }
 
 function readsIn(home: string): ReadRecord | undefined {

@@ -1,6 +1,6 @@
-// A module of somebody else's, loaded by its path: JavaScript, or TypeScript whose types Node leaves out.
+// Loads a studio's JavaScript or TypeScript module by its path.
 //
-// `host/code/world-file` reads a studio's features out of one. Its code runs when it is loaded.
+// `host/code/world-file` reads the studio's features from it. Loading runs the module's code.
 import { realpathSync, statSync } from 'node:fs';
 import { createRequire, registerHooks } from 'node:module';
 import { dirname } from 'node:path';
@@ -10,7 +10,7 @@ import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
 import { guardsOf } from '../../../base/rule-guard.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
-import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutSave } from './import-trace.ts';
+import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutLoadSuffix } from './import-trace.ts';
 import { withReader } from './routed-reads.ts';
 import { StartError } from '../start-error.ts';
 import { asStudioWork } from '../processes/stray-faults.ts';
@@ -61,7 +61,7 @@ export async function loadModule(file: string, absent: string, options: LoadOpti
   const load = lastLoad.then(() => loadTraced(path, options));
   lastLoad = Promise.allSettled([load]);
   return load.catch((cause: unknown) => {
-    throw new StartError(`${file} can't be loaded: ${withoutSave(String(cause) + placeIn(cause))}`, { cause });
+    throw new StartError(`${file} can't be loaded: ${withoutLoadSuffix(String(cause) + placeIn(cause))}`, { cause });
   });
 }
 
@@ -103,9 +103,9 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   }
 }
 
-/** Where a stack leaves the code of whoever wrote the module: the file with line and column. `undefined` if it never was there. */
-export function authorsPlace(stack: string): string | undefined {
-  const places = withoutSave(stack).match(/file:\/\/\S+:\d+:\d+/g) ?? [];
+/** Returns the file, line and column of the studio's innermost frame, or `undefined` if the stack has none. */
+export function studioSourceLocation(stack: string): string | undefined {
+  const places = withoutLoadSuffix(stack).match(/file:\/\/\S+:\d+:\d+/g) ?? [];
   const [, url, place] = /^(.+?)(:\d+:\d+)$/.exec(places.find((each) => !each.startsWith(OURS)) ?? '') ?? [];
   return url === undefined ? undefined : `${fileURLToPath(url)}${place}`;
 }
@@ -124,7 +124,7 @@ function isAwaiting(url: string): boolean {
 /** The place where the author must look, if the stack has one: in the author's files rather than in this package. */
 function placeIn(cause: unknown): string {
   const [before = ''] = (cause instanceof Error ? (cause.stack ?? '') : '').split(import.meta.url);
-  const places = withoutSave(before).match(/file:\/\/\S+:\d+/g) ?? [];
+  const places = withoutLoadSuffix(before).match(/file:\/\/\S+:\d+/g) ?? [];
   const place = places.find((each) => !each.startsWith(OURS)) ?? places[0];
   return place === undefined ? '' : ` (${place})`;
 }

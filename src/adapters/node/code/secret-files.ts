@@ -1,4 +1,4 @@
-// Which files hold secrets, so that no world's folder or backup gets a copy of them.
+// Recognises files that hold secrets, so that no world's folder or backup gets a copy of them.
 //
 // `file-reads.ts` asks for each file that a world file reads. docs/build/change.md lists the same rules for studios.
 

@@ -1,4 +1,4 @@
-// A studio's own project, while its world is written: what its compiler says of types, its tests, and which files were saved.
+// Type-checks a studio's project, runs its tests, and watches for saved files.
 //
 // `bluemarble dev` uses all of it. The project needs neither a compiler nor tests.
 import { spawn } from 'node:child_process';
@@ -40,7 +40,7 @@ export interface Project {
 
 /** The project in which the file lies; `undefined` if it has no compiler, or no settings for one. */
 export function projectOf(file: string): Project | undefined {
-  const [compiler, settings] = [COMPILER, SETTINGS].map((name) => above(dirname(file), name));
+  const [compiler, settings] = [COMPILER, SETTINGS].map((name) => findUpwards(dirname(file), name));
   return compiler === undefined || settings === undefined ? undefined : { compiler, settings };
 }
 
@@ -72,10 +72,10 @@ function errorsIn(text: string, folder: string): readonly string[] {
 }
 
 /** The file of that name in the folder, or in the nearest one above. */
-export function above(folder: string, name: string): string | undefined {
+export function findUpwards(folder: string, name: string): string | undefined {
   const path = join(folder, name);
   if (existsSync(path)) return path;
-  return dirname(folder) === folder ? undefined : above(dirname(folder), name);
+  return dirname(folder) === folder ? undefined : findUpwards(dirname(folder), name);
 }
 
 // The tests of the project, run as `npm test` of a project that `bluemarble new` made does. A project whose `test` script
@@ -89,7 +89,7 @@ type TestsOfProject =
 
 /** Of the project in which the file lies: first its types, then its tests. Calls `begins` only if it has a test script. */
 export async function testProject(file: string, begins?: () => void): Promise<TestsOfProject> {
-  const manifest = above(dirname(file), MANIFEST);
+  const manifest = findUpwards(dirname(file), MANIFEST);
   if (manifest === undefined || !isTestedByUs(manifest)) return { kind: 'none' };
   begins?.();
   const errors = await checkTypes(file).errors;
@@ -202,8 +202,8 @@ function settingsFor({ settings }: Project): object {
 }
 
 function typeRootsAbove(folder: string): readonly string[] {
-  const above = dirname(folder);
-  return [join(folder, 'node_modules/@types'), ...(above === folder ? [] : typeRootsAbove(above))];
+  const findUpwards = dirname(folder);
+  return [join(folder, 'node_modules/@types'), ...(findUpwards === folder ? [] : typeRootsAbove(findUpwards))];
 }
 
 /** Whatever it thinks of the types: only what it has written counts. */

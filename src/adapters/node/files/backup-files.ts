@@ -1,6 +1,6 @@
-// The files of a backup: written and summed up, compared with their sums, and copied into a world's folder.
+// Writes a backup's files with checksums, verifies them, and copies them into a world's folder.
 //
-// `host/backup` calls it. What the disk refuses is thrown as `StartError`: a person can make room.
+// `host/backup` calls it. Disk errors become `StartError`, because the operator can fix them.
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -20,18 +20,18 @@ const PIECE_BYTES: number = 8 * 1024 * 1024;
 const OWNER_ONLY = 0o600;
 
 /** Where a file lies below the backup's folder, with its length and its SHA-256. */
-export interface SummedFile {
+export interface ChecksummedFile {
   readonly path: string;
   readonly bytes: number;
   readonly sha256: string;
 }
 
 /** Writes a file of `bytes` bytes, durably; `piece` gives what follows the first so many. */
-export async function writeSummed(
+export async function writeWithChecksum(
   folder: string,
-  { path, bytes }: Omit<SummedFile, 'sha256'>,
+  { path, bytes }: Omit<ChecksummedFile, 'sha256'>,
   piece: (from: number) => Promise<Uint8Array> | Uint8Array,
-): Promise<SummedFile> {
+): Promise<ChecksummedFile> {
   const file = join(folder, path);
   const sum = createHash('sha256');
   return guarded(file, async () => {
@@ -55,8 +55,12 @@ export async function writeSummed(
 }
 
 /** Copies a file that is on this machine. */
-export function copySummed(from: string, folder: string, file: Omit<SummedFile, 'sha256'>): Promise<SummedFile> {
-  return writeSummed(folder, file, (place) => readPiece(join(from, file.path), place, PIECE_BYTES));
+export function copyWithChecksum(
+  from: string,
+  folder: string,
+  file: Omit<ChecksummedFile, 'sha256'>,
+): Promise<ChecksummedFile> {
+  return writeWithChecksum(folder, file, (place) => readPiece(join(from, file.path), place, PIECE_BYTES));
 }
 
 /** The SHA-256 of a text, in hexadecimal. */
@@ -64,8 +68,8 @@ export function digestOf(text: string): string {
   return createHash('sha256').update(text).digest('hex');
 }
 
-/** Sums up a file that is there. */
-export function summed(folder: string, path: string): SummedFile {
+/** Computes the checksum of an existing file. */
+export function withChecksum(folder: string, path: string): ChecksummedFile {
   const file = join(folder, path);
   const { size: bytes } = fs.statSync(file);
   const sum = createHash('sha256');
@@ -74,15 +78,15 @@ export function summed(folder: string, path: string): SummedFile {
 }
 
 /** What is wrong with the file, in a few words; `undefined` when it is as it was summed up. */
-export function faultOfSummed(folder: string, { path, bytes, sha256 }: SummedFile): string | undefined {
+export function checksumFault(folder: string, { path, bytes, sha256 }: ChecksummedFile): string | undefined {
   const size = fs.statSync(join(folder, path), { throwIfNoEntry: false })?.size;
   if (size === undefined) return `${path} is missing`;
   if (size !== bytes) return `${path} has ${size} bytes instead of ${bytes}`;
-  return summed(folder, path).sha256 === sha256 ? undefined : `${path} has changed since the backup`;
+  return withChecksum(folder, path).sha256 === sha256 ? undefined : `${path} has changed since the backup`;
 }
 
 /** The file `name` of the folder, or all files below the folder of that name; none where it is not there. */
-export function filesBelow(folder: string, name: string): readonly Omit<SummedFile, 'sha256'>[] {
+export function filesBelow(folder: string, name: string): readonly Omit<ChecksummedFile, 'sha256'>[] {
   const there = fs.statSync(join(folder, name), { throwIfNoEntry: false });
   if (there === undefined) return [];
   if (there.isFile()) return [{ path: name, bytes: there.size }];

@@ -1,15 +1,13 @@
-// Whose data folder this is: one node of one world, one living process at a time.
+// Reserves a data folder for one node of one world, and for one running process at a time.
 //
-// `cli/node.ts` claims the folder before it opens anything in it. The marker file says which node's
-// memory lies here: a member that started with another's could undo what it voted for. The lock is
-// an empty file whose name says who holds it, so it is there with all it says or not at all. Each
-// process makes its own and then looks for others: two at once may both be refused, never both be
-// let in.
-// Limit: processes that can't see each other (containers on a shared folder) are not told apart.
+// `cli/node.ts` claims the folder before it opens anything in it. A marker file names the node, because a member with
+// another node's data could vote twice. The lock is an empty file whose name identifies its holder, so it appears
+// atomically. Each process creates its lock, and then looks for others. If two start at once, at most one gets in.
+// Limit: it can't detect a process that it can't see, such as one in another container.
 import fs from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type NodeId, nodeId } from '../../../base/id.ts';
-import { isOfVolume, makeWithParents, publishJson, readJson } from './process-files.ts';
+import { isVolumeMetadata, makeWithParents, publishJson, readJson } from './process-files.ts';
 import { DRAFT, publishFile } from './publish.ts';
 import { StartError } from '../start-error.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
@@ -75,7 +73,7 @@ export function ownerOf(folder: string): NodeId | undefined {
 function refuseForeign(folder: string): void {
   const names = fs.readdirSync(folder);
   if (names.includes(MARKER)) return;
-  const foreign = names.find((name) => !LOCK.test(name) && !name.endsWith(DRAFT) && !isOfVolume(name));
+  const foreign = names.find((name) => !LOCK.test(name) && !name.endsWith(DRAFT) && !isVolumeMetadata(name));
   if (foreign === undefined) return;
   throw new StartError(
     `The data folder ${folder} holds ${foreign} and is not a BlueMarble node's: ` +
@@ -183,7 +181,7 @@ export function incarnationFile(folder: string): {
   keep(known: readonly object[]): void;
 } {
   return {
-    former: formerIn(folder),
+    former: formerIncarnationsIn(folder),
     found: () => jsonIn(folder, FILE),
     keep: (known) => void publishJson(folder, FILE, known),
   };
@@ -199,7 +197,7 @@ export function keepTopology(folder: string, topology: object): void {
   publishJson(folder, KEPT_TOPOLOGY_FILE, topology);
 }
 
-export function formerIn(folder: string): readonly string[] {
+export function formerIncarnationsIn(folder: string): readonly string[] {
   const found = jsonIn(folder, FORMER_FILE);
   try {
     return found === undefined ? [] : formerIncarnations.parse(found, 'incarnations');
@@ -209,7 +207,7 @@ export function formerIn(folder: string): readonly string[] {
   }
 }
 
-export function keepFormer(folder: string, former: readonly string[]): void {
+export function keepFormerIncarnations(folder: string, former: readonly string[]): void {
   publishJson(folder, FORMER_FILE, former);
 }
 

@@ -1,10 +1,10 @@
 // A node's data folder on a real disk.
 //
-// `cli/node.ts` opens one per node, after `claimDataFolder`, and one for each copy of a region. A node's
-// writes and syncs are synchronous: for one writer that takes half as long as the thread pool, and a node
-// of groups has nothing better to do; a node of regions has. A failure ends the process with one sentence
-// and exit code 70: after a failed fsync the kernel may have dropped the pages and call the next one good,
-// so nothing is ever tried again.
+// `cli/node.ts` opens one for each node, after `claimDataFolder`, and one for each copy of a region. A global node
+// writes and syncs synchronously, which takes one writer half as long as the thread pool. A region node has other work
+// meanwhile.
+// A failure ends the process with one sentence and exit code 70. Nothing is retried: after a failed fsync, the kernel
+// may drop the pages and report the next fsync as successful.
 // Source: Rebello et al., "Can Applications Recover from fsync Failures?" (USENIX ATC 2020).
 import fs from 'node:fs';
 import { open, rename } from 'node:fs/promises';
@@ -41,7 +41,7 @@ export function openFolder(folder: string, failed: (sentence: string) => never =
   return new FolderDisk(folder, failed, true);
 }
 
-/** A folder that may be in use by a living node: nothing in it is touched. Empty when it is not there. */
+/** Opens a folder that a running node may be using. A missing folder counts as empty. */
 export function lookInto(folder: string): ReadDisk {
   return {
     names: () => (fs.existsSync(folder) ? filesIn(folder) : []),

@@ -1,4 +1,4 @@
-// What drills need of the machine's files: a folder that goes away, text that stays, a compiled helper.
+// Gives fault tests their files: temporary folders, reports and compiled helpers.
 //
 // `chaos/` writes histories and pictures with it, and builds the shims that make disks and clocks fail.
 import { spawnSync } from 'node:child_process';
@@ -24,7 +24,7 @@ import { fileURLToPath } from 'node:url';
 import { StartError } from '../start-error.ts';
 import { decodeText, encodingOf } from './text-files.ts';
 import type { Tap } from '../../../runtime/ports.ts';
-import { decodeTapped, encodeTapped, type Tapped, type TappedQuery } from '../../../wire/status/tap.ts';
+import { decodeTapped, encodeTapped, type TapRecord, type TappedQuery } from '../../../wire/status/tap.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { keepOutOfGit } from './keep-out-of-git.ts';
 
@@ -103,22 +103,22 @@ export function openLines(folder: string, name: string): LinesFile {
   };
 }
 
-export type Built =
+export type BuildResult =
   | { readonly kind: 'built'; readonly path: string }
   /** Not on this machine, and why. */
   | { readonly kind: 'absent'; readonly reason: string };
 
 /** Compiles a C file into a shared library that can be preloaded into a process of ours. */
-export function buildPreload(source: URL, target: string): Built {
+export function buildPreload(source: URL, target: string): BuildResult {
   return compile(source, target, ['-shared', '-fPIC', '-ldl']);
 }
 
 /** Compiles a C file into a program that meets packets in the queue of the kernel. */
-export function buildProgram(source: URL, target: string): Built {
+export function buildProgram(source: URL, target: string): BuildResult {
   return compile(source, target, ['-lnetfilter_queue']);
 }
 
-function compile(source: URL, target: string, flags: readonly string[]): Built {
+function compile(source: URL, target: string, flags: readonly string[]): BuildResult {
   if (process.platform !== 'linux') return { kind: 'absent', reason: 'that is for Linux only' };
   // Libraries come last: the linker takes from them what is missing by then.
   const words = ['-O2', '-o', target, fileURLToPath(source), ...flags];
@@ -138,7 +138,7 @@ interface TapFile {
   readonly node: string;
   readonly log: string;
   /** Read as they are asked for, once. */
-  readonly entries: Iterable<Tapped | TappedQuery>;
+  readonly entries: Iterable<TapRecord | TappedQuery>;
 }
 
 /**

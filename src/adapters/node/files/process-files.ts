@@ -1,6 +1,6 @@
-// The world folder on a real file system: made, listed, and its small JSON files read and published.
+// Creates and lists the world's folder, and reads and writes its small JSON files.
 //
-// `host/world-folder` decides what is in it; nodes keep their own folders inside by other means.
+// `host/world-folder` decides what the folder holds. Nodes manage their own subfolders.
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { InvalidInputError } from '../../../base/errors.ts';
@@ -34,7 +34,7 @@ export function makeFolder(folder: string): string {
 }
 
 /** Whether a file system put it into the root of a volume: it says nothing of what the volume is for. */
-export function isOfVolume(name: string): boolean {
+export function isVolumeMetadata(name: string): boolean {
   return /^(?:lost\+found|a?quota\.(?:user|group)|System Volume Information|\$RECYCLE\.BIN)$/.test(name);
 }
 
@@ -45,7 +45,7 @@ export function hasFile(path: string): boolean {
 /** The names in a folder, without those that its file system put there; none when there is no such folder. */
 export function namesIn(folder: string): readonly string[] {
   try {
-    return readdirSync(folder).filter((name) => !isOfVolume(name));
+    return readdirSync(folder).filter((name) => !isVolumeMetadata(name));
   } catch (cause) {
     if (codeOf(cause) === 'ENOENT') return [];
     throw new StartError(

@@ -1,7 +1,7 @@
-// Files that are there entirely or not at all: written beside their place, synced, then renamed.
+// Writes files atomically: it writes a draft, syncs it, and renames it.
 //
-// Everything in `adapters/node` that publishes a file uses it. What a crash leaves unfinished ends in
-// `DRAFT`; whoever owns the folder removes it at the next start, or writes over it.
+// All of `adapters/node` uses it. A crash may leave a file that ends in `DRAFT`. The folder's owner removes it at the
+// next start, or overwrites it.
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 

@@ -1,6 +1,6 @@
-// A data folder whose writes are left to the system: they outlive the process, and perhaps not a power cut.
+// A data folder without syncs. Its writes survive the process, but perhaps not a power cut.
 //
-// `dev/dev-folder.ts` keeps a world there that is being written. Its nodes share one loop, which syncs would hold up.
+// `dev/dev-folder.ts` uses it during development. Its nodes share one loop, which syncs would block.
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Disk } from '../../../runtime/ports.ts';

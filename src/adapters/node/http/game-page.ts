@@ -1,4 +1,4 @@
-// Serves the page of a studio's game while it is written: its TypeScript runs in the browser without a build.
+// Serves a game's page during development. Its TypeScript runs in the browser without a build.
 //
 // `bluemarble up --page` opens it, on a loopback port. It reads each file when the browser asks for it, so a saved file is
 // there after a reload. It serves the folder of the page and the client of this package: never the rules of the world.

@@ -1,7 +1,7 @@
-// Calls from outside of the game over HTTP: one request, one JSON outcome.
+// Answers calls from outside the game over HTTP, each with one JSON outcome.
 //
-// `http.ts` hands the requests in. What HTTP can say of an outcome stands in the status as well, so that a program needs no more than
-// the retries of its HTTP client: 503 has not happened, 504 may have. Both are safe to repeat with the same `Idempotency-Key`.
+// `http.ts` passes the requests in. The status code reflects the outcome, so an HTTP client's retries are enough. With
+// 503 the call hasn't run, and with 504 it may have. Both are safe to repeat with the same `Idempotency-Key`.
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
@@ -33,9 +33,9 @@ const AROUND_ARGS_MAX = 4_096;
 const IPV4_IN_IPV6 = /^::ffff:(?=\d+\.)/i;
 
 /** Never rejects but for a fault of ours. */
-export type AskFromOutside = (call: OutsideCall) => Promise<StaffAnswer>;
+export type OutsideCallHandler = (call: OutsideCall) => Promise<StaffAnswer>;
 
-export interface Requested {
+export interface HttpExchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly logger: Logger;
@@ -46,7 +46,7 @@ export function isCallPath(path: string): boolean {
   return path.startsWith(CALLS_PATH) || path.startsWith(CALL_PATH);
 }
 
-export async function answerCall(requested: Requested, ask: AskFromOutside): Promise<void> {
+export async function answerCall(requested: HttpExchange, ask: OutsideCallHandler): Promise<void> {
   const { request, response, logger } = requested;
   const [path = ''] = (request.url ?? '').split('?', 1);
   if (request.method !== 'POST')
@@ -75,7 +75,7 @@ interface Unreadable {
 }
 
 /** `{"args":{"player":12,"gold":50},"why":"order 9931"}`, by HTTPS. */
-async function readCall({ request, proxies }: Requested, call: string): Promise<OutsideCall | Unreadable> {
+async function readCall({ request, proxies }: HttpExchange, call: string): Promise<OutsideCall | Unreadable> {
   const id = idOf(request);
   if (id === null) return WRONG_ID;
   if (!isPrivate(request, proxies)) {
@@ -160,7 +160,7 @@ export function proxiesAt(addresses: readonly string[]): BlockList {
   return proxies;
 }
 
-export interface Asked {
+export interface RequestOrigin {
   readonly socket: Pick<Socket, 'remoteAddress' | 'localAddress'>;
   readonly headers: IncomingMessage['headers'];
 }
@@ -169,7 +169,7 @@ export interface Asked {
  * Whether nobody on the way could read the request: it came by TLS, or from this machine. A proxy in front says how it was asked
  * itself, and is believed where the operator has named it.
  */
-export function isPrivate({ socket, headers }: Asked, proxies: BlockList | undefined): boolean {
+export function isPrivate({ socket, headers }: RequestOrigin, proxies: BlockList | undefined): boolean {
   if ('encrypted' in socket) return true;
   const from = (socket.remoteAddress ?? '').replace(IPV4_IN_IPV6, '');
   const isHere = isLoopback(from) || socket.remoteAddress === socket.localAddress;

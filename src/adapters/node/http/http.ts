@@ -11,13 +11,13 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import type { Logger, PlayerListener } from '../../../runtime/ports.ts';
 import { EXPOSITION_TYPE } from '../../../wire/status/exposition.ts';
 import { challengeFor } from './bearer.ts';
-import { isWord } from '../keys/world-key.ts';
+import { isSameToken } from '../keys/world-key.ts';
 import { http, listen } from './listen.ts';
-import { frontOf, type PlayersCertificate } from '../keys/players-certificate.ts';
-import { type AnswerBrowser, answerLogIn, isLogInPath } from './log-in-pages.ts';
+import { tlsFrontOf, type PlayersCertificate } from '../keys/players-certificate.ts';
+import { type BrowserHandler, answerLogIn, isLogInPath } from './log-in-pages.ts';
 import { PLAYER_LIMITS, type PlayerLimits, Players, PLAYERS_PATH } from './players.ts';
 import { rareLogger } from '../log.ts';
-import { answerCall, type AskFromOutside, isCallPath } from './http-calls.ts';
+import { answerCall, type OutsideCallHandler, isCallPath } from './http-calls.ts';
 
 /** Connections that have not asked anything yet; beyond it the oldest is closed. */
 const SILENT_MAX = 1_024;
@@ -53,11 +53,11 @@ export interface HttpOptions {
   /** Only where a gateway runs. */
   readonly players?: PlayerListener;
   readonly limits?: Partial<PlayerLimits>;
-  readonly supervisors?: ForSupervisors;
+  readonly supervisors?: SupervisorRoutes;
   /** Only where a gateway runs: calls by operators and services. */
-  readonly outside?: AskFromOutside | undefined;
+  readonly outside?: OutsideCallHandler | undefined;
   /** Only where a gateway runs: log-ins by other services through a browser. */
-  readonly logInPages?: AnswerBrowser | undefined;
+  readonly logInPages?: BrowserHandler | undefined;
   /** Proxies on other machines. They may say whom they forward, and that a request came by HTTPS. */
   readonly proxies?: BlockList | undefined;
   /** With it players may come by `wss`, too. */
@@ -67,13 +67,13 @@ export interface HttpOptions {
 }
 
 /** What is told to whoever knows the word, by path. */
-export interface ForSupervisors {
+export interface SupervisorRoutes {
   readonly word: string;
-  readonly answers: ReadonlyMap<string, ToldAnswer>;
+  readonly answers: ReadonlyMap<string, SupervisorAnswer>;
 }
 
 /** Throws `InvalidInputError` for a query that it does not understand. */
-export type ToldAnswer = (query: string) => Uint8Array;
+export type SupervisorAnswer = (query: string) => Uint8Array;
 
 /**
  * Resolves once connections are accepted; rejects with `StartError` when the port can't be opened.
@@ -98,7 +98,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
     socket.setTimeout(IDLE_MS_MAX);
   });
   server.on('connect', (request) => answerAnyway(server, request));
-  const front = options.certificate === undefined ? server : frontOf(server, options.certificate);
+  const front = options.certificate === undefined ? server : tlsFrontOf(server, options.certificate);
   front.maxConnections = limits.linksMax + SPARE_CONNECTIONS;
   const setting = options.isPublic === true ? '--players-port' : 'httpPort in the topology';
   const port = await listen(front, { ...options, setting });
@@ -211,11 +211,11 @@ const PLAYERS_ONLY: Reply = refusal(426, 'players connect here by WebSocket', { 
 
 /** Its path is not among those that strangers are told of. */
 function describe(
-  reported: ToldAnswer,
+  reported: SupervisorAnswer,
   { request, query, word }: { readonly request: IncomingMessage; readonly query: string; readonly word: string },
 ): Reply {
   const { authorization } = request.headers;
-  if (!isWord(authorization, word))
+  if (!isSameToken(authorization, word))
     return refusal(401, "only the world's supervisor is told this", challengeFor(authorization));
   try {
     return { code: 200, body: reported(query), type: 'application/octet-stream' };

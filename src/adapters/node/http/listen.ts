@@ -1,4 +1,4 @@
-// Opening a port so that what goes wrong is told to the operator in one sentence.
+// Opens a TCP port, and explains a failure to the operator in one sentence.
 //
 // `peers` and `http` listen through it.
 import { createServer, type Server } from 'node:net';

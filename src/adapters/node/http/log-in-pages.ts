@@ -1,7 +1,7 @@
-// The pages of a node's HTTP server through which a browser passes while its player logs in by another service.
+// Serves the pages that a browser visits while its player logs in with another service.
 //
-// `http.ts` hands the requests over; `services/gateway/browser-log-ins.ts` decides. Addresses of a log-in have secrets in them, so none is
-// logged, kept by a browser, or told to the next page.
+// `http.ts` passes the requests in, and `services/gateway/browser-log-ins.ts` decides. These URLs contain secrets, so
+// they are never logged, cached or sent as a referrer.
 import type { ServerResponse } from 'node:http';
 import {
   type BrowserAnswer,
@@ -9,20 +9,20 @@ import {
   isOnThisMachine,
   LOG_IN_PATH,
 } from '../../../wire/accounts/log-ins.ts';
-import { isPrivate, type Requested } from './http-calls.ts';
+import { isPrivate, type HttpExchange } from './http-calls.ts';
 
 const PATH = /^([a-z0-9-]+)(\/back)?$/;
 /** A name or an address with its port, and nothing else that could lead a browser elsewhere. */
 const HOST = /^(?:[\w.-]+|\[[0-9a-f:]+\])(?::\d+)?$/i;
 
 /** Never rejects but for a fault of ours. */
-export type AnswerBrowser = (request: BrowserRequest) => Promise<BrowserAnswer>;
+export type BrowserHandler = (request: BrowserRequest) => Promise<BrowserAnswer>;
 
 export function isLogInPath(path: string): boolean {
   return path.startsWith(LOG_IN_PATH);
 }
 
-export async function answerLogIn(requested: Requested, ask: AnswerBrowser): Promise<void> {
+export async function answerLogIn(requested: HttpExchange, ask: BrowserHandler): Promise<void> {
   const { request, response, logger } = requested;
   const [path = '', query = ''] = (request.url ?? '').split('?', 2);
   const [, service, back] = PATH.exec(path.slice(LOG_IN_PATH.length)) ?? [];
@@ -53,7 +53,7 @@ function show(response: ServerResponse, status: number, text: string): void {
 }
 
 /** How the browser reaches this server; `undefined` where others could read along, or a proxy in front keeps it to itself. */
-function originOf({ request, proxies }: Requested): string | undefined {
+function originOf({ request, proxies }: HttpExchange): string | undefined {
   const { socket, headers } = request;
   const { host = '' } = headers;
   if (!HOST.test(host) || !isPrivate(request, proxies)) return undefined;

@@ -1,7 +1,7 @@
-// How supervisors of one world speak to each other, and operators from elsewhere to them: HTTPS, one question each.
+// Carries requests over HTTPS to a world's supervisors, from other supervisors and from remote operators.
 //
-// `host/machines` calls, the supervisor of each machine serves. Both ends show a certificate of the world's authority: who
-// has none gets no answer, and reads nothing. A question is JSON, and so is its answer; what it means is the host's.
+// `host/machines` calls, and each machine's supervisor serves. Both ends must show a certificate of the world's
+// authority. Requests and answers are JSON, which only the host interprets.
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Agent, createServer, request, type Server } from 'node:https';
 import { checkServerIdentity, type PeerCertificate, type TLSSocket } from 'node:tls';

@@ -1,9 +1,9 @@
-// The HTTP server of the page that shows the world: its files, its stream, and the way in for an operator.
+// The dashboard's HTTP server. It serves the files and the stream, and takes an operator's requests.
 //
-// `host/page` opens it on a loopback port. Any web page in the user's browser can reach such a port, and any name can be
-// made to lead there: so a request must call the server by a loopback name, and come from the page itself or from
-// no page at all. Who changes the world shows the operator's key besides. The answers forbid the browser to run or load
-// anything that is not served here, and to make markup out of text.
+// `host/page` opens it on a loopback port. Any web page in the user's browser can reach such a port, under any name. So
+// a request must use a loopback name, and come from the dashboard or from no page at all. A request that changes the
+// world also needs the operator's key. The answers forbid the browser to load anything from elsewhere, or to turn text
+// into markup.
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -15,7 +15,7 @@ import { gzip } from 'node:zlib';
 import type { PlayerListener } from '../../../runtime/ports.ts';
 import { FROM_PAGE_BYTES_MAX } from '../../../wire/page/watch.ts';
 import { challengeFor } from './bearer.ts';
-import { isWord } from '../keys/world-key.ts';
+import { isSameToken } from '../keys/world-key.ts';
 import { http, listen } from './listen.ts';
 import { PLAYER_LIMITS, Players } from './players.ts';
 import { StartError } from '../start-error.ts';
@@ -196,7 +196,7 @@ export function isFromHere({ headers: { host = '', origin } }: IncomingMessage):
 
 async function operate(request: IncomingMessage, { operatorKey, operate: ask }: PageServerOptions): Promise<Reply> {
   if (request.method !== 'POST') return refusal(405, 'only POST', { Allow: 'POST' });
-  if (operatorKey === '' || !isWord(request.headers.authorization, operatorKey)) {
+  if (operatorKey === '' || !isSameToken(request.headers.authorization, operatorKey)) {
     return refusal(
       401,
       "this needs the operator's key: `bluemarble dashboard` prints an address that has it",

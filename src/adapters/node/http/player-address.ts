@@ -4,7 +4,7 @@
 // 1. Players can write anything into X-Forwarded-For. So it counts from the right, and only as far as proxies are trusted.
 // 2. An address of a private network is no player's own: it's a proxy, an office or a test.
 import { BlockList, isIP, SocketAddress } from 'node:net';
-import type { Asked } from './http-calls.ts';
+import type { RequestOrigin } from './http-calls.ts';
 
 /** Providers give a home a network of this size. */
 const IPV6_HOME_BITS = 56;
@@ -20,7 +20,7 @@ const PRIVATE = networks([
 ]);
 
 /** Returns an IPv4 address or an IPv6 network. It returns `undefined` for a proxy, this machine and private networks. */
-export function playerAddress({ socket, headers }: Asked, proxies: BlockList | undefined): string | undefined {
+export function playerAddress({ socket, headers }: RequestOrigin, proxies: BlockList | undefined): string | undefined {
   const forwarded = String(headers['x-forwarded-for'] ?? '').split(',');
   const here = plain(socket.localAddress ?? '');
   for (const hop of [socket.remoteAddress ?? '', ...forwarded.toReversed()]) {

@@ -1,12 +1,10 @@
 // The players' WebSocket connections behind `PlayerLink` and `PlayerListener`.
 //
-// `http` hands over what asks to be upgraded. Frames that are sent while one callback of the event
-// loop runs leave together: one system call for each player, however many frames (see
-// `socket-link`). Bytes given to `sendBinary` must not change afterwards; many players may share them, and then
-// share their frame. Pages of any origin may connect: a player proves itself by what it sends, never by
-// a cookie.
-// Invariants: a link's unread bytes are bounded, and whoever does not take them is cut off alone;
-// no error of a connection reaches the process.
+// `http` passes upgrade requests in. The frames of one callback of the event loop leave together, in one system call
+// for each player (see `socket-link`). Don't change bytes after `sendBinary`, because many players may share their
+// frame. Pages of any origin may connect, because players never authenticate with a cookie.
+// Invariants: a link's unread bytes are bounded, and only the slow reader is disconnected. No error of a connection
+// reaches the process.
 import type { IncomingMessage } from 'node:http';
 import type { BlockList } from 'node:net';
 import { performance } from 'node:perf_hooks';

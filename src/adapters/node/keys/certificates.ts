@@ -1,13 +1,20 @@
-// By what a process proves to the other machines of its world who it is, and believes them.
+// Loads the certificates with which the machines of a world authenticate each other.
 //
-// Nodes open theirs for their links, supervisors for their servers. The files lie in `certs` beside the world's
-// topology file: the authority's certificate, and one with its key for each node that runs here. `bluemarble certs`
-// makes them. Renewed files are taken up by the next connection.
+// Nodes use them for their links, and supervisors for their servers. `bluemarble certs` makes the files, which are in
+// `certs` beside the topology file. They are the authority's certificate, and a certificate and key for each local
+// node. The next connection uses renewed files.
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { certificatesIn, dayOf, type Lasting, ownCertificates, readPemText, RenewedFiles } from './tls-files.ts';
+import {
+  certificatesIn,
+  dayOf,
+  type CertificateValidity,
+  ownCertificates,
+  readPemText,
+  RenewedFiles,
+} from './tls-files.ts';
 import { StartError } from '../start-error.ts';
 
 export const CERTS_FOLDER = 'certs';
@@ -95,7 +102,7 @@ function isOf(name: string, file: string): boolean {
 export class Certificates {
   readonly #of: CertificatesOf;
   readonly #paths: readonly string[];
-  readonly #files: RenewedFiles<Credentials & Lasting>;
+  readonly #files: RenewedFiles<Credentials & CertificateValidity>;
 
   /** Throws `StartError` for what is missing, has ended, or was not issued to this name of this world. */
   constructor(of: CertificatesOf) {
@@ -119,7 +126,7 @@ export class Certificates {
     return this.#files.trouble(`the certificate of ${this.#of.name}`, RENEW);
   }
 
-  #read(): Credentials & Lasting {
+  #read(): Credentials & CertificateValidity {
     const [caFile = '', certFile = '', keyFile = ''] = this.#paths;
     const read = (file: string): string => readPemText(file, COPY);
     const [ca, cert, key] = [read(caFile), read(certFile), read(keyFile)];

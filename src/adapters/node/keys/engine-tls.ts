@@ -1,11 +1,18 @@
-// What the driver of an engine is given for TLS, from the files that the engine's address names.
+// Builds the TLS options for an engine's driver, from the files that the engine's address names.
 //
-// The adapters of Redis, Kafka and etcd connect by it; `cli/engines` looks at the files as soon as an address is given.
-// Invariant: the engine's certificate is checked, whatever the environment says. Renewed files are taken up by the next
-// connection.
+// The adapters for Redis, Kafka and etcd use them. `cli/engines` checks the files as soon as it gets an address. The
+// next connection uses renewed files.
+// Invariant: the engine's certificate is checked, whatever the environment says.
 import type { EngineAddress, TlsFiles } from '../../../base/engine-address.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
-import { certificatesIn, type Lasting, ownCertificates, privateKeyIn, readPemText, RenewedFiles } from './tls-files.ts';
+import {
+  certificatesIn,
+  type CertificateValidity,
+  ownCertificates,
+  privateKeyIn,
+  readPemText,
+  RenewedFiles,
+} from './tls-files.ts';
 import { StartError } from '../start-error.ts';
 
 const NAMES: FileNames = { ca: 'ca=FILE', own: 'cert=FILE&key=FILE' };
@@ -33,10 +40,10 @@ type Pems = Omit<EngineTls, 'rejectUnauthorized'>;
 
 const CURE = "an engine's address names it, so let this user read it there, or name another file";
 /** While the files can't be used: text without a certificate trusts nobody, where none at all would trust what Node does. */
-const NOBODY: Pems & Lasting = { ca: 'nobody', cert: undefined, key: undefined, endsAtMs: 0 };
+const NOBODY: Pems & CertificateValidity = { ca: 'nobody', cert: undefined, key: undefined, endsAtMs: 0 };
 
-/** What `parse` finds in an address. Throws `StartError` for one that is none. */
-export function startingWith<Parsed>(parse: () => Parsed): Parsed {
+/** Returns the parsed address. Throws `StartError` if it's invalid. */
+export function parseOrFailStart<Parsed>(parse: () => Parsed): Parsed {
   try {
     return parse();
   } catch (cause) {
@@ -77,7 +84,7 @@ export function engineTls(
 }
 
 /** Throws `StartError`, a sentence that says what to do, for a file that is missing, can't be read or is something else. */
-export function readTlsFiles({ ca, cert, key }: TlsFiles): Pems & Lasting {
+export function readTlsFiles({ ca, cert, key }: TlsFiles): Pems & CertificateValidity {
   const [authority, own, secret] = [ca, cert, key].map((file) =>
     file === undefined ? undefined : { file, text: readPemText(file, CURE) },
   );
@@ -98,7 +105,7 @@ export function watchTlsFiles(files: TlsFiles): () => string | undefined {
   };
 }
 
-function renewedFiles(files: TlsFiles): RenewedFiles<Pems & Lasting> {
+function renewedFiles(files: TlsFiles): RenewedFiles<Pems & CertificateValidity> {
   const paths = Object.values(files).filter((path) => path !== undefined);
   return new RenewedFiles(paths, () => readTlsFiles(files), NOBODY);
 }

@@ -1,8 +1,8 @@
-// The certificate that players' programs trust, where they come by `wss`; and the server that speaks it.
+// Loads the certificate for players who connect with `wss`, and terminates their TLS.
 //
-// `http.ts` puts it in front of its own server. One port hears both: what begins as TLS is decrypted on the way, and all else
-// is HTTP as before, for the world's own supervisors and for whoever measures it. The certificate is one of a public authority
-// for the name that players call, in `certs/players.crt` and `certs/players.key` beside the topology file.
+// `http.ts` puts it in front of its own server. The same port still serves plain HTTP, for supervisors and monitoring.
+// A public authority issues the certificate for the players' host name. The files are `certs/players.crt` and
+// `certs/players.key`, beside the topology file.
 import type { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Server as HttpServer } from 'node:http';
@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { createServer as createTlsServer } from 'node:tls';
 
 import { CERTS_FOLDER } from './certificates.ts';
-import { dayOf, type Lasting, ownCertificates, readPemText, RenewedFiles } from './tls-files.ts';
+import { dayOf, type CertificateValidity, ownCertificates, readPemText, RenewedFiles } from './tls-files.ts';
 
 const HANDSHAKE_MS_MAX = 5_000;
 /** How a connection begins that is to become TLS: a record of its handshake. */
@@ -22,7 +22,7 @@ const TLS_BEGINS = 0x16;
  */
 const PUBLIC_PROOFS = Buffer.from('060a2b06010401d679020402', 'hex');
 
-interface Pair extends Lasting {
+interface Pair extends CertificateValidity {
   readonly cert: string;
   readonly key: string;
 }
@@ -59,7 +59,7 @@ export class PlayersCertificate {
 }
 
 /** A server that listens for the other one, and decrypts what comes by TLS. */
-export function frontOf(server: HttpServer, certificate: PlayersCertificate): Server {
+export function tlsFrontOf(server: HttpServer, certificate: PlayersCertificate): Server {
   let shown: Pair | undefined;
   const hear = (socket: Socket): boolean => server.emit('connection', socket);
   const secure = createTlsServer({ handshakeTimeout: HANDSHAKE_MS_MAX }, hear);

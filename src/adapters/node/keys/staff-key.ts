@@ -1,7 +1,7 @@
-// The key of a person who looks after players from a computer that doesn't have the world.
+// Reads the key of a staff member whose computer doesn't have the world's folder.
 //
-// `host/staff/calls.ts` asks the gateway by it, in place of a world's folder. A key on the command line would stay in the shell's history, so
-// it stands in the environment.
+// `host/staff/calls.ts` calls a gateway with it. It comes from the environment, because a key on the command line would
+// stay in the shell's history.
 import { isLoopback } from '../../../base/host.ts';
 import { StartError } from '../start-error.ts';
 

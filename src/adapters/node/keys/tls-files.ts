@@ -1,4 +1,4 @@
-// What TLS makes of certificates and keys in files: read as TLS reads them, and refused for what it would stop at.
+// Reads certificates and keys as TLS does, and refuses files that TLS couldn't use.
 //
 // `players-certificate.ts`, `certificates.ts` and `engine-tls.ts` check their files here before any connection uses them.
 // TLS itself throws while a connection is made, or silently passes over the rest of a file.
@@ -104,14 +104,14 @@ function unusable(sentence: string, cause?: unknown): StartError {
 // Certificates that are renewed while the process runs. Files are looked at with each new connection, so nothing has to
 // start again, and no timer runs. Invariant: a certificate that works is not given up for one that does not.
 
-export interface Lasting {
+export interface CertificateValidity {
   /** Unix ms. */
   readonly endsAtMs: number;
   /** Why some of those who connect will refuse it: better than nothing, and worse than a former one that lasts. */
   readonly flaw?: string | undefined;
 }
 
-export class RenewedFiles<Held extends Lasting> {
+export class RenewedFiles<Held extends CertificateValidity> {
   readonly #files: readonly string[];
   readonly #read: () => Held;
   #held: Held;

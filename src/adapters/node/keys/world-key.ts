@@ -172,18 +172,18 @@ function createKey(file: string, whose: string): Uint8Array {
 // Words that are made of the keys, and travel as `Authorization: Bearer WORD`. They reveal nothing of the key.
 
 /** What a supervisor is known by to the nodes of its world: it opens what they show of their players. */
-export function supervisorWord(worldKey: Uint8Array, salt = ''): string {
+export function supervisorToken(worldKey: Uint8Array, salt = ''): string {
   return createHmac('sha256', worldKey).update(SUPERVISOR_DOMAIN).update(salt).digest('base64url');
 }
 
 /** What opens the drills of a page to who has the operator's key. */
-export function operatorWord(operatorKey: Uint8Array): string {
+export function operatorToken(operatorKey: Uint8Array): string {
   const word = createHmac('sha256', operatorKey).update(OPERATOR_DOMAIN).digest('base64url');
   return word.slice(0, OPERATOR_WORD_LENGTH);
 }
 
-/** In a time that tells nothing of the word. */
-export function isWord(authorization: string | undefined, word: string): boolean {
+/** Compares in constant time. */
+export function isSameToken(authorization: string | undefined, word: string): boolean {
   const token = bearerIn(authorization);
   return token !== undefined && timingSafeEqual(digest(token), digest(word));
 }

@@ -1,10 +1,8 @@
-// The gate that an operator can put on the links of this node: what it sends is cut, delayed or lost.
+// Cuts, delays or drops this node's outgoing frames when an operator injects a fault.
 //
-// `cli/node` makes one for a node that has a supervisor, which alone can close it; `peers` asks it before
-// each frame. Every node gates what it sends, so that each direction of a link has a fault of its own.
-// A gate that stands open costs one comparison.
-// Invariants: held frames keep their order on a link, as on one connection; what is held back is at most
-// `HELD_BYTES_MAX` for each link, and what comes beyond is lost.
+// `cli/node` makes one for a supervised node, and only the supervisor controls it. `peers` asks it before each frame,
+// which costs one comparison without a fault. Each direction of a link has its own fault.
+// Invariants: delayed frames keep their order. Each link holds at most `HELD_BYTES_MAX`, and drops the rest.
 import type { NodeId } from '../../../base/id.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import type { Logger } from '../../../runtime/ports.ts';

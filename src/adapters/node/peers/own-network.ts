@@ -1,9 +1,8 @@
-// A network of this process's own, whose packets the kernel drops, refuses or holds back on demand.
+// Gives this process a private network, in which the kernel drops, refuses or delays packets on demand.
 //
-// `bluemarble chaos --kernel` moves into one before it starts a world. It is a network namespace with nothing
-// in it but the loopback: the rules that are loaded here concern nobody else on the machine, and the kernel
-// forgets all of it when the last process in it has ended, in whatever way. So there is nothing to clean up.
-// Nodes that are to be told apart speak from addresses of their own, 127.0.1.1 and so on.
+// `bluemarble chaos --kernel` enters it before it starts a world. It's a network namespace with only a loopback, so its
+// rules affect no other process. The kernel removes it when its last process ends, so nothing needs cleaning up. Each
+// node gets its own address, from 127.0.1.1 on.
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readlinkSync } from 'node:fs';
 import { StartError } from '../start-error.ts';

@@ -1,14 +1,12 @@
-// How two nodes prove to each other who they are before a frame is accepted.
+// Authenticates two nodes to each other before either accepts a frame.
 //
-// `peers` runs one for each connection. The dialler says hello; the acceptor answers with its own
-// hello and a proof; the dialler proves itself in turn. A proof is an HMAC-SHA256 under the world's
-// key of both hellos (hence of both ids and both fresh nonces) and of the prover's role, so that
-// neither an old conversation nor one's own words sent back will do.
-// It shows who is at the other end; it hides nothing and does not seal what follows. Links between
-// machines therefore belong on a network that strangers can't write to.
-// Layout: hello = "BMPL", u16 version, u32 from, u32 to, 32 bytes SHA-256 of the world's name, 16 bytes
-// incarnation of the sender's data folder, u8 whether it is settled, 32 bytes nonce; proof = 32 bytes.
-// Little-endian. Since 0.3.0, a nonce begins with `RELEASE_MARK`.
+// `peers` runs one for each connection. The dialler sends a hello, the acceptor answers with a hello and a proof, and
+// the dialler sends its proof. A proof is an HMAC-SHA256 of both hellos and the prover's role, under the world's key.
+// The hellos have fresh nonces, so a replayed or reflected proof fails.
+// The handshake neither encrypts nor signs later frames. Without TLS, links between machines need a trusted network.
+// Layout: hello = "BMPL", u16 version, u32 from, u32 to, 32 bytes SHA-256 of the world's name, 16 bytes incarnation of
+// the sender's data folder, u8 whether it is settled, 32 bytes nonce; proof = 32 bytes. Little-endian.
+// Since 0.3.0, a nonce begins with `RELEASE_MARK`.
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
 
 import { ByteReader, ByteWriter } from '../../../base/bytes.ts';

@@ -1,8 +1,7 @@
-// The connections under the links between nodes: plain on one machine, mutual TLS where there are certificates.
+// Opens the sockets between nodes: plain on one machine, and with mutual TLS if there are certificates.
 //
-// `peers` dials and accepts through one. Both ends must show a certificate of the world's authority before a byte of the
-// handshake passes, and whoever names himself in it must have shown that node's.
-// Each connection is made with the certificates of its moment: renewed ones need no new start.
+// `peers` dials and accepts through it. Both ends must show a certificate of the world's authority before the
+// handshake. It must belong to the node that the handshake names. Renewed certificates need no restart.
 import { X509Certificate } from 'node:crypto';
 import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { checkServerIdentity, connect as connectTls, createServer, TLSSocket } from 'node:tls';

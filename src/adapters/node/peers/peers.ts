@@ -1,11 +1,9 @@
-// The links between the nodes of one world: authenticated, bounded, dialled again when broken.
+// Keeps the authenticated, bounded links between a world's nodes, and redials broken ones.
 //
-// The services and the loop meet them through the `Peers` port. Between two nodes at most one link
-// stands, and it carries frames both ways. A node dials those it was told to; where both dial each
-// other, the link that the lower id dialled is kept, and a second one dialled by the same node
-// replaces its first, for that node must have lost it.
-// Invariants: nothing from a connection reaches the listener before its handshake has succeeded;
-// for each node, `up` and `lost` take turns.
+// It implements the `Peers` port. Two nodes have at most one link, which carries frames both ways. If both dial, the
+// link from the lower ID stays. A second link from the same dialler replaces the first, which that node must have lost.
+// Invariants: the listener gets nothing from a connection before its handshake succeeds. For each node, `up` and `lost`
+// alternate.
 import { createServer, type Server, type Socket } from 'node:net';
 
 import type { NodeId } from '../../../base/id.ts';

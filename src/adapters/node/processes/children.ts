@@ -35,7 +35,7 @@ export const HEAP_FLAGS: readonly string[] = [
 export type ChildSignal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
 /** Without a code and a signal there never was a process. */
-export interface Ended {
+export interface ChildExit {
   readonly code: number | undefined;
   readonly signal: string | undefined;
   /** The last lines of its standard error in this run, or why it could not be started. */
@@ -45,7 +45,7 @@ export interface Ended {
 export interface ChildListener {
   message(message: unknown): void;
   /** Called once; nothing is called afterwards. */
-  ended(how: Ended): void;
+  ended(how: ChildExit): void;
 }
 
 export interface Child {

@@ -1,9 +1,8 @@
-// The operator's way to a running world: a Unix domain socket in the world folder, one question each.
+// Carries an operator's requests to a running world, over a Unix domain socket in the world's folder.
 //
-// `host/up` serves it, the commands of the CLI ask. One line of JSON comes, one line goes, the link is
-// closed. Only the owner of the folder can connect (mode 0600). The socket that answers is also the
-// proof that its process is alive: process ids are reused, and a pid file outlives its process. So
-// `host/players` holds one as well, by another name, and nobody else plays its players meanwhile.
+// `host/up` serves it, and the CLI's commands call it. Each connection carries one line of JSON each way. Only the
+// folder's owner can connect (mode 0600). An answer also proves that the process is alive, which a pid file can't. So
+// `host/players` uses such a socket as a lock on its players.
 import { createHash } from 'node:crypto';
 import { existsSync, realpathSync, rmSync } from 'node:fs';
 import { createConnection, createServer, type Server, type Socket } from 'node:net';

@@ -9,7 +9,7 @@ import type { Terminal } from '../terminal.ts';
 const LASTING = 'BLUEMARBLE_LASTING';
 const EXIT_NOT_DONE = 1;
 
-export interface LastingWords {
+export interface LastingMessages {
   /** Printed at the first Ctrl-C. A second one ends the visible command only. */
   readonly whenStopped: string;
   /** Printed if the lasting process itself is killed. */
@@ -20,7 +20,7 @@ export interface LastingWords {
 export async function runLasting(
   work: () => Promise<number>,
   terminal: Terminal,
-  { whenStopped, whenKilled }: LastingWords,
+  { whenStopped, whenKilled }: LastingMessages,
 ): Promise<number> {
   if (process.env[LASTING] === 'yes') return work();
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {

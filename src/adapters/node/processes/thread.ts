@@ -1,6 +1,7 @@
-// Work that may never end, in a thread of its own: it can be ended there, and dies with its process.
+// Runs work that may never end in a thread, so that the caller can stop it.
 //
-// `host/publish/change-trial` runs a studio's code so. One module is both ends: it starts itself again as the thread.
+// `host/publish/change-trial` runs a studio's code this way. The calling module starts itself again as the thread,
+// which dies with its process.
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 
 export interface ThreadListener {

@@ -34,15 +34,15 @@ export async function addressGift(
   { players, rule }: Receivers,
   { content, why }: { readonly content: object; readonly why: string },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Addressed | undefined> {
   const parts = partsOf(players);
-  const former = await formerGift({ players, rule }, { content, why }, world, doors);
+  const former = await formerGift({ players, rule }, { content, why }, world, ports);
   if (former !== null) return former;
   const list = digest(JSON.stringify([content, rule ?? { file: parts }]));
   const add = async (some: typeof parts): Promise<Addressed | undefined> => {
     const order = { call: 'gifts.address', args: { list, parts: some }, why };
-    const answer = await callOrReport(world, order, doors, (reason) =>
+    const answer = await callOrReport(world, order, ports, (reason) =>
       reason === 'too-many-gifts' ? TOO_MANY : undefined,
     );
     return answer && { ...(answer.value as Omit<Addressed, 'isWaiting'>), isWaiting: false };
@@ -50,7 +50,7 @@ export async function addressGift(
   // A call without receivers finds an earlier run's gift, and adds nobody to it.
   let addressed = await add([]);
   if (addressed?.isOpen === false && addressed.players > 0) {
-    const isWaiting = await waitsForSecond(addressed.gift, world, doors);
+    const isWaiting = await waitsForSecond(addressed.gift, world, ports);
     if (isWaiting === undefined) return undefined;
     if (isWaiting) return { ...addressed, isWaiting };
   }
@@ -72,33 +72,33 @@ async function formerGift(
   { players, rule }: { readonly players: readonly number[]; readonly rule: string | undefined },
   { content, why }: { readonly content: object; readonly why: string },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Addressed | null | undefined> {
-  const sent = await callOrReport(world, { call: 'gifts.sent', args: null }, doors);
+  const sent = await callOrReport(world, { call: 'gifts.sent', args: null }, ports);
   if (sent === undefined) return undefined;
   for (const count of new Set((sent.value as readonly SentGift[]).map((each) => each.players))) {
     if (count === 0 || (rule !== 'all' && count !== players.length)) continue;
     const then = rule === 'all' ? Array.from({ length: count }, (_, place) => place + 1) : players;
     const args = { list: digest(JSON.stringify([content, partsOf(then)])), parts: [] };
     // A preview finds the gift with this name without creating one.
-    const preview = await callOrReport(world, { call: 'gifts.address', args, why, isPreview: true }, doors);
+    const preview = await callOrReport(world, { call: 'gifts.address', args, why, isPreview: true }, ports);
     if (preview === undefined) return undefined;
     const { outcome } = preview.value as Preview;
     const found = outcome.kind === 'done' ? (outcome.value as Omit<Addressed, 'isWaiting'>) : undefined;
     if (found === undefined || found.players === 0) continue;
     if (found.isOpen) return { ...found, isWaiting: false };
-    const isWaiting = await waitsForSecond(found.gift, world, doors);
+    const isWaiting = await waitsForSecond(found.gift, world, ports);
     if (isWaiting === undefined) return undefined;
     if (isWaiting) return { ...found, isWaiting };
   }
   return null;
 }
 
-async function waitsForSecond(gift: number, world: World, doors: CommandPorts): Promise<boolean | undefined> {
+async function waitsForSecond(gift: number, world: World, ports: CommandPorts): Promise<boolean | undefined> {
   // Long arguments are shown in another order, and cut off.
   const field = new RegExp(`[{,]"gift":${gift}[,}]`);
   for (let after = 0; ;) {
-    const page = await callOrReport(world, { call: 'staff.waiting', args: { after } }, doors);
+    const page = await callOrReport(world, { call: 'staff.waiting', args: { after } }, ports);
     if (page === undefined) return undefined;
     const calls = page.value as readonly WaitingCall[];
     if (calls.some(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs))) return true;

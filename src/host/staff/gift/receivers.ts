@@ -32,19 +32,19 @@ export interface Receivers {
 export async function receiversOf(
   { to, column }: { readonly to: string; readonly column?: string | undefined },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Receivers | string | undefined> {
-  const day = dayMeant(to, doors.clock.wallMs());
+  const day = dayMeant(to, ports.clock.wallMs());
   const isQuery = /^\s*(?:select|with)\s/i.test(to);
   if (column !== undefined && (to === 'all' || day !== undefined || isQuery))
     return '--column is for a file. Leave it out.';
-  const all = await allPlayers(world, doors);
+  const all = await allPlayers(world, ports);
   if (all === undefined) return undefined;
   if (to === 'all') {
     const players = all.flatMap(({ first, count }) => Array.from({ length: count }, (_, place) => first + place));
     return { players, words: 'everybody', rule: 'all' };
   }
-  if (day !== undefined) return playersOn(day, world, doors);
+  if (day !== undefined) return playersOn(day, world, ports);
   if (isQuery) return selected(to, all, world);
   const text = readTextFile(to);
   if (text === undefined) {
@@ -57,23 +57,23 @@ export async function receiversOf(
     if (!(cause instanceof InvalidInputError)) throw cause;
     return `Nothing was sent, because ${to} is unclear: ${cause.message}.`;
   }
-  return listed(list, { all, file: to }, world, doors);
+  return listed(list, { all, file: to }, world, ports);
 }
 
 type AllPlayers = readonly PlayerRange[];
 
-async function allPlayers(world: World, doors: CommandPorts): Promise<AllPlayers | undefined> {
+async function allPlayers(world: World, ports: CommandPorts): Promise<AllPlayers | undefined> {
   const asked = { call: 'accounts.ranges', args: { from: 1 } };
   const first = await callAsOperator(
     world,
     { ...asked, args: JSON.stringify(asked.args), region: undefined },
-    doors.clock,
+    ports.clock,
   );
   if (first.kind !== 'rejected' || first.reason !== 'unknown-call') {
-    return (first.kind === 'done' ? first : await callOrReport(world, asked, doors))?.value as AllPlayers | undefined;
+    return (first.kind === 'done' ? first : await callOrReport(world, asked, ports))?.value as AllPlayers | undefined;
   }
   // Releases before 0.2.0 know no ranges. They number players from 1, and remove none.
-  const counted = await callOrReport(world, { call: 'accounts.count', args: null }, doors);
+  const counted = await callOrReport(world, { call: 'accounts.count', args: null }, ports);
   if (counted === undefined) return undefined;
   const { players: count } = counted.value as { readonly players: number };
   return count === 0 ? [] : [{ first: 1, count }];
@@ -93,10 +93,10 @@ function dayMeant(to: string, nowMs: number): number | undefined {
   return Number.isNaN(atMs) ? undefined : dayOf(atMs);
 }
 
-async function playersOn(day: number, world: World, doors: CommandPorts): Promise<Receivers | undefined> {
+async function playersOn(day: number, world: World, ports: CommandPorts): Promise<Receivers | undefined> {
   const players: number[] = [];
   for (let [from, more] = [0, true]; more;) {
-    const page = await callOrReport(world, { call: 'attendance.on', args: { day, from } }, doors);
+    const page = await callOrReport(world, { call: 'attendance.on', args: { day, from } }, ports);
     if (page === undefined) return undefined;
     const { parts, ...rest } = page.value as {
       readonly parts: readonly { readonly part: number; readonly players: string }[];
@@ -131,12 +131,12 @@ async function listed(
   list: PlayerList,
   { all, file }: { readonly all: AllPlayers; readonly file: string },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<Receivers | string | undefined> {
   const names = namesToAsk(list).filter(({ length }) => length <= NAME_BYTES_MAX);
   const byName = new Map<string, readonly number[]>();
   for (let first = 0; first < names.length; first += NAMED_MAX) {
-    const found = await playersNamed(names.slice(first, first + NAMED_MAX), world, doors);
+    const found = await playersNamed(names.slice(first, first + NAMED_MAX), world, ports);
     if (found === undefined) return undefined;
     for (const { name, player } of found) byName.set(name, [...(byName.get(name) ?? []), player]);
   }
@@ -167,15 +167,15 @@ interface Account {
 async function playersNamed(
   names: readonly string[],
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<readonly NamedPlayer[] | undefined> {
   const [logIns, inGame] = await Promise.all([
     callOrReport(
       world,
       { call: 'accounts.named', args: { names: names.filter(({ length }) => length <= LOG_IN_ASKED_MAX) } },
-      doors,
+      ports,
     ),
-    callOrReport(world, { call: 'names.named', args: { names } }, doors),
+    callOrReport(world, { call: 'names.named', args: { names } }, ports),
   ]);
   if (logIns === undefined || inGame === undefined) return undefined;
   const accounts = (logIns.value as readonly Account[]).map(({ player, logIn: name }) => ({ player, name }));

@@ -38,16 +38,16 @@ type Content = Pick<GiftRequest, 'gold' | 'items' | 'stacks' | 'text' | 'days'>;
 export async function sendGift(
   { to, column, isPreview = false, why, ...content }: GiftRequest,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const { terminal } = doors;
+  const { terminal } = ports;
   const world = worldIn(folder, terminal);
   const fault = world && kindFault(content, world);
   if (fault !== undefined) {
     terminal.note(`${fault}\n`);
     return EXIT_USAGE;
   }
-  const receivers = world && (await receiversOf({ to, column }, world, doors));
+  const receivers = world && (await receiversOf({ to, column }, world, ports));
   if (world === undefined || receivers === undefined) return EXIT_NOT_DONE;
   if (typeof receivers === 'string' || receivers.players.length === 0) {
     terminal.note(
@@ -55,7 +55,7 @@ export async function sendGift(
     );
     return EXIT_USAGE;
   }
-  const named = await withNames(receivers.players.slice(0, isPreview ? PREVIEWED_MAX : SHOWN_MAX), world, doors);
+  const named = await withNames(receivers.players.slice(0, isPreview ? PREVIEWED_MAX : SHOWN_MAX), world, ports);
   if (named === undefined) return EXIT_NOT_DONE;
   const lines = receiverLines({ ...receivers, players: receivers.players.length }, named);
   if (isPreview) {
@@ -66,10 +66,10 @@ export async function sendGift(
     return 0;
   }
   if (!isJson) terminal.note(`${lines.join('\n')}\n`);
-  const addressed = await addressGift(receivers, { content, why }, world, doors);
+  const addressed = await addressGift(receivers, { content, why }, world, ports);
   return addressed === undefined
     ? EXIT_NOT_DONE
-    : openGift(addressed, { content, why, receivers, isJson }, world, doors);
+    : openGift(addressed, { content, why, receivers, isJson }, world, ports);
 }
 
 interface Opening {
@@ -135,12 +135,12 @@ async function withdrawIfUnfit(
   order: Parameters<typeof callAsOperator>[1],
   { gift, content }: { readonly gift: number; readonly content: Content },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<boolean> {
-  const fault = kindFaultIn(await callAsOperator(world, { ...order, isPreview: true }, doors.clock), content);
+  const fault = kindFaultIn(await callAsOperator(world, { ...order, isPreview: true }, ports.clock), content);
   if (fault === undefined) return false;
-  doors.terminal.note(`${fault}\n`);
-  await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why: order.why }, doors);
+  ports.terminal.note(`${fault}\n`);
+  await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why: order.why }, ports);
   return true;
 }
 
@@ -148,28 +148,28 @@ export async function withdrawGift(
   gift: number,
   why: string,
   { folder, isJson }: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
+  const world = worldIn(folder, ports.terminal);
   const isDone =
     world &&
-    (await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why }, doors, (reason) =>
+    (await callOrReport(world, { call: 'gifts.withdraw', args: { gift }, why }, ports, (reason) =>
       reason === 'no-such-gift' ? `There is no gift ${gift}. \`bluemarble gift\` lists them.` : undefined,
     ));
   if (isDone === undefined) return EXIT_NOT_DONE;
-  printResult(doors.terminal, isJson, { gift, isWithdrawn: true }, [
+  printResult(ports.terminal, isJson, { gift, isWithdrawn: true }, [
     `Gift ${gift} is withdrawn. Players who took it keep what they have.`,
   ]);
   return 0;
 }
 
-export async function listGifts({ folder, isJson }: AskOptions, doors: CommandPorts): Promise<number> {
-  const world = worldIn(folder, doors.terminal);
-  const answer = world && (await callOrReport(world, { call: 'gifts.sent', args: null }, doors));
+export async function listGifts({ folder, isJson }: AskOptions, ports: CommandPorts): Promise<number> {
+  const world = worldIn(folder, ports.terminal);
+  const answer = world && (await callOrReport(world, { call: 'gifts.sent', args: null }, ports));
   if (answer === undefined) return EXIT_NOT_DONE;
   const gifts = answer.value as readonly SentGift[];
   printResult(
-    doors.terminal,
+    ports.terminal,
     isJson,
     gifts,
     gifts.length === 0

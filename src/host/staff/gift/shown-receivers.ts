@@ -24,12 +24,12 @@ export interface ShownReceivers {
 export async function receiversOfGift(
   args: { readonly gift: number; readonly max: number },
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<ShownReceivers | null> {
-  const saved = await callOrReport(world, { call: 'gifts.receivers', args }, doors);
+  const saved = await callOrReport(world, { call: 'gifts.receivers', args }, ports);
   if (saved === undefined) return null;
   const { players, first } = saved.value as { readonly players: number; readonly first: readonly number[] };
-  const named = await withNames(first, world, doors);
+  const named = await withNames(first, world, ports);
   return named === undefined ? null : { players, first: named };
 }
 
@@ -37,14 +37,14 @@ export async function receiversOfGift(
 export async function withNames(
   players: readonly number[],
   world: World,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<readonly FoundPlayer[] | undefined> {
   const found: FoundPlayer[] = [];
   for (let first = 0; first < players.length; first += FOUND_MAX) {
     const some = players.slice(first, first + FOUND_MAX);
-    const logIns = await callOrReport(world, { call: 'accounts.find', args: { text: '', players: some } }, doors);
+    const logIns = await callOrReport(world, { call: 'accounts.find', args: { text: '', players: some } }, ports);
     const names =
-      logIns && (await callOrReport(world, { call: 'names.find', args: { name: null, players: some } }, doors));
+      logIns && (await callOrReport(world, { call: 'names.find', args: { name: null, players: some } }, ports));
     if (logIns === undefined || names === undefined) return undefined;
     const rowOf = (rows: unknown, player: number): FoundPlayer | undefined =>
       (rows as readonly FoundPlayer[]).find((each) => each.player === player);

@@ -37,14 +37,14 @@ interface PlanContext {
   readonly world: World;
   readonly plans: SavedPlans;
   readonly options: AskOptions;
-  readonly doors: CommandPorts;
+  readonly ports: CommandPorts;
 }
 
-export function listPlans(options: AskOptions, doors: CommandPorts): Promise<number> {
-  return atDesk(options, doors, async ({ plans }) => {
+export function listPlans(options: AskOptions, ports: CommandPorts): Promise<number> {
+  return atDesk(options, ports, async ({ plans }) => {
     const all = await plans.all();
     const none = 'No exploit is being undone. To begin: bluemarble undo FEATURE.CALL --from 10:00 --rightful 50';
-    printResult(doors.terminal, options.isJson, all, all.length === 0 ? [none] : all.map(planLine));
+    printResult(ports.terminal, options.isJson, all, all.length === 0 ? [none] : all.map(planLine));
     return 0;
   });
 }
@@ -53,9 +53,9 @@ export function workOnPlan(
   number: number,
   request: PlanAction,
   options: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
 ): Promise<number> {
-  return atDesk(options, doors, async (desk) => {
+  return atDesk(options, ports, async (desk) => {
     const plan = await desk.plans.find(number);
     if (plan === undefined)
       return complain(desk, `There is no plan ${number}: \`bluemarble undo\` lists those that there are.`);
@@ -78,29 +78,29 @@ export function workOnPlan(
 
 async function atDesk(
   options: AskOptions,
-  doors: CommandPorts,
+  ports: CommandPorts,
   work: (desk: PlanContext) => Promise<number>,
 ): Promise<number> {
-  const world = worldIn(options.folder, doors.terminal);
+  const world = worldIn(options.folder, ports.terminal);
   if (world === undefined) return EXIT_NOT_DONE;
   try {
-    return await work({ world, plans: new SavedPlans(world, doors.clock), options, doors });
+    return await work({ world, plans: new SavedPlans(world, ports.clock), options, ports });
   } catch (cause) {
     if (!(cause instanceof NotDone)) throw cause;
-    doors.terminal.note(`${cause.message}\n`);
+    ports.terminal.note(`${cause.message}\n`);
     return EXIT_NOT_DONE;
   }
 }
 
-function complain({ doors }: PlanContext, sentence: string, code: number = EXIT_USAGE): number {
-  doors.terminal.note(`${sentence}\n`);
+function complain({ ports }: PlanContext, sentence: string, code: number = EXIT_USAGE): number {
+  ports.terminal.note(`${sentence}\n`);
   return code;
 }
 
-async function show({ plans, options, doors }: PlanContext, plan: Plan): Promise<number> {
+async function show({ plans, options, ports }: PlanContext, plan: Plan): Promise<number> {
   const losses = await plans.allLosses(plan.plan);
   const names = await plans.names(losses.map(({ player }) => player));
-  printResult(doors.terminal, options.isJson, { ...plan, losses }, [planLine(plan), '', ...lossLines(losses, names)]);
+  printResult(ports.terminal, options.isJson, { ...plan, losses }, [planLine(plan), '', ...lossLines(losses, names)]);
   return 0;
 }
 
@@ -134,7 +134,7 @@ function verdictsIn(text: string): ReadonlyMap<number, boolean> | string {
   return said;
 }
 
-async function preview({ plans, options, doors }: PlanContext, plan: Plan): Promise<number> {
+async function preview({ plans, options, ports }: PlanContext, plan: Plan): Promise<number> {
   const losses = (await plans.allLosses(plan.plan)).filter(({ verdict }) => verdict !== 'cleared');
   const names = await plans.names(losses.map(({ player }) => player));
   const rows: {
@@ -179,7 +179,7 @@ async function preview({ plans, options, doors }: PlanContext, plan: Plan): Prom
     '',
     `${grouped(sum)} gold in all. Nothing is done yet.`,
   ];
-  printResult(doors.terminal, options.isJson, rows, lines);
+  printResult(ports.terminal, options.isJson, rows, lines);
   return 0;
 }
 
@@ -195,12 +195,12 @@ async function hold(
     const answer = await callAsOperator(
       desk.world,
       { call, args: JSON.stringify(args), region: undefined, why: `undo ${plan}` },
-      desk.doors.clock,
+      desk.ports.clock,
     );
     if (answer.kind !== 'done' && answer.kind !== 'rejected') throw new NotDone(call, answer);
     return answer;
   };
-  const untilMs = desk.doors.clock.wallMs() + forMs;
+  const untilMs = desk.ports.clock.wallMs() + forMs;
   for (const { player } of losses) {
     const known = await ask('moderation.list', { player });
     const held =
@@ -216,7 +216,7 @@ async function hold(
     `${count(held, 'player')} can't give anything away for ${formatDuration(forMs)}. \`bluemarble release\` ends that for one of them.`,
     ...(refused.length === 0 ? [] : [`These have no account, or you may not hold them: ${refused.join(', ')}.`]),
   ];
-  printResult(desk.doors.terminal, desk.options.isJson, { plan, held, refused }, lines);
+  printResult(desk.ports.terminal, desk.options.isJson, { plan, held, refused }, lines);
   return refused.length === 0 ? 0 : EXIT_NOT_DONE;
 }
 
@@ -236,13 +236,13 @@ async function perform(
     const answer = await desk.plans.try('approve', args, { id, why });
     if (answer.kind === 'waiting') {
       const then = `Nothing is taken before somebody else runs \`bluemarble confirm ${answer.staffCall}\`. Then run \`bluemarble undo ${plan.plan} --do\` again.`;
-      printResult(desk.doors.terminal, desk.options.isJson, { plan: plan.plan, waitsFor: answer.staffCall }, [then]);
+      printResult(desk.ports.terminal, desk.options.isJson, { plan: plan.plan, waitsFor: answer.staffCall }, [then]);
       return 0;
     }
     if (answer.kind !== 'done') throw new NotDone('undo.approve', answer);
   }
   const taken = await carryOut(desk.plans, plan.plan, why);
-  printResult(desk.doors.terminal, desk.options.isJson, { plan: plan.plan, ...taken }, linesOf(plan.plan, taken));
+  printResult(desk.ports.terminal, desk.options.isJson, { plan: plan.plan, ...taken }, linesOf(plan.plan, taken));
   return taken.failed.length > 0 ? EXIT_NOT_DONE : 0;
 }
 
@@ -280,13 +280,13 @@ async function giveBack(
   { name, why }: Extract<PlanAction, { kind: 'give-back' }>,
 ): Promise<number> {
   if (why === undefined) return complain(desk, 'Say with --why for what reason: the audit log keeps it.');
-  const found = await playerMeant(desk.world, name, desk.doors);
+  const found = await playerMeant(desk.world, name, desk.ports);
   if (typeof found === 'number') return found;
   const { player } = found;
   const answer = await desk.plans.try('giveBack', { plan, player }, { why });
   if (answer.kind === 'done') {
     const { gold, items, stacks } = answer.value as Pick<Loss, 'gold' | 'items' | 'stacks'>;
-    printResult(desk.doors.terminal, desk.options.isJson, { plan, player, gold, items, ...stacksField(stacks) }, [
+    printResult(desk.ports.terminal, desk.options.isJson, { plan, player, gold, items, ...stacksField(stacks) }, [
       `Player ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')}${andStacks(stacks)} back.`,
     ]);
     return 0;
