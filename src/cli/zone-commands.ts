@@ -1,4 +1,4 @@
-// `bluemarble zone split` and `zone merge`: a region hands tiles to another core, or takes them back.
+// `bluemarble zone split` and `zone merge`: a region hands cells to another core, or takes them back.
 import { randomInt } from 'node:crypto';
 import { type Command, InvalidArgumentError } from 'commander';
 import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
@@ -20,11 +20,11 @@ export function zoneCommands(program: Command): void {
   const zone = program
     .command('zone')
     .summary('split a busy region into zones, or merge a zone back')
-    .description("A zone runs some of a region's tiles on another node.")
+    .description("A zone runs some of a region's cells on another node.")
     .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${CHANGE_HELP}`);
   withChangeOptions(zone.command('split'))
     .summary('hand a busy area to another node')
-    .description('Moves tiles, with their players, creatures and things, into a new zone while players play.')
+    .description('Moves cells, with their players, creatures and things, into a new zone while players play.')
     .argument('<region>', 'the region or zone that is too busy')
     .option('--on <node>', 'the node that runs the zone (default: a free one)')
     .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
@@ -50,16 +50,16 @@ ${CHANGE_HELP}`,
       return sendChange(
         change,
         options,
-        ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its tiles.`,
+        ({ zone: made = 'A zone' }) => `${made} now runs a part of ${from}. \`bluemarble status\` shows its cells.`,
       );
     });
   withChangeOptions(zone.command('merge'))
-    .summary("give a zone's tiles back to its region")
-    .description("Moves all tiles of a zone back to its region while players play. It also stops the zone's split.")
+    .summary("give a zone's cells back to its region")
+    .description("Moves all cells of a zone back to its region while players play. It also stops the zone's split.")
     .argument('<zone>', 'the zone, such as eu-105')
     .addHelpText('after', `\nThe empty zone stays as a spare log, and a later split uses it again.\n${CHANGE_HELP}`)
     .action((name: string, options: ChangeCommandOptions) =>
-      sendChange({ kind: 'merge-zone', zone: name }, options, `${name} has given all its tiles back.`),
+      sendChange({ kind: 'merge-zone', zone: name }, options, `${name} has given all its cells back.`),
     );
 }
 

@@ -18,8 +18,8 @@ const WORDS = {
     effect: 'A gateway serves players. A region node can also run a zone, and a global node a group.',
   },
   drain: { verb: 'Drain', effect: 'Its logs move to other nodes, its players reconnect, and it leaves the world.' },
-  split: { verb: 'Split', effect: 'A zone on a free region node takes the tiles of half of its players.' },
-  merge: { verb: 'Merge', effect: 'Its tiles and players go back to its region.' },
+  split: { verb: 'Split', effect: 'A zone on a free region node takes the cells of half of its players.' },
+  merge: { verb: 'Merge', effect: 'Its cells and players go back to its region.' },
 } as const satisfies Record<Proposal['kind'], object>;
 const FIRST_CHANGE = "After this first change, the world can't go back to an earlier release.";
 

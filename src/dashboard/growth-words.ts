@@ -51,11 +51,11 @@ export function nodeRows({ nodes, groups, regions, gateways }: WorldView, search
     .toSorted((a, b) => Number(a.isWell) - Number(b.isWell));
 }
 
-/** Returns, for example, "34 % of a core, 3 tiles". It's empty for a region whose primary reports no load. */
+/** Returns, for example, "34 % of a core, 3 cells". It's empty for a region whose primary reports no load. */
 export function loadWords({ zone, load, stage = 'normal' }: RegionView): string {
   const core = load === undefined ? '' : `${Math.round(load * 100)} % of a core`;
   if (zone?.isSpare === true) return 'spare: a later split uses it again';
-  return [core, zone === undefined ? '' : counted(zone.tileCount, 'tile'), STAGES[stage]].filter(Boolean).join(', ');
+  return [core, zone === undefined ? '' : counted(zone.tileCount, 'cell'), STAGES[stage]].filter(Boolean).join(', ');
 }
 
 export function counted(count: number, noun: string): string {

@@ -92,8 +92,3 @@ export class CrowdProcess {
     else if (said.kind === 'result') this.#result = said.result;
   }
 }
-
-export function describeCrowdEnd({ code, signal, tail }: ChildExit): string {
-  const how = signal ?? (code === undefined ? 'never starting' : `exit code ${code}`);
-  return `the test players ended by ${how}${tail === '' ? '' : `: ${tail}`}`;
-}

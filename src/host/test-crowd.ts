@@ -2,9 +2,10 @@
 //
 // `run.ts` calls it. A world doesn't end with its test players.
 import type { Child, ChildListener } from '../adapters/node/processes/children.ts';
+import type { ChildExit } from '../adapters/node/processes/children.ts';
 import type { CrowdResult } from '../crowd/messages.ts';
 import type { Clock } from '../runtime/ports.ts';
-import { CrowdProcess, describeCrowdEnd } from './crowd-process.ts';
+import { CrowdProcess } from './crowd-process.ts';
 import { formatDuration } from './duration.ts';
 import type { Show } from './status/show.ts';
 
@@ -47,4 +48,9 @@ export async function endCrowd(crowd: CrowdProcess, show: Show): Promise<CrowdRe
   const result = await crowd.finish();
   if (result === undefined) show.progress(describeCrowdEnd(await crowd.ended));
   return result;
+}
+
+function describeCrowdEnd({ code, signal, tail }: ChildExit): string {
+  const how = signal ?? (code === undefined ? 'never starting' : `exit code ${code}`);
+  return `the test players ended by ${how}${tail === '' ? '' : `: ${tail}`}`;
 }

@@ -1,4 +1,4 @@
-// The event loop of the Raft groups of a process: what arrived is stepped, then effects are done in the one
+// The event loop of the Raft groups of a process: what arrived is wakeIfNeeded, then effects are done in the one
 // safe order: persist, send, apply, answer.
 //
 // `services/node` owns one. All groups of a process share the journal, so one synchronised write makes
@@ -228,11 +228,11 @@ export class GroupLoop {
   #step(group: RaftGroup, from: NodeId, message: Message): void {
     if (this.#loop.isStopped) return;
     this.#loop.guarded(() => group.node.receive(from, message, this.#options.clock.monotonicMs()));
-    this.#stepped(group);
+    this.#wakeIfNeeded(group);
   }
 
-  /** A turn for each late answer would cost more than all that follows from it. */
-  #stepped(group: RaftGroup): void {
+  /** Wakes the loop only if Raft has work. Late acknowledgements usually bring none. */
+  #wakeIfNeeded(group: RaftGroup): void {
     if (group.node.hasEffects) this.#wake(group);
     else this.#loop.arm();
   }

@@ -21,7 +21,7 @@ import { openFinder } from './gateway/gateway-finder.ts';
 import { Identities } from './gateway/identities.ts';
 import { LiveQueries } from './gateway/live-queries.ts';
 import { Profiles } from './gateway/profiles.ts';
-import { openOutsideCalls, openRegionCalls, openSanctions } from './gateway/log-lists.ts';
+import { openOutsideCalls, openRegionCalls, openSanctions } from './log-lists.ts';
 import { openSurvey } from './gateway/survey.ts';
 import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';

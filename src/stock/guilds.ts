@@ -21,16 +21,35 @@ import {
 import { invariant } from '../base/errors.ts';
 import { atOnce } from '../base/slices.ts';
 import { GOLD_MAX } from '../wire/calls/calls.ts';
-import { type ObjectOf, t } from '../wire/columns.ts';
+import { column, keptSchema, type ObjectOf, t } from '../wire/columns.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import { STORE } from '../wire/calls/levels.ts';
+import { type Schema, text } from '../wire/schema.ts';
 import { withCountedAudit } from '../world/counting.ts';
 import { formsOf, namesAlike } from '../world/names/name-forms.ts';
+import { NAME_BYTES_MAX, worldName } from '../world/names/world-name.ts';
 import { countGuilds, guildTotals, sumOf, treasury, type Treasury } from './guild-treasury.ts';
 import { GONE, guildRanks, memberChanged, type Membership } from './roster-events.ts';
 import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from '../system/events/treasury-events.ts';
-import { booked, guild, invitation, member, moved, named, numbered, other, person, some } from './guild-columns.ts';
 import { guildTraits } from './guild-traits.ts';
+
+const name = t.text(NAME_BYTES_MAX);
+/** `name` is `null` if the player has none. */
+const person = { player: t.player, name: name.optional };
+/** `members` is the number of members, including the leader. */
+const guild = { guild: t.int, name, leader: t.object(person), members: t.int, foundedAtMs: t.int };
+/** `joined` rises with each player who joins any guild. `order` rises with each change of a membership. */
+const member = { ...person, rank: t.word(...guildRanks), joined: t.int, order: t.int };
+const invitation = { ...person, guild: t.int, guildName: name, by: t.object(person), expiresAtMs: t.int };
+/** The treasury records the economy's answers without validation, as the logs from before 0.2.0 did. */
+const booked: Schema<unknown> = { ...keptSchema(treasury), parse: (input) => input };
+/** `reason` says why no gold moved. It's empty on success. */
+const moved = { guild: t.int, player: t.player, gold: t.int, reason: t.text(64) };
+
+const named = { name: column(worldName, { kept: text(0, NAME_BYTES_MAX) }) };
+const numbered = { guild: t.int(1) };
+const other = { player: t.player };
+const some = { gold: t.int(1, GOLD_MAX) };
 
 /** This many guilds and their members still fit in a node's memory. */
 export const GUILDS_MAX = 1_000_000;

@@ -6,7 +6,7 @@ import { isOwnFeature } from './stock-mark.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, promisesIdle } from './idle-promise.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
 /** The `wakeMs` of a feature or scope that the next entry must visit. */
@@ -23,7 +23,7 @@ export interface WatchedLog {
 }
 
 export class Duties {
-  readonly part: Part;
+  readonly part: RunningFeature;
   /** The feature's place in its log. The audit log has moves and facts in this order. */
   readonly place: number;
   readonly isOfStudio: boolean;
@@ -37,7 +37,7 @@ export class Duties {
   /** Whether the current entry will ask it for moves and facts. */
   isListed = false;
 
-  constructor(part: Part, place: number, isRolledBack: boolean) {
+  constructor(part: RunningFeature, place: number, isRolledBack: boolean) {
     this.part = part;
     this.place = place;
     this.isOfStudio = isStudios(part.feature);

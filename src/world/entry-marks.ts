@@ -3,8 +3,9 @@
 // `entry-work` sets a mark before each piece of work that may throw or be rejected. Most marks stand where nothing has
 // happened yet. Those are all the same object, so they allocate nothing.
 import { invariant } from '../base/errors.ts';
+import type { LateAnswer, Notice } from '../protocols/state-machine.ts';
 import type { EntryChance } from './chance.ts';
-import type { EntryEffects } from './entry-effects.ts';
+import { MoveAttribution } from './move-attribution.ts';
 import type { RollbackScope } from './rollback-scope.ts';
 
 export interface Mark {
@@ -73,5 +74,39 @@ export class EntryMarks {
       takeBack: () => invariant(this.undo(mark), 'what is taken back has reached states with undo logs alone'),
     };
     return mark;
+  }
+}
+
+/** The entry's effects besides its changes of state: pushes, late answers, and who caused its moves. */
+export class EntryEffects {
+  notices: Notice[] = [];
+  late: LateAnswer[] = [];
+  attribution: MoveAttribution = new MoveAttribution();
+  /** The entry's command counts as not asked. */
+  isUndone = false;
+
+  readonly #clear = (): void => this.begin();
+
+  begin(): void {
+    // An empty list serves the next entry too, so nobody may hand it on.
+    if (this.notices.length > 0) this.notices = [];
+    if (this.late.length > 0) this.late = [];
+    // Most entries move nothing, so they share one attribution.
+    if (this.attribution.isUsed) this.attribution = new MoveAttribution();
+    this.isUndone = false;
+  }
+
+  /** Returns a function that removes all later effects. */
+  mark(): () => void {
+    const { notices, late, attribution, isUndone } = this;
+    // Most marks stand before any effect, and those allocate nothing.
+    if (notices.length === 0 && late.length === 0 && !attribution.isUsed && !isUndone) return this.#clear;
+    const [reported, answered, undoAttribution] = [notices.length, late.length, attribution.mark()];
+    return () => {
+      notices.length = reported;
+      late.length = answered;
+      undoAttribution();
+      this.isUndone = isUndone;
+    };
   }
 }

@@ -18,7 +18,7 @@ import { Faults } from './faults.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
 import type { LogScopes } from './log-scopes.ts';
-import type { Part, Parts } from './parts.ts';
+import type { RunningFeature, RunningFeatures } from './parts.ts';
 import { playedReply } from './personal/find-played.ts';
 import { personalReply } from './personal/find-rows.ts';
 import { holdersIn } from './personal/retired-rows.ts';
@@ -33,12 +33,12 @@ import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
 
-/** A restore or a change of rules replaces the parts, the scopes and the faults, so these are functions. */
+/** A restore or a change of rules replaces the running features, the scopes and the faults, so these are functions. */
 export interface FeatureReadsOptions {
   readonly here: Surroundings;
   readonly work: EntryWork;
   readonly rules: Pick<FeatureRegistry, 'find'>;
-  readonly parts: () => Parts;
+  readonly parts: () => RunningFeatures;
   readonly scopes: () => LogScopes;
   readonly faults: () => Faults;
   readonly failed: (fault: Fault) => void;
@@ -144,7 +144,7 @@ export class FeatureReads {
   }
 
   /** An `advance` without parameters sees neither state nor time, so it never has work. */
-  #dueOf(part: Part, lastMs: number): number | undefined {
+  #dueOf(part: RunningFeature, lastMs: number): number | undefined {
     const { feature, state } = part;
     const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
     if (idleUntilMs !== undefined) return idleUntilMs;
@@ -158,7 +158,7 @@ export class FeatureReads {
     }
   }
 
-  #countedDue({ feature, state }: Part, lastMs: number): number | undefined {
+  #countedDue({ feature, state }: RunningFeature, lastMs: number): number | undefined {
     const rule = `${feature.name}.due`;
     const outerLimits = this.#useLimits(lastMs);
     try {
@@ -169,7 +169,7 @@ export class FeatureReads {
   }
 
   /** `part` is `undefined` for a query of the log itself. */
-  #report(at: string, cause: unknown, part: Part | undefined): void {
+  #report(at: string, cause: unknown, part: RunningFeature | undefined): void {
     const { failed, here } = this.#o;
     failed({ log: here.name, at, cause, isStock: part === undefined || !isOwnFeature(part.feature) });
   }

@@ -10,7 +10,7 @@ import type { PlayerId } from '../base/id.ts';
 import type { Pace } from '../base/pace.ts';
 import type { Loading, Slices } from '../base/slices.ts';
 import { withinBudget } from '../base/step-budget.ts';
-import type { Fact, Move } from '../wire/staff/audit-log.ts';
+import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Shape } from '../wire/calls/call-shape.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import type { EventShape } from '../wire/events/events.ts';
@@ -20,16 +20,9 @@ import type { AckLevel } from '../wire/calls/levels.ts';
 import type { Schema } from '../wire/schema.ts';
 import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { OtherPlayers } from '../wire/space/turns.ts';
-import type { ShownTable } from '../wire/calls/world-description.ts';
 import type { Chance } from './chance.ts';
-import type { LookingRules, WantedPlayers } from './looking.ts';
-import type { ShownRow } from './shown-rows.ts';
-import type { GoodsRecord } from './held-rows.ts';
-import type { Renaming } from './tables/renaming.ts';
-import type { Table } from './tables/table.ts';
-import type { UndoLog } from './tables/undo-log.ts';
-import type { StockTraits } from './stock-traits.ts';
-import type { Zoning } from './zones/zoning.ts';
+import type { EngineHooks } from './engine-hooks.ts';
+import type { WantedPlayers } from './looking.ts';
 import type { isIdle } from './idle-promise.ts';
 
 /**
@@ -280,53 +273,27 @@ export function asFeature<State>(given: Feature<State> | GivenFeature<State>): F
  * A feature that writes its own bytes: it defines its state, its calls, and how the state is saved and loaded.
  * `feature()` with tables is simpler for most uses.
  */
-export interface Feature<State = unknown> {
-  /** BlueMarble's stock features repeat their name here. Leave it out of your features. */
-  readonly stockName?: string | undefined;
-  /** BlueMarble's stock features declare further duties here. Leave it out of your features. */
-  readonly stockTraits?: StockTraits<State>;
+export interface Feature<State = unknown> extends EngineHooks<State> {
   /** The feature's name. Its calls are named `name.call`. */
   readonly name: string;
   /** The feature's guarantee: the consistency that it keeps through crashes and network splits. */
   readonly promise: PromiseKind;
   /** The version of the bytes that `save` writes. Raise it when they change, so that older bytes aren't misread. */
   readonly version: number;
-  /** Whether the feature may be in several groups, which then are the shards of the economy. */
-  readonly isSharded?: boolean;
-  /**
-   * Whether the feature runs in the log of every group and region. Callers address each log separately. Such a feature
-   * can't have `needs` or handle events.
-   */
-  readonly isEverywhere?: boolean;
-  /** Whether other logs can fill the state again. If you remove such a feature, the log keeps none of its data. */
-  readonly isCache?: boolean;
-  /** Whether the rules use `context.chance`. The log then keeps a secret seed. */
-  readonly drawsChance?: boolean;
-  /** Whether the rules read the caller's position, `context.at`. */
-  readonly seesPlaces?: boolean;
-  /** Whether the feature reads positions, but has no rows with a place. The demo's `wilds` then still fills the world. */
-  readonly placesNothing?: boolean;
-  /** Divides the rows among the zones of a region. BlueMarble fills it in for features with tables. */
-  readonly zoning?: Zoning<State>;
-  /** The rules that need to know which players are near their rows. */
-  readonly looking?: LookingRules<State>;
-  /**
-   * Lets the feature call other logs, as sagas do. Its query `steps` returns the calls to make, and its command
-   * `answer` receives the results. `bytesMax` limits the arguments and the result of each call.
-   */
-  readonly asksLogs?: { readonly bytesMax: number };
-  /** Returns the rows that players in sight can see. */
-  shown?(state: State): Iterable<ShownRow>;
   /** The features whose state this one uses. They must come before it in the same group. */
   readonly needs: readonly string[];
-  /** The features in other logs that a stock feature sends events or background tasks to. It can't work without them. */
-  readonly sendsTo?: readonly string[];
   /** The calls that change the state, by name. */
   readonly commands: Readonly<Record<string, Command<State>>>;
   /** The calls that only read, by name. */
   readonly queries: Readonly<Record<string, Query<State>>>;
   /** The handlers for events from other logs. A feature that only sends events sets an empty list. */
   readonly events?: readonly EventTaker<State>[];
+  /** Describes the feature's pushes, by name. */
+  readonly pushes?: Readonly<Record<string, Pick<Schema<unknown>, 'form'>>>;
+  /** Whether the rules use `context.chance`. The log then keeps a secret seed. */
+  readonly drawsChance?: boolean;
+  /** Whether the rules read the caller's position, `context.at`. */
+  readonly seesPlaces?: boolean;
   /** Returns the feature's initial state. */
   create(needed: NeededStates): State;
   /**
@@ -349,6 +316,11 @@ export interface Feature<State = unknown> {
   /** Writes the state. Equal states must give equal bytes. */
   save(state: State, writer: ByteWriter): void;
   /**
+   * Returns the bytes of `save` in slices, so that saving a large state doesn't block the node. Without it, the state
+   * is saved in one step.
+   */
+  slices?(state: State): Slices;
+  /**
    * Reads a state that `save` wrote. Use `loadedInSlices` if the state can be large. Throws `CorruptionError` or
    * `InvalidInputError` for invalid bytes.
    */
@@ -361,48 +333,10 @@ export interface Feature<State = unknown> {
   readonly migrate?: Readonly<Record<number, (former: never) => State>>;
   /** The feature's former name. The feature keeps its state, and calls under the former name still work. */
   readonly formerly?: string;
-  /** Returns the gold and items that changed owner since the last call of this method. The audit log records them. */
-  moves?(state: State): readonly Move[];
-  /** Returns how many moves `moves` would return now. */
-  moved?(state: State): number;
-  /** Returns what `moves` would return now, without consuming it. */
-  movesSoFar?(state: State): readonly Move[];
-  /**
-   * Returns the log that undoes the current entry's changes, if the whole state is in tables. If all features of a
-   * rollback scope have one, a call that throws is simply undone. The node then keeps no copy of their states.
-   */
-  undoLog?(state: State): UndoLog;
-  /**
-   * Returns an undo log that is used only for exceptions, for a stock feature that was released without `undoLog`. Such
-   * a feature can't gain an `undoLog`, because the rule for held goods would then decide its old entries differently.
-   */
-  faultUndoLog?(state: State): UndoLog;
-  /**
-   * Returns the tables, if they hold the whole state. Their rows carry over when the rules change, so you need no
-   * `migrate`.
-   */
-  tables?(state: State): readonly Table[];
-  /** Describes the feature's pushes, by name. */
-  readonly pushes?: Readonly<Record<string, Pick<Schema<unknown>, 'form'>>>;
-  /** The feature under whose name players get these pushes, if it's another feature. */
-  readonly pushesUnder?: string;
-  /** Describes the feature's tables, by name. */
-  readonly shownTables?: Readonly<Record<string, ShownTable>>;
-  /** Moves the hidden state of a studio's feature when its tables or columns are renamed. */
-  readonly renaming?: Renaming<State>;
-  /** The record of the gold and items that a studio's feature has set aside. */
-  readonly goods?: GoodsRecord<State>;
-  /** The names of former tables. Their rows are deleted when these rules take effect. */
-  readonly removed?: readonly string[];
   /** Returns the rows that changed since the last call of this method. The archive's tables are built from them. */
   facts?(state: State): readonly Fact[];
   /** Makes the next call of `facts` return all rows. An audit log that starts later than its world needs this. */
   noteAll?(state: State): void;
-  /**
-   * Returns the bytes of `save` in slices, so that saving a large state doesn't block the node. Without it, the state
-   * is saved in one step.
-   */
-  slices?(state: State): Slices;
 }
 
 /**

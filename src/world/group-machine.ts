@@ -6,7 +6,7 @@
 // decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
 // secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
 // state, in the group's order; each feature answers for the order within its own.
-import { ByteWriter, isEqual } from '../base/bytes.ts';
+import { ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
 import { exactlyOnce, OUTSTANDING_MAX, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';
@@ -31,15 +31,15 @@ import { editRows } from '../wire/personal.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import { encodeWith, isTextOfJson } from '../wire/schema.ts';
 import {
+  areSameVersions,
   changeRules,
+  type FeatureRegistry,
   type FeatureVersions,
   isAskedAlike,
   isRuledAlike,
-  areSameVersions,
   isSameRule,
   onlyThese,
   RULES_CHANGE,
-  type FeatureRegistry,
   wantedOf,
 } from './feature-versions.ts';
 import { isOwnFeature } from './stock-mark.ts';
@@ -48,18 +48,17 @@ import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
-import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
+import { loadSecret, type LogSecret, NEW_SECRET, newSecret, saveSecret, SecretOffer } from './chance.ts';
 import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
-import { headOf, savedHead } from './log-head.ts';
 import { withParts } from './log-parts.ts';
 import { LogScopes } from './log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
-import { type Chore, type Part, Parts, RulesRefused, savedWhole } from './parts.ts';
+import { type Chore, type RunningFeature, RunningFeatures, RulesRefused, savedWhole } from './parts.ts';
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
-import { isRevised, REVISE, REVISION, revisionIn, withRevision } from './revision.ts';
+import { isRevised, loadRevision, REVISE, REVISION, revisionIn, saveRevision, withRevision } from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -69,14 +68,43 @@ import { SpaceRules } from './space-rules.ts';
 import { shownNotice } from './shown-rows.ts';
 import { statesOf, type Step } from './rollback-scope.ts';
 import { limitsBy, withLogRules, withSessionRule, withWideLimits } from './session-limits.ts';
-import type { VersionedMachine } from './versioned-machine.ts';
 import { withGuard } from './zones/zone-guard.ts';
 import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
 import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 import { SkippedRules } from './skipped-rules.ts';
 
-export type { VersionedMachine };
+/** Before the formats of parts: the log's secret comes first, then what has thrown of late. */
+const WITH_SECRET = 254;
+const WITH_FAULTS = 255;
+
+interface LogHead {
+  /** It's 0 until an entry raises it. */
+  readonly revision: number;
+  readonly secret: LogSecret | undefined;
+  readonly faults: Faults;
+}
+
+export interface VersionedMachine {
+  readonly machine: StateMachine;
+  /** What is in force at the last entry that was applied. */
+  featureVersions(): FeatureVersions;
+  /** Those that decide at the last entry that was applied. */
+  features(): readonly Feature[];
+  /** The same with their states, for counts that only read them. */
+  parts(): readonly RunningFeature[];
+  /** What each feature that is awake would be saved as, by name. */
+  states(): ReadonlyMap<string, Uint8Array>;
+  /** All things that features tell an archive of, as they are now. */
+  facts(): readonly Fact[];
+  /** What its rules see and show of space. */
+  readonly space: SpaceRules;
+  /**
+   * What a change of rules needs beforehand, or has left to do: work that no entry waits for, bit by bit. `undefined`
+   * where there is none. It is over where the state is replaced, or the rules change.
+   */
+  chores(): Chore | undefined;
+}
 
 const NO_EVENTS: ReadonlySet<number> = new Set();
 const NO_FACTS: readonly Fact[] = [];
@@ -150,7 +178,7 @@ class FeatureMachine implements StateMachine {
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
   readonly #skipped: SkippedRules | undefined;
-  #parts: Parts;
+  #parts: RunningFeatures;
   #scopes: LogScopes;
   #faults = new Faults();
   #secret: LogSecret | undefined;
@@ -167,7 +195,7 @@ class FeatureMachine implements StateMachine {
   readonly space: SpaceRules = new SpaceRules(() => this.#parts, this.#zones);
   sessionLimits: SessionLimits = limitsBy([]);
   /** Whose state has what players may not do; `undefined` in logs without. */
-  #sanctions: Part | undefined;
+  #sanctions: RunningFeature | undefined;
   /** Of the last entry. */
   #timeMs = 0;
   /** `undefined` while the rules in force are those that the world wants. */
@@ -208,7 +236,7 @@ class FeatureMachine implements StateMachine {
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
     this.#rules = withZonesFounded(withSessionRule(this.#work.taking(rules)), here);
     this.#offer = new SecretOffer(rules.entropy);
-    this.#parts = Parts.founded(this.#rules, here.number);
+    this.#parts = RunningFeatures.founded(this.#rules, here.number);
     this.#scopes = LogScopes.founded(this.#parts.all);
     this.#settle();
     let { wanted } = rules;
@@ -242,7 +270,7 @@ class FeatureMachine implements StateMachine {
     return this.#parts.all.map(({ feature }) => feature);
   }
 
-  get parts(): readonly Part[] {
+  get parts(): readonly RunningFeature[] {
     return this.#parts.all;
   }
 
@@ -386,7 +414,7 @@ class FeatureMachine implements StateMachine {
   *slices(): Slices {
     const head = this.#savedHead();
     const saved = this.#scopes.all.map((scope) => scope.saving());
-    const states = new Map<Part, readonly Uint8Array[]>();
+    const states = new Map<RunningFeature, readonly Uint8Array[]>();
     const parts = yield* this.#parts.slices((part, bytes) => states.set(part, bytes));
     for (const notify of saved) notify(states);
     return head === undefined ? parts : [head, ...parts];
@@ -402,8 +430,8 @@ class FeatureMachine implements StateMachine {
 
   *restoreInSlices(snapshot: Uint8Array): Loading<undefined> {
     const { revision, secret, faults, bytes } = headOf(snapshot);
-    const places = new Map<Part, readonly [number, number]>();
-    const parts = yield* Parts.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
+    const places = new Map<RunningFeature, readonly [number, number]>();
+    const parts = yield* RunningFeatures.load(bytes, this.#rules, this.#here.number, (part, ...place) => {
       places.set(part, place);
     });
     this.#setRevision(revision);
@@ -558,4 +586,23 @@ class FeatureMachine implements StateMachine {
 
 function* oneByOne(chores: readonly Chore[]): Chore {
   for (const chore of chores) yield* chore;
+}
+
+/** Returns `undefined` if there is nothing to save. */
+function savedHead({ revision, secret, faults }: LogHead): Uint8Array | undefined {
+  const writer = new ByteWriter();
+  if (revision > 0) saveRevision(writer, revision);
+  if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
+  if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
+  return writer.length === 0 ? undefined : writer.finish();
+}
+
+/** Returns a snapshot's head, and the bytes of the features behind it. */
+function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8Array } {
+  const reader = new ByteReader(snapshot);
+  const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
+  const revision = loadRevision(reader, snapshot);
+  const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
+  const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
+  return { revision, secret, faults, bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining) };
 }

@@ -9,7 +9,7 @@ import { AWAKE, type Duties } from './duties.ts';
 import type { EntryWork } from './entry-work.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import { holderOf } from './personal/edit-rows.ts';
 import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
 import { isOwnFeature } from './stock-mark.ts';
@@ -28,19 +28,19 @@ export class LogScopes implements ScopeOwner {
   /** `takeReports` leaves its results here. */
   moves: readonly Move[] = NONE;
   facts: readonly Fact[] = NONE;
-  readonly #scopeOf = new Map<Part, RollbackScope>();
+  readonly #scopeOf = new Map<RunningFeature, RollbackScope>();
   /** The first `#listedCount` are the features that the entry has visited, in the log's order. */
   readonly #listed: Duties[] = [];
   #listedCount = 0;
   #inherited: readonly Move[] = NONE;
 
-  constructor(parts: readonly Part[]) {
+  constructor(parts: readonly RunningFeature[]) {
     this.all = setsOf(parts).map((set) => new RollbackScope(parts, set, this));
     for (const scope of this.all) for (const part of scope.parts) this.#scopeOf.set(part, scope);
   }
 
   /** A scope reloads an unsaved state by creating it, and that gives a ledger no catalogue. So this saves those states. */
-  static founded(parts: readonly Part[]): LogScopes {
+  static founded(parts: readonly RunningFeature[]): LogScopes {
     const scopes = new LogScopes(parts);
     if (catalogueOf(parts.map(({ feature }) => feature)) !== undefined) for (const each of scopes.all) each.replaced();
     return scopes;
@@ -78,7 +78,7 @@ export class LogScopes implements ScopeOwner {
   }
 
   /** Due work runs before a change of rules in the same entry. This keeps its moves if the change replaces the ledger. */
-  inheritMoves(before: readonly Part[]): void {
+  inheritMoves(before: readonly RunningFeature[]): void {
     const replaced = before.filter((part) => !this.#scopeOf.has(part) && !isOwnFeature(part.feature));
     this.#inherited = replaced.flatMap(({ feature, state }) => feature.moves?.(state) ?? []);
   }
@@ -132,8 +132,8 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
 }
 
 /** Groups the features that can change each other's states: through `needs`, the log's events, or `$zones`. */
-function setsOf(parts: readonly Part[]): readonly ReadonlySet<Part>[] {
-  const sets: Set<Part>[] = [];
+function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningFeature>[] {
+  const sets: Set<RunningFeature>[] = [];
   const zoned = withZones(parts.map(({ feature }) => feature));
   const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => zoned.includes(feature));
   for (const part of parts) {

@@ -11,19 +11,19 @@ import {
 } from '../wire/economy/restriction-calls.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { CommandContext } from './feature.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 
 export class OwnerRestrictions {
   readonly #sanctions: () => SanctionList | undefined;
   /** The feature among the parts of each rollback scope, or `null`. Each scope is searched once. */
-  readonly #found = new WeakMap<readonly Part[], Part | null>();
+  readonly #found = new WeakMap<readonly RunningFeature[], RunningFeature | null>();
 
   constructor(sanctions: () => SanctionList | undefined) {
     this.#sanctions = sanctions;
   }
 
-  of(parts: readonly Part[], owner: number, nowMs: number): Restriction | undefined {
+  of(parts: readonly RunningFeature[], owner: number, nowMs: number): Restriction | undefined {
     const part = this.#partIn(parts);
     if (part === null) return undefined;
     if (inForce(this.#sanctions()?.of(owner) ?? [], 'hold', nowMs) !== undefined) return 'goods-held';
@@ -31,7 +31,7 @@ export class OwnerRestrictions {
   }
 
   /** Notes the session of a player's command, if it changes whether they are bound. */
-  note(parts: readonly Part[], session: number, context: CommandContext): void {
+  note(parts: readonly RunningFeature[], session: number, context: CommandContext): void {
     const part = this.#partIn(parts);
     if (part === null) return;
     const { player } = context;
@@ -44,7 +44,7 @@ export class OwnerRestrictions {
     );
   }
 
-  #partIn(parts: readonly Part[]): Part | null {
+  #partIn(parts: readonly RunningFeature[]): RunningFeature | null {
     const known = this.#found.get(parts);
     if (known !== undefined) return known;
     const part = parts.find(isRestrictions) ?? null;
@@ -53,6 +53,6 @@ export class OwnerRestrictions {
   }
 }
 
-function isRestrictions({ feature }: Part): boolean {
+function isRestrictions({ feature }: RunningFeature): boolean {
   return feature.name === RESTRICTIONS && !isOwnFeature(feature);
 }

@@ -1,6 +1,6 @@
-// The features of one log with their states, as they are at one place of it.
+// Holds the running features of one log: their code and their states at one position.
 //
-// `group-machine` has one set of parts in force and asks it for everything; when the rules change it goes on
+// `group-machine` has one set of them in force. When the rules change, it goes on
 // with the set that `changed` gives. Bytes, format 1: each feature's name, version, length and state, in the
 // log's order. Format 2, from the first change of rules on, says of each also whose code decides, since when,
 // and whether it is disabled.
@@ -18,20 +18,22 @@ import {
   SAGAS_KEEP_CODE,
   versionOfFeature,
 } from './feature-versions.ts';
-import { EVENTS, type EventState, eventsFeature } from './events.ts';
+import { EVENTS, eventsFeature, type EventState } from './events.ts';
 import type { Command, Feature, NeededStates, Query, Surroundings } from './feature.ts';
 import { handedOver, isHandedOver, preparations, renewals } from './handed-over.ts';
 import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
-import { changedHead, foundedHead, mustBeWhole } from './saved-heads.ts';
+
+const NAME_MAX = 64;
+const CODE_MAX = 64;
 
 const FOUNDED = 1;
 const CHANGED = 2;
 
 /** One feature in its log; a restore replaces the state. */
-export interface Part {
+export interface RunningFeature {
   readonly feature: Feature;
   readonly featureVersion: FeatureVersion;
   /** The place of the log from which on these rules decide; 0: since it began. */
@@ -42,7 +44,7 @@ export interface Part {
 interface Successor {
   readonly feature: Feature;
   readonly featureVersion: FeatureVersion;
-  readonly former: Part | undefined;
+  readonly former: RunningFeature | undefined;
   /** Whether it, or what it works on, has other rules than before. */
   readonly isRenewed: boolean;
 }
@@ -53,16 +55,16 @@ export type Chore = Generator<undefined, undefined>;
 /** Why a log keeps the rules that it has: a sentence for whoever wrote the new ones. */
 export class RulesRefused extends Error {}
 
-export class Parts {
-  readonly all: readonly Part[];
+export class RunningFeatures {
+  readonly all: readonly RunningFeature[];
   readonly #disabled: readonly DisabledFeature[];
-  readonly #commands: ReadonlyMap<string, { readonly part: Part; readonly call: Command }>;
-  readonly #queries: ReadonlyMap<string, { readonly part: Part; readonly call: Query }>;
-  readonly #events: Part | undefined;
+  readonly #commands: ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Command }>;
+  readonly #queries: ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Query }>;
+  readonly #events: RunningFeature | undefined;
   readonly #isFounded: boolean;
   #savedBytes = 0;
 
-  private constructor(all: readonly Part[], disabled: readonly DisabledFeature[], isFounded: boolean) {
+  private constructor(all: readonly RunningFeature[], disabled: readonly DisabledFeature[], isFounded: boolean) {
     this.all = all;
     this.#disabled = disabled;
     this.#isFounded = isFounded;
@@ -72,16 +74,16 @@ export class Parts {
   }
 
   /** As the log begins. */
-  static founded(rules: FeatureRegistry, number: number): Parts {
+  static founded(rules: FeatureRegistry, number: number): RunningFeatures {
     const states = new Map<string, unknown>();
-    const parts = rules.founding.map((featureVersion): Part => {
+    const parts = rules.founding.map((featureVersion): RunningFeature => {
       const feature = codeOf(featureVersion, rules);
       const state = feature.create(neededBy(feature, states));
       states.set(featureVersion.name, state);
       return { feature, featureVersion, since: 0, state };
     });
     recordCatalogue(parts);
-    return new Parts(withEvents(parts, number, undefined), [], true);
+    return new RunningFeatures(withEvents(parts, number, undefined), [], true);
   }
 
   /** What is in force, enabled or not; the log's own events are no feature of anybody's. */
@@ -96,12 +98,12 @@ export class Parts {
     return this.#disabled;
   }
 
-  /** The same parts, with another state of one disabled feature. */
-  withDisabled(next: DisabledFeature): Parts {
+  /** The same features, with another state of one disabled feature. */
+  withDisabled(next: DisabledFeature): RunningFeatures {
     const disabled = this.#disabled.map((each) =>
       each.featureVersion.name === next.featureVersion.name ? next : each,
     );
-    return new Parts(this.all, disabled, this.#isFounded);
+    return new RunningFeatures(this.all, disabled, this.#isFounded);
   }
 
   /** What the log has emitted and taken. */
@@ -110,30 +112,30 @@ export class Parts {
     return this.#events.state as EventState;
   }
 
-  command(name: string): { readonly part: Part; readonly call: Command } | undefined {
+  command(name: string): { readonly part: RunningFeature; readonly call: Command } | undefined {
     return this.#commands.get(name);
   }
 
-  query(name: string): { readonly part: Part; readonly call: Query } | undefined {
+  query(name: string): { readonly part: RunningFeature; readonly call: Query } | undefined {
     return this.#queries.get(name);
   }
 
   /**
-   * The parts under other rules, from the place `since` on. What no rule changes is the same object in both.
-   * Throws `RulesRefused`, and these parts are as they were then.
+   * Returns the features under other rules, from the position `since` on. Both sets share the unchanged features.
+   * Throws `RulesRefused`, and then changes nothing.
    */
   changed(
     to: FeatureVersions,
     since: number,
     o: { readonly rules: FeatureRegistry; readonly number: number; readonly here?: Surroundings },
-  ): Parts {
+  ): RunningFeatures {
     const states = new Map<string, unknown>();
     const keepsSagas = to.some(({ name }) => name === SAGAS_KEEP_CODE);
     const followsRenames = to.some(({ name }) => name === RENAMES_FOLLOW);
     const successors = this.#successors(to, o.rules);
     const refusal = catalogueRefusal(this.all, successors, o.here);
     if (refusal !== undefined) throw new RulesRefused(refusal);
-    const parts = successors.map(({ feature, featureVersion, former, isRenewed }): Part => {
+    const parts = successors.map(({ feature, featureVersion, former, isRenewed }): RunningFeature => {
       const part =
         former === undefined || isRenewed
           ? {
@@ -148,7 +150,7 @@ export class Parts {
     });
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#putToSleep(featureVersion));
     recordCatalogue(parts);
-    return new Parts(withEvents(parts, o.number, this.#events), disabled, false);
+    return new RunningFeatures(withEvents(parts, o.number, this.#events), disabled, false);
   }
 
   /** What can be built before the rules become those, so that the entry that changes them need not. */
@@ -228,7 +230,7 @@ export class Parts {
   }
 
   /** `each` gets the bytes of each state. */
-  *slices(each: (part: Part, state: readonly Uint8Array[]) => void = () => {}): Slices {
+  *slices(each: (part: RunningFeature, state: readonly Uint8Array[]) => void = () => {}): Slices {
     // All features are frozen, or saved, before anything else happens; then those that are large go on.
     const begun = this.all.map((part) => {
       const work = part.feature.slices?.(part.state) ?? savedAtOnce(part);
@@ -255,8 +257,8 @@ export class Parts {
     bytes: Uint8Array,
     rules: FeatureRegistry,
     number: number,
-    each: (part: Part, from: number, to: number) => void = () => {},
-  ): Loading<Parts> {
+    each: (part: RunningFeature, from: number, to: number) => void = () => {},
+  ): Loading<RunningFeatures> {
     const reader = new ByteReader(bytes);
     const format = reader.u8();
     if (format !== FOUNDED && format !== CHANGED) {
@@ -265,7 +267,7 @@ export class Parts {
     const isFounded = format === FOUNDED;
     const count = reader.varint();
     const states = new Map<string, unknown>();
-    const parts: Part[] = [];
+    const parts: RunningFeature[] = [];
     for (let place = 0; place < count; place++) {
       const { featureVersion, since } = isFounded ? foundedHead(reader, rules) : changedHead(reader);
       const length = reader.u32();
@@ -273,7 +275,7 @@ export class Parts {
       const feature = featureVersion.name === EVENTS ? eventsOf(parts, number) : codeOf(featureVersion, rules);
       const state = yield* stateIn(reader, length, { feature, states });
       states.set(featureVersion.name, state);
-      const part: Part = { feature, featureVersion, since, state };
+      const part: RunningFeature = { feature, featureVersion, since, state };
       parts.push(part);
       each(part, from, reader.offset);
       yield undefined;
@@ -281,7 +283,7 @@ export class Parts {
     const disabled = isFounded ? [] : Array.from({ length: reader.varint() }, () => DisabledFeature.read(reader));
     reader.end();
     if (isFounded) mustBeWhole(parts, rules);
-    return new Parts(parts, disabled, isFounded);
+    return new RunningFeatures(parts, disabled, isFounded);
   }
 
   /** The enabled features of a list of versions, each with the part that it comes after. */
@@ -301,7 +303,7 @@ export class Parts {
   }
 
   /** `kept`: the names whose states the next rules name themselves. What they pass over got another name, and has the former one again. */
-  #former({ name, formerly }: Feature, kept: readonly (string | undefined)[]): Part | undefined {
+  #former({ name, formerly }: Feature, kept: readonly (string | undefined)[]): RunningFeature | undefined {
     const heir = this.heirOf(name);
     const names = [name, formerly, kept.includes(heir) ? undefined : heir].filter((each) => each !== undefined);
     return names
@@ -318,7 +320,7 @@ export class Parts {
   #stateFor(
     feature: Feature,
     o: {
-      readonly former: Part | undefined;
+      readonly former: RunningFeature | undefined;
       readonly states: ReadonlyMap<string, unknown>;
       readonly rules: FeatureRegistry;
       readonly keepsSagas: boolean;
@@ -364,7 +366,7 @@ export class Parts {
     writer.u8(this.#isFounded ? FOUNDED : CHANGED).varint(this.all.length);
   }
 
-  #savePartHead({ featureVersion, since }: Part, writer: ByteWriter): void {
+  #savePartHead({ featureVersion, since }: RunningFeature, writer: ByteWriter): void {
     writer.text(featureVersion.name).varint(featureVersion.version);
     if (!this.#isFounded) writer.text(featureVersion.code).varint(since);
   }
@@ -438,7 +440,11 @@ export function neededBy(feature: Feature, states: ReadonlyMap<string, unknown>)
 }
 
 /** The log's own part, where any feature emits or takes events, or ever did. */
-function withEvents(parts: readonly Part[], number: number, former: Part | undefined): readonly Part[] {
+function withEvents(
+  parts: readonly RunningFeature[],
+  number: number,
+  former: RunningFeature | undefined,
+): readonly RunningFeature[] {
   const isNeeded = former !== undefined || parts.some(({ feature }) => feature.events !== undefined);
   if (!isNeeded) return parts;
   const feature = eventsOf(parts, number);
@@ -446,7 +452,7 @@ function withEvents(parts: readonly Part[], number: number, former: Part | undef
   return [...parts, { feature, featureVersion: versionOfFeature(feature), since: former?.since ?? 0, state }];
 }
 
-function eventsOf(parts: readonly Part[], number: number): Feature {
+function eventsOf(parts: readonly RunningFeature[], number: number): Feature {
   const takers = parts.flatMap((part) =>
     (part.feature.events ?? []).map((taker) => ({ taker, feature: part.feature, state: () => part.state })),
   );
@@ -455,11 +461,11 @@ function eventsOf(parts: readonly Part[], number: number): Feature {
 }
 
 function byName<Call>(
-  parts: readonly Part[],
+  parts: readonly RunningFeature[],
   callsOf: (feature: Feature) => Readonly<Record<string, Call>>,
-): ReadonlyMap<string, { readonly part: Part; readonly call: Call }> {
-  const calls = new Map<string, { readonly part: Part; readonly call: Call }>();
-  const add = (part: Part, of: string): void => {
+): ReadonlyMap<string, { readonly part: RunningFeature; readonly call: Call }> {
+  const calls = new Map<string, { readonly part: RunningFeature; readonly call: Call }>();
+  const add = (part: RunningFeature, of: string): void => {
     for (const [name, call] of Object.entries(callsOf(part.feature))) {
       const full = callName({ name: of }, name);
       if (!calls.has(full)) calls.set(full, { part, call });
@@ -471,11 +477,11 @@ function byName<Call>(
   return calls;
 }
 
-function* savedAtOnce(part: Part): Slices {
+function* savedAtOnce(part: RunningFeature): Slices {
   return [savedWhole(part)];
 }
 
-export function savedWhole({ feature, state }: Part): Uint8Array {
+export function savedWhole({ feature, state }: RunningFeature): Uint8Array {
   const writer = new ByteWriter(1024);
   feature.save(state, writer);
   return writer.finish();
@@ -499,4 +505,36 @@ function* stateIn(
     throw new CorruptionError(`the state of ${feature.name} is not ${length} bytes long`);
   }
   return state;
+}
+
+function foundedHead(
+  reader: ByteReader,
+  { founding }: FeatureRegistry,
+): { featureVersion: FeatureVersion; since: number } {
+  const name = reader.text(NAME_MAX);
+  const version = reader.varint();
+  const founder = founding.find((each) => each.name === name);
+  const featureVersion = founder ?? { name, version, code: '', isAsleep: false };
+  if (featureVersion.version !== version) {
+    const expected = `${name} version ${featureVersion.version}`;
+    throw new CorruptionError(`${name} version ${version} is saved where ${expected} must be`);
+  }
+  return { featureVersion, since: 0 };
+}
+
+function changedHead(reader: ByteReader): { featureVersion: FeatureVersion; since: number } {
+  const featureVersion = { name: reader.text(NAME_MAX), version: reader.varint(), code: reader.text(CODE_MAX) };
+  return { featureVersion: { ...featureVersion, isAsleep: false }, since: reader.varint() };
+}
+
+/** Nothing of what the log began with is missing, and nothing stands there besides. */
+function mustBeWhole(
+  parts: readonly { readonly feature: Feature; readonly featureVersion: FeatureVersion }[],
+  rules: FeatureRegistry,
+): void {
+  const hasEvents = parts.some(({ feature }) => feature.events !== undefined);
+  const expected = [...rules.founding.map(({ name }) => name), ...(hasEvents ? [EVENTS] : [])];
+  const found = parts.map(({ featureVersion }) => featureVersion.name);
+  if (found.join() === expected.join()) return;
+  throw new CorruptionError(`the features ${found.join(', ')} are saved, ${expected.join(', ')} are expected`);
 }

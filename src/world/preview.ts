@@ -9,7 +9,7 @@ import { isDeferred } from '../wire/economy/journeys.ts';
 import { type Preview, previewCall } from '../wire/calls/preview.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { EntryWork } from './entry-work.ts';
-import type { Parts } from './parts.ts';
+import type { RunningFeatures } from './parts.ts';
 import { argsOf, readable, refusal } from './replies.ts';
 import type { RollbackScope } from './rollback-scope.ts';
 
@@ -27,7 +27,7 @@ export function previewOf(
     timeMs,
   }: {
     readonly work: EntryWork;
-    readonly parts: Parts;
+    readonly parts: RunningFeatures;
     readonly scopes: readonly RollbackScope[];
     readonly index: number;
     readonly timeMs: number;

@@ -25,7 +25,7 @@ import { command, type EntryContext, type Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { partsOf } from './log-parts.ts';
 import { nestedContextOf } from './nested-context.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import { hasSpareRoom, NO_ROOM_MS } from './spare-room.ts';
 import { createTable, ofTables } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
@@ -128,7 +128,7 @@ export function waitsForJoin({ needs, commands }: Feature): boolean {
 }
 
 /** Returns the state of this feature, or `undefined` in a log that lacks it. */
-export function visitorsIn(parts: readonly Part[]): Visitors | undefined {
+export function visitorsIn(parts: readonly RunningFeature[]): Visitors | undefined {
   return parts.find(({ feature }) => feature.name === REGION_VISITS)?.state as Visitors | undefined;
 }
 
@@ -141,7 +141,7 @@ export interface Standing {
 }
 
 /** Returns the next report for the log with these parts. It's empty if the log knows all there is. */
-export function changesToReport(parts: readonly Part[], standing: Standing): VisitChanges {
+export function changesToReport(parts: readonly RunningFeature[], standing: Standing): VisitChanges {
   const known = visitorsIn(parts)?.players;
   if (known === undefined) return [];
   const hearers = hearersIn(parts);
@@ -158,15 +158,18 @@ export function changesToReport(parts: readonly Part[], standing: Standing): Vis
   return changes;
 }
 
-function isOwed({ feature, state }: Part, { player, told }: { player: number; told: readonly string[] }): boolean {
+function isOwed(
+  { feature, state }: RunningFeature,
+  { player, told }: { player: number; told: readonly string[] },
+): boolean {
   return !told.includes(feature.name) && !isWaiting(state, player);
 }
 
-function hearersIn(parts: readonly Part[]): readonly Part[] {
+function hearersIn(parts: readonly RunningFeature[]): readonly RunningFeature[] {
   return parts.filter(({ feature }) => feature.needs.includes(REGION_VISITS));
 }
 
-function playersPerEntry(hearers: readonly Part[]): number {
+function playersPerEntry(hearers: readonly RunningFeature[]): number {
   return Math.max(1, Math.floor(CALLS_PER_ENTRY_MAX / Math.max(1, hearers.length)));
 }
 
@@ -195,7 +198,7 @@ function orNothing(player: number, context: EntryContext, work: () => boolean): 
 function arrive(
   { players, unsent }: Visitors,
   player: number,
-  hearers: readonly Part[],
+  hearers: readonly RunningFeature[],
   context: EntryContext,
 ): boolean {
   const known = players.get(player);

@@ -13,7 +13,7 @@ import { type Command, command, type Feature, type Surroundings } from './featur
 import { END_OF_PASS, GOLD, type GoodsRecord, heldKey, type HeldRow, type HeldTable, isAmount } from './held-rows.ts';
 import { Ledger } from './ledger/ledger.ts';
 import { claimedBy, stockClaims } from './ledger/locks.ts';
-import type { Part, Parts } from './parts.ts';
+import type { RunningFeature, RunningFeatures } from './parts.ts';
 import { argsOf } from './replies.ts';
 import { isRevised } from './revision.ts';
 
@@ -23,13 +23,13 @@ export const RELEASED_MAX = 2_000;
 type Rules = Pick<FeatureRegistry, 'find'>;
 
 export interface Release {
-  readonly part: Part;
+  readonly part: RunningFeature;
   readonly call: Command;
   /** Returns the parts of the log once the call is done. */
-  readonly after: () => Parts;
+  readonly after: () => RunningFeatures;
 }
 
-export function goodsOfRemoved({ disabled }: Parts, rules: Rules): readonly HeldByFeature[] {
+export function goodsOfRemoved({ disabled }: RunningFeatures, rules: Rules): readonly HeldByFeature[] {
   return disabled.flatMap((removed) => {
     if (removed.codeIn(rules)?.goods === undefined) return [];
     const { gold, items } = removed.heldCount;
@@ -41,7 +41,7 @@ export function goodsOfRemoved({ disabled }: Parts, rules: Rules): readonly Held
  * Takes a command that releases goods. Returns `undefined` in a log without any record, so that entries from
  * before 0.2.0 replay.
  */
-export function releaseIn({ args: bytes }: CommandEnvelope, parts: Parts, rules: Rules): Release | undefined {
+export function releaseIn({ args: bytes }: CommandEnvelope, parts: RunningFeatures, rules: Rules): Release | undefined {
   const removed = parts.disabled.flatMap((each) => {
     const { goods } = codeOf(each, rules);
     return goods === undefined ? [] : [{ sleeper: each, goods }];
@@ -72,7 +72,7 @@ interface Releasing {
   readonly isForced: boolean;
 }
 
-function releaseOf(releasing: Releasing, parts: Parts): Omit<Release, 'part'> {
+function releaseOf(releasing: Releasing, parts: RunningFeatures): Omit<Release, 'part'> {
   const { sleeper, goods } = releasing;
   const { gold, items } = sleeper.heldCount;
   const { rows, isDone } = gold + items === 0 ? { rows: [], isDone: true } : nextBatch(sleeper.held);
@@ -89,7 +89,7 @@ function releaseOf(releasing: Releasing, parts: Parts): Omit<Release, 'part'> {
     return done({ gold: Math.min(freed.gold, Number.MAX_SAFE_INTEGER), items: freed.items, isDone });
   });
   // A feature that holds nothing keeps its rows.
-  const after = (): Parts =>
+  const after = (): RunningFeatures =>
     gold + items === 0 ? parts : parts.withDisabled(sleeper.released(goods, (held) => moveOn(held, left, isDone)));
   return { call: call as Command, after };
 }

@@ -11,7 +11,7 @@ import {
   STOCK_IS_CHECKED,
   versionOfFeature,
 } from './feature-versions.ts';
-import { type Parts, RulesRefused } from './parts.ts';
+import { type RunningFeatures, RulesRefused } from './parts.ts';
 import { isOwnFeature, traitsOf } from './stock-mark.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
@@ -26,7 +26,7 @@ export function withStockRule(to: FeatureVersions, inForce: FeatureVersions, rul
 }
 
 /** Throws `RulesRefused` with all reasons why the log can't change to these rules. */
-export function checkStockChange(to: FeatureVersions, parts: Parts, rules: Rules): void {
+export function checkStockChange(to: FeatureVersions, parts: RunningFeatures, rules: Rules): void {
   if (!to.some(({ name }) => name === STOCK_IS_CHECKED)) return;
   const removed = removedStock(to, parts.featureVersions, rules);
   const reasons = [
@@ -49,7 +49,7 @@ export function holdersIn(refusal: string): readonly string[] {
  * Returns the names whose states the wanted features take over, by a rename or by getting their former name back.
  * A stock feature takes over none, because the renamed feature was the studio's.
  */
-export function takenOverBy(wanted: FeatureVersions, parts: Parts, rules: Rules): ReadonlySet<string> {
+export function takenOverBy(wanted: FeatureVersions, parts: RunningFeatures, rules: Rules): ReadonlySet<string> {
   const names = wanted
     .filter((each) => !isStock(each, rules))
     .flatMap((each) => [rules.find(each)?.formerly, parts.heirOf(each.name)]);

@@ -16,7 +16,7 @@ import { FRAME_BYTES_MAX } from '../wire/peers/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
 import type { Caller, Surroundings } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import { isRevised } from './revision.ts';
 
 /** Leaves room in a frame for its head, and for the reply of `shards.carry` around a command's own. */
@@ -45,7 +45,10 @@ export function argsOf<Args>(schema: Schema<Args>, bytes: Uint8Array): Args | In
 
 /** Throws where a studio's feature answers something else than it has described. */
 export function replyOf(
-  { part, call }: { readonly part: Pick<Part, 'feature'>; readonly call: { readonly value: Schema<unknown> } },
+  {
+    part,
+    call,
+  }: { readonly part: Pick<RunningFeature, 'feature'>; readonly call: { readonly value: Schema<unknown> } },
   decision: Decision<unknown>,
   order: number,
 ): Uint8Array {

@@ -13,7 +13,7 @@ import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature } from './feature.ts';
-import { neededBy, type Part, savedWhole } from './parts.ts';
+import { neededBy, type RunningFeature, savedWhole } from './parts.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
 /** Beyond it the states are saved anew after an exception, so that the next one finds less to do again. */
@@ -21,7 +21,7 @@ const STEPS_MAX = 1_000;
 
 /** A call of a feature, with where it is. */
 export interface LocatedCall<Call> {
-  readonly part: Part;
+  readonly part: RunningFeature;
   readonly call: Call;
 }
 
@@ -58,10 +58,10 @@ export interface ScopeOwner {
   rescheduled(): void;
 }
 
-export type SavedStates = ReadonlyMap<Part, readonly Uint8Array[]>;
+export type SavedStates = ReadonlyMap<RunningFeature, readonly Uint8Array[]>;
 
 export class RollbackScope {
-  readonly parts: readonly Part[];
+  readonly parts: readonly RunningFeature[];
   /** Whether a studio's feature is among the parts. Pushes and events are then checked before they leave. */
   readonly hasStudioCode: boolean;
   /** Whether an exception may be undone by reloading the states: a feature can change some without an undo log. */
@@ -70,7 +70,7 @@ export class RollbackScope {
   /** The features with due work, with an `after`, and with moves. */
   readonly advanced: readonly Duties[];
   readonly finishing: readonly Duties[];
-  readonly moving: readonly Part[];
+  readonly moving: readonly RunningFeature[];
   /** The earliest `wakeMs` of its features. */
   wakeMs: number = AWAKE;
   /** How many of its undo logs have changed since the last commit. They stand first in `#changed`. */
@@ -89,7 +89,7 @@ export class RollbackScope {
   readonly #since: Step[] = [];
 
   /** The scope has the `members` among the parts of its log. */
-  constructor(ofLog: readonly Part[], members: ReadonlySet<Part>, owner: ScopeOwner) {
+  constructor(ofLog: readonly RunningFeature[], members: ReadonlySet<RunningFeature>, owner: ScopeOwner) {
     const parts = ofLog.filter((part) => members.has(part));
     this.parts = parts;
     this.#owner = owner;
@@ -295,7 +295,7 @@ function readerOf(parts: readonly Uint8Array[]): ByteReader {
   return new ByteReader(writer.finish());
 }
 
-function undoLogOf({ feature, state }: Part): UndoLog | undefined {
+function undoLogOf({ feature, state }: RunningFeature): UndoLog | undefined {
   return feature.undoLog?.(state) ?? feature.faultUndoLog?.(state);
 }
 
@@ -304,7 +304,7 @@ function anyUndoLog(feature: Feature): unknown {
 }
 
 /** Features with an undo log, if all that they need have one, too. */
-function withUndoLogs(parts: readonly Part[], hookOf: (feature: Feature) => unknown): ReadonlySet<string> {
+function withUndoLogs(parts: readonly RunningFeature[], hookOf: (feature: Feature) => unknown): ReadonlySet<string> {
   const undone = new Set<string>();
   for (const { feature } of parts) {
     if (hookOf(feature) !== undefined && feature.needs.every((needed) => undone.has(needed))) undone.add(feature.name);
@@ -316,9 +316,9 @@ function withUndoLogs(parts: readonly Part[], hookOf: (feature: Feature) => unkn
 export function statesOf(
   { parts, isReloaded }: RollbackScope,
   bytes: Uint8Array,
-  places: ReadonlyMap<Part, readonly [number, number]>,
+  places: ReadonlyMap<RunningFeature, readonly [number, number]>,
 ): SavedStates {
-  const states = new Map<Part, readonly Uint8Array[]>();
+  const states = new Map<RunningFeature, readonly Uint8Array[]>();
   for (const part of isReloaded ? parts : []) {
     const [from, to] = places.get(part) ?? [0, 0];
     states.set(part, [copyOf(bytes, from, to)]);

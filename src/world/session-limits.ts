@@ -17,7 +17,7 @@ import {
 } from './feature-versions.ts';
 import { joinedFeatures } from './joined-features.ts';
 import { markFeature } from './mark-feature.ts';
-import type { Part } from './parts.ts';
+import type { RunningFeature } from './parts.ts';
 import { isSagaFeature } from './sagas/feature.ts';
 
 /** Rules without calls or state. */
@@ -34,21 +34,21 @@ export function withSessionRule(rules: FeatureRegistry): FeatureRegistry {
   return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
 }
 
-export function limitsBy(parts: readonly Part[]): SessionLimits {
+export function limitsBy(parts: readonly RunningFeature[]): SessionLimits {
   return parts.some(({ featureVersion }) => featureVersion.name === MANY_SESSIONS) ? WIDE_LIMITS : FIRST_LIMITS;
 }
 
 /** The next rules of a log, with those that the log asks for by itself at a change. */
 export function withLogRules(
   to: FeatureVersions,
-  parts: readonly Part[],
+  parts: readonly RunningFeature[],
   rules: Pick<FeatureRegistry, 'find'>,
 ): FeatureVersions {
   return withEventRule(withRenameRule(withSagaRule(to, parts), rules), parts, rules);
 }
 
 /** The next rules of a log in which sagas may run. */
-function withSagaRule(to: FeatureVersions, parts: readonly Part[]): FeatureVersions {
+function withSagaRule(to: FeatureVersions, parts: readonly RunningFeature[]): FeatureVersions {
   const isAsked =
     parts.some(({ feature }) => isSagaFeature(feature)) && !to.some(({ name }) => name === SAGAS_KEEP_CODE);
   return isAsked ? [...to, ruleNamed(SAGAS_KEEP_CODE)] : to;
@@ -65,7 +65,7 @@ function withRenameRule(to: FeatureVersions, rules: Pick<FeatureRegistry, 'find'
 /** The next rules of a log that has events and has, or had, a studio's code. */
 function withEventRule(
   to: FeatureVersions,
-  parts: readonly Part[],
+  parts: readonly RunningFeature[],
   rules: Pick<FeatureRegistry, 'find'>,
 ): FeatureVersions {
   const awake = to.flatMap((each) => (each.isAsleep ? [] : (rules.find(each) ?? [])));

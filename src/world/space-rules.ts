@@ -8,7 +8,7 @@ import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
-import type { Parts } from './parts.ts';
+import type { RunningFeatures } from './parts.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GuardHolder } from './zones/zone-guard.ts';
@@ -30,12 +30,12 @@ export function lookMetresOf(features: readonly Feature[]): number {
 }
 
 export class SpaceRules {
-  readonly #parts: () => Parts;
+  readonly #parts: () => RunningFeatures;
   readonly #zones: Pick<GuardHolder, 'hooks'>;
   #seesPlaces = false;
   #looksAround = false;
 
-  constructor(parts: () => Parts, zones: Pick<GuardHolder, 'hooks'> = {}) {
+  constructor(parts: () => RunningFeatures, zones: Pick<GuardHolder, 'hooks'> = {}) {
     this.#parts = parts;
     this.#zones = zones;
   }

@@ -49,7 +49,7 @@ test("a zone's row says its load, its tiles and its stage, or that it's spare", 
   const zone = { of: 'eu', isSpare: false, tileCount: 3, tiles: [] };
   assert.equal(
     loadWords({ ...region, zone, load: 0.914, stage: 'slow-ticks' }),
-    '91 % of a core, 3 tiles, ticks are slower',
+    '91 % of a core, 3 cells, ticks are slower',
   );
   assert.match(loadWords({ ...region, zone: { ...zone, isSpare: true } }), /^spare/);
 });

@@ -43,7 +43,7 @@ async function checkCommands({ folder }: Up, region: string, zone: string): Prom
     const { out, err } = await runCommand([...words, '--data', folder]);
     return out + err;
   };
-  assert.match(await said('status'), new RegExp(`^${region} .*\n {2}${zone} +city .*\n {4}\\d+ tiles?: \\d+/`, 'm'));
+  assert.match(await said('status'), new RegExp(`^${region} .*\n {2}${zone} +city .*\n {4}\\d+ cells?: \\d+/`, 'm'));
   assert.match(await said('who', '1'), /online in (west|east)\s/);
   assert.match(await said('checkpoints'), new RegExp(zone));
   const refusal = await said('call', '$personal', '{"player":1}', '--region', 'north');
@@ -100,7 +100,7 @@ test(
     const zone = `${region}-103`;
     await until(world, ({ regions }) => regions.some((log) => log.region === zone && log.players > 0));
     await row(zone)
-      .getByText(/\d+ % of a core, \d+ tiles?/)
+      .getByText(/\d+ % of a core, \d+ cells?/)
       .waitFor();
     await row(zone).locator('summary').click();
     for (const area of ['first', 'second']) {

@@ -12,7 +12,7 @@ import {
 } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { query } from '../../src/world/feature.ts';
-import { Parts, RulesRefused } from '../../src/world/parts.ts';
+import { RunningFeatures, RulesRefused } from '../../src/world/parts.ts';
 
 interface Purse {
   gold: number;
@@ -73,13 +73,14 @@ function rulesOf(founders: readonly Feature[], ...later: readonly Feature[]): Fe
   return { ...onlyThese([...founders, ...later]), founding: onlyThese(founders).founding };
 }
 const to = (...features: readonly Feature[]): FeatureVersions => features.map((feature) => versionOfFeature(feature));
-const stateOf = (parts: Parts, name: string): unknown =>
+const stateOf = (parts: RunningFeatures, name: string): unknown =>
   parts.all.find(({ featureVersion }) => featureVersion.name === name)?.state;
-const reread = (parts: Parts, rules: FeatureRegistry): Parts => atOnce(Parts.load(parts.save(), rules, 1));
+const reread = (parts: RunningFeatures, rules: FeatureRegistry): RunningFeatures =>
+  atOnce(RunningFeatures.load(parts.save(), rules, 1));
 
 test('a feature that comes later is created beside those that have lived on', () => {
   const rules = rulesOf([purse as Feature], lender as Feature);
-  const before = Parts.founded(rules, 1);
+  const before = RunningFeatures.founded(rules, 1);
   (stateOf(before, 'purse') as Purse).gold = 12;
   const after = before.changed(to(purse as Feature, lender as Feature), 40, { rules, number: 1 });
   assert.equal(stateOf(after, 'purse'), stateOf(before, 'purse'));
@@ -92,7 +93,7 @@ test('a feature that comes later is created beside those that have lived on', ()
 
 test('a state of an older version becomes one of the new version, and whoever needs it works on the new one', () => {
   const rules = rulesOf([purse as Feature, lender as Feature], wallet as Feature);
-  const before = Parts.founded(rules, 1);
+  const before = RunningFeatures.founded(rules, 1);
   const after = before.changed(to(wallet as Feature, lender as Feature), 9, { rules, number: 1 });
   assert.deepEqual(stateOf(after, 'purse'), { coins: 700, owner: 'nobody' });
   assert.equal((stateOf(after, 'lender') as { purse: unknown }).purse, stateOf(after, 'purse'));
@@ -101,14 +102,14 @@ test('a state of an older version becomes one of the new version, and whoever ne
 
 test('what was saved before any change is what the first release wrote, and reads the same', () => {
   const rules = rulesOf([purse as Feature], wallet as Feature);
-  const founded = Parts.founded(rules, 1);
+  const founded = RunningFeatures.founded(rules, 1);
   assert.deepEqual([...founded.save()], [1, 1, 5, ...Buffer.from('purse'), 1, 1, 0, 0, 0, 7]);
   assert.deepEqual(reread(founded, rules).featureVersions, founded.featureVersions);
 });
 
 test('a changed log is read back with the rules that it had, and its slices are its bytes', () => {
   const rules = rulesOf([purse as Feature], wallet as Feature, lender as Feature);
-  const changed = Parts.founded(rules, 1).changed(to(wallet as Feature), 9, { rules, number: 1 });
+  const changed = RunningFeatures.founded(rules, 1).changed(to(wallet as Feature), 9, { rules, number: 1 });
   const read = reread(changed, rules);
   assert.deepEqual(read.all, changed.all);
   assert.deepEqual(Buffer.concat(atOnce(changed.slices())), Buffer.from(changed.save()));
@@ -117,7 +118,10 @@ test('a changed log is read back with the rules that it had, and its slices are 
 test('a feature that was taken out sleeps with its state, also on disk, and wakes with it', () => {
   const rules = rulesOf([purse as Feature, lender as Feature], wallet as Feature);
   const gone = to(lender as Feature).map((featureVersion) => ({ ...featureVersion, isAsleep: true }));
-  const without = Parts.founded(rules, 1).changed([...to(purse as Feature), ...gone], 5, { rules, number: 1 });
+  const without = RunningFeatures.founded(rules, 1).changed([...to(purse as Feature), ...gone], 5, {
+    rules,
+    number: 1,
+  });
   assert.equal(stateOf(without, 'lender'), undefined);
   const all = to(purse as Feature).map((featureVersion) => ({ ...featureVersion, isAsleep: true }));
   const asleep = reread(without, rules).changed([...all, ...gone], 6, { rules, number: 1 });
@@ -129,7 +133,7 @@ test('a feature that was taken out sleeps with its state, also on disk, and wake
 test('a renamed feature keeps its state, and its former calls go on', () => {
   const chest = { ...purse, name: 'chest', formerly: 'purse' } as Feature;
   const rules = rulesOf([purse as Feature], chest);
-  const before = Parts.founded(rules, 1);
+  const before = RunningFeatures.founded(rules, 1);
   (stateOf(before, 'purse') as Purse).gold = 3;
   const after = before.changed(to(chest), 5, { rules, number: 1 });
   assert.deepEqual(stateOf(after, 'chest'), { gold: 3 });
@@ -140,7 +144,7 @@ test('a version that nothing leads from is refused, with the missing piece', () 
   const jump = { ...wallet, version: 3, migrate: {} } as Feature;
   const rules = rulesOf([purse as Feature], jump);
   assert.throws(
-    () => Parts.founded(rules, 1).changed(to(jump), 5, { rules, number: 1 }),
+    () => RunningFeatures.founded(rules, 1).changed(to(jump), 5, { rules, number: 1 }),
     new RulesRefused('"purse" is at version 1 in this world: add migrate[1]'),
   );
 });
@@ -156,7 +160,7 @@ test('a migration that throws changes nothing, though it has spoilt what it was 
     },
   } as unknown as Feature;
   const rules = rulesOf([purse as Feature], spoiling);
-  const before = Parts.founded(rules, 1);
+  const before = RunningFeatures.founded(rules, 1);
   assert.throws(
     () => before.changed(to(spoiling), 5, { rules, number: 1 }),
     /purse, migrate\[1\]: lot 7 has no seller/,

@@ -3,7 +3,7 @@
 // Each such state has one. In a log without zones it only finds that there is no guard, and tables watch nothing.
 import type { Surroundings } from '../../world/feature.ts';
 import { partsOf } from '../../world/log-parts.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
@@ -32,7 +32,7 @@ export class ZonedRules implements Guarded {
   readonly #needed: readonly ZonedRules[];
   #isWatching = false;
   /** A publish replaces the log's parts, and may change which features are zoned. */
-  #parts: readonly Part[] | undefined;
+  #parts: readonly RunningFeature[] | undefined;
   #isZoned = false;
 
   constructor(feature: string, tables: readonly ViewedTable[] = [], needed: readonly ZonedRules[] = []) {

@@ -2,15 +2,15 @@
 //
 // `restoring.ts` calls it before it saves the state. All copies get the result, so no entry records it.
 import { openEvent } from '../../wire/events/events.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { eventStateIn } from './later-exchanges.ts';
 
 /** `bodies` are the stock events between the two states. */
 export function keepMovedGoods(
-  restored: readonly Part[],
-  newest: readonly Part[],
+  restored: readonly RunningFeature[],
+  newest: readonly RunningFeature[],
   bodies: readonly Uint8Array[],
 ): void {
   const byName = Map.groupBy(bodies, nameOf);

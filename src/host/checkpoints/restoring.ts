@@ -33,7 +33,7 @@ import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { includesStock, isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
 import { changeOf } from '../../services/changes/unfinished-changes.ts';
@@ -238,7 +238,7 @@ function findIn(
 }
 
 /** The restored log would refuse to remove a stock feature that holds goods, and nobody would settle its jobs. */
-function retiredGoodsFaults({ name, features }: RegionPlan, parts: readonly Part[]): readonly string[] {
+function retiredGoodsFaults({ name, features }: RegionPlan, parts: readonly RunningFeature[]): readonly string[] {
   return parts.flatMap(({ feature, state }) => {
     const held = features.includes(feature.name) ? undefined : traitsOf(feature).heldGoods?.(state);
     if (held === undefined) return [];

@@ -2,14 +2,18 @@
 //
 // `log-trial.ts` calls it once it has taken a change back. That trial only shows that today's rows fit.
 import { match } from '../../world/handed-over.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { columnFaults } from '../../world/tables/changed-columns.ts';
 import type { TablePair } from '../../world/tables/matched-tables.ts';
 
 /** Returns a clause for each state of the `changed` features from which a log can't return to the `previous` ones. */
-export function rollbackObstacles(changed: readonly Part[], previous: readonly Part[]): readonly string[] {
-  const named = (name: string | undefined): Part | undefined => previous.find(({ feature }) => feature.name === name);
+export function rollbackObstacles(
+  changed: readonly RunningFeature[],
+  previous: readonly RunningFeature[],
+): readonly string[] {
+  const named = (name: string | undefined): RunningFeature | undefined =>
+    previous.find(({ feature }) => feature.name === name);
   return changed.flatMap((former) => {
     const { name, formerly, goods } = former.feature;
     const back = named(name) ?? named(formerly);

@@ -102,8 +102,8 @@ function tileLines({ zone }: RegionView): readonly Line[] {
   if (zone === undefined) return [];
   const { isSpare, tileCount, tiles } = zone;
   const more = tileCount > TILES_SHOWN_MAX ? ', ...' : '';
-  const named = `${grouped(tileCount)} tile${tileCount === 1 ? '' : 's'}: ${tiles.slice(0, TILES_SHOWN_MAX).join(', ')}${more}`;
-  const none = isSpare ? 'spare: a later split uses it again' : 'no tiles yet';
+  const named = `${grouped(tileCount)} cell${tileCount === 1 ? '' : 's'}: ${tiles.slice(0, TILES_SHOWN_MAX).join(', ')}${more}`;
+  const none = isSpare ? 'spare: a later split uses it again' : 'no cells yet';
   return [[piece(ZONE_INDENT.repeat(2) + (tileCount === 0 ? none : named), 'faint')]];
 }
 

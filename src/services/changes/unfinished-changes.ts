@@ -32,9 +32,9 @@ export function memberChanges(topology: Topology): readonly string[] {
 export function tileClauses({ moves = [] }: Topology, zones: readonly RegionPlan[]): readonly string[] {
   return zones.flatMap(({ name, number, takes, isMerging }) => {
     if (isMerging === true) return `the zone ${name} is being merged`;
-    if (takes !== undefined) return `the zone ${name} waits for its tiles to be chosen`;
+    if (takes !== undefined) return `the zone ${name} waits for its cells to be chosen`;
     const count = moves.filter(({ to }) => to === number).length;
-    return count === 0 ? [] : `${count} ${count === 1 ? 'tile moves' : 'tiles move'} to ${name}`;
+    return count === 0 ? [] : `${count} ${count === 1 ? 'cell moves' : 'cells move'} to ${name}`;
   });
 }
 

@@ -57,7 +57,7 @@ function staysSpare({ name }: RegionPlan): string {
 function noTiles({ from, around, map = null }: ZoneSplit): string {
   if (map !== null) return `Nothing has moved, because other zones have "${map}". \`bluemarble status\` lists them.`;
   return around === null
-    ? `No tile has moved, because ${from} found no players outside one smallest tile or map within ${RETURN_MS_MAX / 1_000} s. ` +
+    ? `No cell has moved, because ${from} found no players outside one smallest cell or map within ${RETURN_MS_MAX / 1_000} s. ` +
         'If players are still reconnecting, repeat the command. To move one place whole, name it with --at or --map.'
-    : `No tile has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
+    : `No cell has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
 }

@@ -36,17 +36,9 @@ import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
-import {
-  CALL_LIMITS,
-  FAILED_LOG_INS_MAX,
-  OVER_RATE_RETRY_MS,
-  SLOW_BYTES,
-  SLOW_MOTION_BYTES,
-  UNREAD_BYTES_MAX,
-} from './link-limits.ts';
 import type { SessionGateway } from './session-gateway.ts';
 import { shardIn } from './token.ts';
-import { CallPaces, TokenBucket } from './token-bucket.ts';
+import { type BucketLimits, CallPaces, TokenBucket } from './token-bucket.ts';
 import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
 import type { Viewer } from '../space/presences.ts';
@@ -55,6 +47,20 @@ import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
 import { SHARD_UNKNOWN } from '../calls/shard-calls.ts';
+
+/** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
+const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
+const OVER_RATE_RETRY_MS = 1_000;
+const FAILED_LOG_INS_MAX = 5;
+/** A player who leaves so much unread gets no pushes. */
+const SLOW_BYTES: number = 256 * 1024;
+/** And at so much no motion: a few seconds of a crowd's, which are worth nothing once they are old. */
+const SLOW_MOTION_BYTES: number = 16 * 1024;
+/**
+ * And at so much unread the link is closed: the player can resume and ask again. Below the adapter's own
+ * limit, which cuts off without a word.
+ */
+const UNREAD_BYTES_MAX: number = 512 * 1024;
 
 const RESUME = 'account.resume';
 

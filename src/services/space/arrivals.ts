@@ -17,7 +17,7 @@ import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../w
 import { LOOK, look } from '../../wire/clients/live-queries.ts';
 import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
 import { decodeWith } from '../../wire/schema.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import { readable } from '../../world/replies.ts';
 
 /** A primary compares this often. A newcomer's command doesn't wait for that. */
@@ -29,7 +29,7 @@ export interface ArrivalsOptions {
   readonly clock: Clock;
   readonly propose: ReplicaSet['propose'];
   /** The features of the region's log. It's another list after each restore or change of rules. */
-  readonly parts: () => readonly Part[];
+  readonly parts: () => readonly RunningFeature[];
   /** Returns `undefined` unless this node is the primary. */
   readonly standing: () => Standing | undefined;
   /** Whether the region has zones, and this log sees the player in any of them. */
@@ -38,7 +38,7 @@ export interface ArrivalsOptions {
 
 export class Arrivals {
   readonly #o: ArrivalsOptions;
-  #parts: readonly Part[] | undefined;
+  #parts: readonly RunningFeature[] | undefined;
   #isAsked = false;
   #isStarted = false;
   #isReporting = false;

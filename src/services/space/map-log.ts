@@ -4,7 +4,7 @@
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { PLOTS, saveStays, type Terrain } from '../../world/maps/terrain.ts';
-import type { Part } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/parts.ts';
 import type { MapLog } from './map-space.ts';
 
 const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
@@ -12,11 +12,11 @@ const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
 /** `partsNow` returns another list after each restore or change of rules. */
 export function mapLogOf(
   set: Pick<ReplicaSet, 'propose'>,
-  partsNow: () => readonly Part[],
+  partsNow: () => readonly RunningFeature[],
   zone: Required<MapLog>['zone'] = () => undefined,
 ): MapLog {
-  let parts: readonly Part[] | undefined;
-  let plots: Part | undefined;
+  let parts: readonly RunningFeature[] | undefined;
+  let plots: RunningFeature | undefined;
   return {
     zone,
     terrain() {

@@ -253,7 +253,7 @@ export class TileMover implements TaskSource {
     if (result?.kind === 'refused') return result.sentence;
     return result?.kind === 'done'
       ? undefined
-      : 'the group world has no leader, so the next tile waits. See `bluemarble status`';
+      : 'the group world has no leader, so the next cell waits. See `bluemarble status`';
   }
 
   #startSentence(log: number): string {

@@ -4,7 +4,7 @@
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
 import { objectLabel } from '../../base/tile-grid.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
-import { type Parts, RulesRefused } from '../parts.ts';
+import { type RunningFeatures, RulesRefused } from '../parts.ts';
 import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
 import { editKindOf, renumberedObject } from './edit-kinds.ts';
 import { tilesOn } from './laid-map.ts';
@@ -13,7 +13,7 @@ import type { Plots } from './plots.ts';
 import { PLOTS } from './terrain.ts';
 
 /** Throws `RulesRefused` with what the studio must write. It names one edit, because an answer has no room for two. */
-export function checkMapEdits(before: Parts, next: Parts, rules: FeatureRegistry): void {
+export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, rules: FeatureRegistry): void {
   const plots = next.all.find(({ feature }) => feature.name === PLOTS)?.state as Plots | undefined;
   const former = plots && atlasIn(before, rules);
   if (plots === undefined || former === undefined) return;
@@ -30,7 +30,7 @@ export function checkMapEdits(before: Parts, next: Parts, rules: FeatureRegistry
 }
 
 /** A world that has retired its maps still has their rows. */
-function atlasIn({ all, disabled }: Parts, rules: FeatureRegistry): Atlas | undefined {
+function atlasIn({ all, disabled }: RunningFeatures, rules: FeatureRegistry): Atlas | undefined {
   const feature =
     all.find((part) => part.feature.name === PLOTS)?.feature ??
     disabled.find(({ featureVersion }) => featureVersion.name === PLOTS)?.codeIn(rules);

@@ -10,7 +10,7 @@ import type { RowEdit } from '../../wire/personal.ts';
 import type { DisabledFeature } from '../disabled-feature.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
 import type { Feature, NeededStates } from '../feature.ts';
-import type { Parts } from '../parts.ts';
+import type { RunningFeatures } from '../parts.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
@@ -25,7 +25,7 @@ interface Retired {
 }
 
 /** Lists all features of a log that may have data of players, the removed ones last. Exports and erasures go by it. */
-export function holdersIn(parts: Parts, rules: Rules): readonly HeldFeature[] {
+export function holdersIn(parts: RunningFeatures, rules: Rules): readonly HeldFeature[] {
   const retired = retiredIn(parts, rules).map(({ sleeper, feature, needed }) => ({
     feature,
     isRetired: true,
@@ -37,9 +37,9 @@ export function holdersIn(parts: Parts, rules: Rules): readonly HeldFeature[] {
 /** Applies the edits that no running feature has taken. Returns the parts afterwards, and the facts for the audit log. */
 export function finishEdits(
   edits: readonly RowEdit[],
-  before: Parts,
+  before: RunningFeatures,
   rules: Rules,
-): { readonly parts: Parts; readonly edited: number; readonly facts: readonly Fact[] } {
+): { readonly parts: RunningFeatures; readonly edited: number; readonly facts: readonly Fact[] } {
   const meant = edits.flatMap((edit) =>
     edit.of.startsWith(RETIRED) ? [{ ...edit, of: edit.of.slice(RETIRED.length) }] : [],
   );
@@ -63,7 +63,7 @@ export function finishEdits(
 }
 
 /** The audit log needs only the columns of a removed feature, so empty tables do. */
-function emptyOf(sleeper: DisabledFeature, { all }: Parts, rules: Rules): readonly HeldFeature[] {
+function emptyOf(sleeper: DisabledFeature, { all }: RunningFeatures, rules: Rules): readonly HeldFeature[] {
   try {
     const retired = retiredIn({ all, disabled: [sleeper] }, rules);
     return retired.map(({ feature, needed }) => ({ feature, state: feature.create(needed) }));
@@ -74,7 +74,7 @@ function emptyOf(sleeper: DisabledFeature, { all }: Parts, rules: Rules): readon
 }
 
 /** Only stock features, and the tables of a studio's features, can be loaded without the features that they need. */
-function retiredIn({ all, disabled }: Pick<Parts, 'all' | 'disabled'>, rules: Rules): readonly Retired[] {
+function retiredIn({ all, disabled }: Pick<RunningFeatures, 'all' | 'disabled'>, rules: Rules): readonly Retired[] {
   return disabled.flatMap((sleeper) => {
     const { name, code } = sleeper.featureVersion;
     const feature = sleeper.codeIn(rules);

@@ -7,7 +7,7 @@ import { SHARDS } from '../../wire/economy/journeys.ts';
 import { changeRules } from '../feature-versions.ts';
 import { type Command, command, type EntryContext } from '../feature.ts';
 import { nestedContextOf } from '../nested-context.ts';
-import type { Part } from '../parts.ts';
+import type { RunningFeature } from '../parts.ts';
 import type { LocatedCall } from '../rollback-scope.ts';
 import { returnDue } from './events.ts';
 import { Shards } from './state.ts';
@@ -22,7 +22,7 @@ const call = command('service', changeRules, (state: Shards, _revision, context)
 }) as Command;
 
 /** Returns the work of the entry that revises a log, or `undefined` if the log knows no players of other shards. */
-export function strandedGoodsIn(parts: readonly Part[]): LocatedCall<Command> | undefined {
+export function strandedGoodsIn(parts: readonly RunningFeature[]): LocatedCall<Command> | undefined {
   const part = parts.find(({ feature }) => feature.name === SHARDS);
   return part?.state instanceof Shards && part.state.tables.homes.size > 0 ? { part, call } : undefined;
 }

@@ -5,16 +5,16 @@
 import type { LetterCounts } from '../../wire/status/status.ts';
 import { isLetterPiece } from '../../wire/zones/zone-letters.ts';
 import { EVENTS, type EventState } from '../events.ts';
-import type { Part } from '../parts.ts';
+import type { RunningFeature } from '../parts.ts';
 import { zoneStateIn } from './zoned-rule-changes.ts';
 
 /** Returns the position of the log's last move, or 0. The log may be restored to this position or a later one. */
-export function lastMoveIn(parts: readonly Part[]): number {
+export function lastMoveIn(parts: readonly RunningFeature[]): number {
   return zoneStateIn({ all: parts })?.head.get().movedAt ?? 0;
 }
 
 /** Returns `undefined` for a log without `$zones`. */
-export function letterCountsIn(parts: readonly Part[]): readonly LetterCounts[] | undefined {
+export function letterCountsIn(parts: readonly RunningFeature[]): readonly LetterCounts[] | undefined {
   const state = zoneStateIn({ all: parts });
   if (state === undefined) return undefined;
   const events = parts.find(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;

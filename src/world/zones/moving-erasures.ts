@@ -15,7 +15,7 @@ import {
 import { markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
-import type { Part } from '../parts.ts';
+import type { RunningFeature } from '../parts.ts';
 import { argsOf } from '../replies.ts';
 import { rowId } from './pointers.ts';
 import type { Pointer, ZoneState } from './zone-state.ts';
@@ -65,7 +65,7 @@ export function blankArrived(zone: Zone): void {
 }
 
 /** A row that can't be without its text goes as a whole, as in `erase-in-log.ts`. */
-function blank(part: Part, { of, key, erased }: PersonalRow): void {
+function blank(part: RunningFeature, { of, key, erased }: PersonalRow): void {
   if (erased !== undefined && !editRow(part, { of, key, ...erased }, ''))
     editRow(part, { of, key, was: {}, set: null }, '');
 }

@@ -9,7 +9,7 @@ import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
 import { EVENTS, type EventsFeature } from '../events.ts';
 import { ANSWERED_EVENTS_MAX } from '../outboxes.ts';
-import type { Part } from '../parts.ts';
+import type { RunningFeature } from '../parts.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused, post } from './letters.ts';
 import { claim } from './player-moves.ts';
@@ -51,7 +51,7 @@ export class WaitingEvents {
   }
 
   /** Returns what `run` returns, or `undefined` if the event goes on or waits. */
-  take<Result>(part: Part, origin: number, body: Uint8Array, run: () => Result): Result | undefined {
+  take<Result>(part: RunningFeature, origin: number, body: Uint8Array, run: () => Result): Result | undefined {
     const zone = this.#zone;
     const retried = this.#retried;
     const takeBack = zone.means.mark();

@@ -5,7 +5,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
 import type { EventState } from '../events.ts';
 import type { CommandContext, Surroundings } from '../feature.ts';
-import type { Part, Parts } from '../parts.ts';
+import type { RunningFeature, RunningFeatures } from '../parts.ts';
 import { type Peer, peerIn, type ZoneHead, type ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
 
@@ -31,18 +31,18 @@ export class Zone {
   readonly number: number;
   /** The number of the region's own log, which is the directory of players. */
   readonly region: number;
-  readonly parts: Parts;
+  readonly parts: RunningFeatures;
   /** The part of `$zones` itself. */
-  readonly own: Part;
+  readonly own: RunningFeature;
   /** In the log's order. */
-  readonly zoned: readonly Part[];
+  readonly zoned: readonly RunningFeature[];
   readonly means: EntryMeans;
   /** Of the entry under way. */
   index = 0;
   nowMs = 0;
   #owners: TileOwners;
 
-  constructor(here: Surroundings, parts: Parts, own: Part, means: EntryMeans) {
+  constructor(here: Surroundings, parts: RunningFeatures, own: RunningFeature, means: EntryMeans) {
     this.here = here;
     this.number = here.number;
     this.region = here.zoneOf ?? here.number;

@@ -10,7 +10,7 @@ import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
-import { type Part, type Parts, RulesRefused } from '../parts.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../parts.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
 import { tilesOf } from './tile-moves.ts';
@@ -20,7 +20,7 @@ import { zonedFeatures } from './zoned-features.ts';
 /** The log remembers this many replaced versions of features. Rows of older ones are long since converted. */
 const OUTDATED_MAX = 256;
 
-type HeldState = Pick<Part, 'feature' | 'state'>;
+type HeldState = Pick<RunningFeature, 'feature' | 'state'>;
 export type OwnSessions = Pick<SessionMachine, 'learn' | 'all'>;
 
 const MERGE_FIRST = "while the region has zones, because its rows would be stranded. Merge the region's zones first";
@@ -40,7 +40,7 @@ export function withOutdated(
 }
 
 /** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
-export function checkZonedChange(before: Parts, next: Parts, here: Surroundings): void {
+export function checkZonedChange(before: RunningFeatures, next: RunningFeatures, here: Surroundings): void {
   if (zoneStateIn(next) === undefined) return;
   const features = featuresOf(next);
   const state = zoneStateIn(before);
@@ -62,7 +62,11 @@ interface ChangeOfRules {
 }
 
 /** Runs once the log has changed to `next`. `sessions` are the log's own. */
-export function prepareZones(before: Parts, next: Parts, { here, order, atMs, sessions }: ChangeOfRules): void {
+export function prepareZones(
+  before: RunningFeatures,
+  next: RunningFeatures,
+  { here, order, atMs, sessions }: ChangeOfRules,
+): void {
   const state = zoneStateIn(next);
   if (state === undefined) return;
   const [was, is] = [zonedFeatures(featuresOf(before)).zoned, zonedFeatures(featuresOf(next)).zoned];
@@ -86,7 +90,7 @@ export function prepareZones(before: Parts, next: Parts, { here, order, atMs, se
   state.undoLog.commit();
 }
 
-function featuresOf({ all }: Parts): readonly Feature[] {
+function featuresOf({ all }: RunningFeatures): readonly Feature[] {
   return all.map(({ feature }) => feature);
 }
 

@@ -9,7 +9,7 @@ import { onlyThese } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
 import { withParts } from '../../../src/world/log-parts.ts';
-import type { Part } from '../../../src/world/parts.ts';
+import type { RunningFeature } from '../../../src/world/parts.ts';
 import { changesToReport } from '../../../src/world/region-visits.ts';
 import { zonesFeature } from '../../../src/world/zones/zones-feature.ts';
 import { TURN, TURNS_WAIT, turnsOf } from '../../../src/wire/space/turns.ts';
@@ -96,7 +96,7 @@ class Split extends LogLinks {
     }
   }
 
-  partsIn(log: number): readonly Part[] {
+  partsIn(log: number): readonly RunningFeature[] {
     return this.#machines.get(log)?.parts() ?? [];
   }
 

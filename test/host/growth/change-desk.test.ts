@@ -42,5 +42,5 @@ test('a split names its zone, also if that stays as a spare', async () => {
   const finished = await answerChange(emptyWorld({}), question);
   assert.deepEqual(finished.kind === 'wish-progress' && [finished.awaited, finished.zone], [[], 'eu-105']);
   const empty = await answerChange(emptyWorld({ isSpare: true }), question);
-  assert.match(empty.kind === 'refused' ? empty.sentence : '', /No tile has moved.* eu-105 stays as a spare/);
+  assert.match(empty.kind === 'refused' ? empty.sentence : '', /No cell has moved.* eu-105 stays as a spare/);
 });

@@ -43,7 +43,7 @@ test('status lists zones under their region, with the tiles that they still have
   const from = lines.findIndex((line) => line.startsWith('eu '));
   const [used, tiles, spare, note, next] = lines.slice(from + 1);
   assert.match(used ?? '', /^ {2}eu-106 /);
-  assert.equal(tiles, '    3 tiles: 16/21/40, 16/20/41, 16/21/41');
+  assert.equal(tiles, '    3 cells: 16/21/40, 16/20/41, 16/21/41');
   assert.match(spare ?? '', /^ {2}eu-105 /);
   assert.equal(note, '    spare: a later split uses it again');
   assert.match(next ?? '', /^asia /);

@@ -1,14 +1,14 @@
 // Opens the parts of a gateway that list the world's logs, so that their lists follow the topology.
 //
 // `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
-import { RegionCalls, type RegionCallsOptions } from '../calls/region-calls.ts';
-import type { NodeSetting } from '../node-role.ts';
-import { OutsideCalls, type OutsideCallsOptions } from '../outside/outside-calls.ts';
-import { RowCalls } from '../outside/row-calls.ts';
-import { namedRegions, spreadPollMs } from '../topology/growth.ts';
-import { featuresNow } from '../topology/log-rules.ts';
-import { Sanctions, type SanctionsOptions } from './sanctions.ts';
-import { isLimitedGateway } from '../gateway-rights.ts';
+import { RegionCalls, type RegionCallsOptions } from './calls/region-calls.ts';
+import type { NodeSetting } from './node-role.ts';
+import { OutsideCalls, type OutsideCallsOptions } from './outside/outside-calls.ts';
+import { RowCalls } from './outside/row-calls.ts';
+import { namedRegions, spreadPollMs } from './topology/growth.ts';
+import { featuresNow } from './topology/log-rules.ts';
+import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
+import { isLimitedGateway } from './gateway-rights.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
