@@ -35,6 +35,8 @@ function stepsFrom(seed: number): readonly Step[] {
     { words: `${chaos} --for 60s ${loot}` },
     { words: `run sim -- ${quest} --seeds 30 --from ${seed}` },
     { words: `${chaos} --for 40s ${quest}` },
+    { words: `${chaos} --for 180s --grow` },
+    { words: `${chaos} --for 180s --grow ${quest}` },
     { words: 'run bench -- csharp 10 faults' },
   ];
 }

@@ -123,6 +123,7 @@ test(
       [['--for', '2s', '--out', join(file, 'out')], /choose another folder with --out/],
       [['--for', '1s', '--each', '--nemesis', 'kill,stop'], /kill: No fault has room[^]*stop: No fault/],
       [['--for', '2s', '--world', first, '--data', past], /has a past.* choose another folder with --data/],
+      [['--for', '2s', '--grow', '--data', past], /has a past.* choose another folder with --data/],
       [['--for', '2s', '--world', file], /file can't be loaded/],
       [['--for', '2s', '--publish', first], /Name the file that the world begins with/],
     ] as const) {
