@@ -7,10 +7,12 @@ import type { IncarnationStore } from '../../services/topology/incarnations.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { type Claim, INCARNATION_BYTES, type KnownNode } from '../../wire/peers/incarnation.ts';
+import { VirtualDisk } from '../machine/disk.ts';
 
 export class NodeFolders {
   readonly #topologies = new Map<number, Topology>();
   readonly #known = new Map<number, readonly KnownNode[]>();
+  readonly #outcomes = new Map<number, VirtualDisk>();
 
   /** These nodes know each other's folders from the start. Faults begin at once, and could keep a world from forming. */
   found(topology: Topology): void {
@@ -39,6 +41,13 @@ export class NodeFolders {
 
   incarnationsOf(node: NodeId): IncarnationStore {
     return { found: () => this.#known.get(node), keep: (known) => void this.#known.set(node, known) };
+  }
+
+  /** Opens the checksums that a node's replays are checked against. Each process finds those of the one before. */
+  openOutcomes(node: NodeId): VirtualDisk {
+    const disk = this.#outcomes.get(node)?.killed() ?? new VirtualDisk();
+    this.#outcomes.set(node, disk);
+    return disk;
   }
 
   /** Returns what the node says about its folder in a handshake. */

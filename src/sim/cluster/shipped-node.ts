@@ -55,6 +55,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
     openStorage: missingDisk,
     openCopy: missingDisk,
     setCopyAside: missingDisk,
+    openOutcomes: () => world.folders.openOutcomes(node),
     ...disks,
     loadLand: () => () => true,
     parcelOf,

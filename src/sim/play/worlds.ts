@@ -5,6 +5,7 @@
 import { done, InvalidInputError } from '../../base/errors.ts';
 import { nodeId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
+import { listedWilds } from '../../demo/wilds.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../protocols/crdt/registers.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
@@ -97,6 +98,8 @@ export const wildWorld: WorldUnderTest = {
   ...stockWorld,
   ...CHANGELESS,
   topology: simulated(withAllFeatures(FIRST, []), [SHARDS]),
+  // The demo's version: its beasts go on hunting a player who quits.
+  features: FEATURES.map((feature) => (feature.name === listedWilds.name ? (listedWilds as Feature) : feature)),
   hasOwnMint: true,
 };
 
