@@ -362,7 +362,7 @@ export class Cluster {
       latest: () => this.watch,
       membersOf: (group) => this.watch.membersOf(group),
       nodeControl: (name) => this.supervisor.nodeControl(name),
-      adopt: (topology, retired) => this.#local.adoptReplaced(topology, [retired]),
+      adopt: (topology) => this.#local.home.publish(topology),
       learn: (topology) => this.#local.learner.learn(topology),
       wish: (change, by) => askOwnNode(this.#changeable(), change, this.watch.view, { by }),
       home: this.#local.home,

@@ -60,7 +60,7 @@ import type { LogStep } from '../services/calls/operation.ts';
 import type { NodePorts, Storage } from '../services/node-role.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { withChange } from '../services/changes/changes.ts';
-import { isInLog } from '../services/topology/growth.ts';
+import { contradictionsOf, withAddressesOf, withEditsAt, withSettingsOf } from '../services/topology/file-edits.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
@@ -149,7 +149,7 @@ type FolderPorts =
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
   const { topology: written, live, ...code } = await readWorld(options);
-  const topology = withKeptTopology(written, options.data);
+  const topology = topologyAtStart(written, { ...options, isSupervised: parent !== undefined });
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
   if (parent === undefined) keepFolderOutOfGit(options.data);
@@ -205,6 +205,17 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   parent?.report({ kind: 'ready', pid: process.pid });
 }
 
+/** Returns the kept topology with the file's edits. A supervisor writes the file itself, so it needs no advice. */
+function topologyAtStart(file: Topology, o: NodeOptions & { readonly isSupervised: boolean }): Topology {
+  const kept = withKeptTopology(file, o.data);
+  const self = kept.nodes.find(({ name }) => name === o.name);
+  if (kept === file || self === undefined) return kept;
+  const topology = withEditsAt(self.id, file, withSettingsOf(file, withAddressesOf(file, kept)));
+  for (const line of o.isSupervised ? [] : contradictionsOf(o.topologyFile, file, topology))
+    process.stderr.write(`${line}\n`);
+  return topology;
+}
+
 function acceptSkips(
   skips: NodeSkips,
   o: { readonly node: WorldNode; readonly plan: NodePlan; readonly peers: OpenedPeers; readonly logger: OwnedLogger },
@@ -251,7 +262,7 @@ function adopted(
   later: Topology,
   o: NodeOptions & { readonly peers: OpenedPeers; readonly isSupervised: boolean },
 ): void {
-  if (isInLog(later)) keepTopology(o.data, later);
+  keepTopology(o.data, later);
   o.peers.adopt(plansOf(later));
   // A supervisor stops a drained node. Without one, the node stops by itself.
   const isOver = later.nodes.some((node) => node.name === o.name && isDrained(later, node));

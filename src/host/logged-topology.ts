@@ -3,9 +3,10 @@
 //
 // `up.ts` and `backup` use it for a world whose nodes may know a later topology than `world.json`.
 import { StartError } from '../adapters/node/start-error.ts';
-import { listed } from '../services/changes/unfinished-changes.ts';
-import { isInLog, highestOf } from '../services/topology/growth.ts';
-import type { Topology } from '../services/topology/topology.ts';
+import { changedParts } from '../services/changes/topology-parts.ts';
+import { isInLog } from '../services/topology/beside-0.2.0.ts';
+import { highestOf } from '../services/topology/growth.ts';
+import { parseTopology, type Topology } from '../services/topology/topology.ts';
 import { withKeptTopology } from './topology-file.ts';
 
 /** The log may have committed revisions that no node has kept. An edit without the log must outnumber them all. */
@@ -56,7 +57,7 @@ export function namedHere(
   found: PlacedWorld | undefined,
   only: readonly string[] | undefined,
 ): readonly string[] | undefined {
-  if (found === undefined || only === undefined || !isInLog(found.topology)) return only ?? found?.here;
+  if (found === undefined || only === undefined) return only ?? found?.here;
   const { here, topology } = found;
   const near = withNeighbours(topology, here ?? only);
   if (here !== undefined) return near.filter((name) => here.includes(name) || only.includes(name));
@@ -69,7 +70,6 @@ export function hereAtStart(
   named: readonly string[],
   latest: Topology,
 ): readonly string[] {
-  if (!isInLog(latest)) return named;
   if (found === undefined) return withNeighbours(latest, named);
   return nodesHere({ topology: found.topology, here: named }, latest) ?? named;
 }
@@ -80,25 +80,8 @@ export function withNeighbours({ nodes }: Topology, names: readonly string[]): r
   return nodes.filter(({ host }) => hosts.includes(host)).map(({ name }) => name);
 }
 
-/** Marks an edit of a stopped world's nodes as its latest topology. The nodes then write it into the log. */
+/** Makes an edit the latest revision without asking the log. The nodes then write it into the log. */
 export function editedOffline(before: Topology, edited: Topology): Topology {
-  if (!isInLog(before) || JSON.stringify(before.nodes) === JSON.stringify(edited.nodes)) return edited;
-  return { ...edited, revision: (before.revision ?? 0) + OFFLINE_REVISIONS, highest: highestOf(edited) };
-}
-
-/** Says what a topology file doesn't change, because the world has other nodes by now. */
-export function ignoredFileNotes(file: string, given: Topology, world: Topology): readonly string[] {
-  const lacking = world.nodes.filter(({ name }) => given.nodes.every((node) => node.name !== name));
-  const further = isInLog(world) ? given.nodes.filter(({ id }) => id > highestOf(world).node) : [];
-  const names = (nodes: Topology['nodes']): string => listed(nodes.map(({ name }) => name));
-  return [
-    ...(lacking.length === 0
-      ? []
-      : [
-          `The world keeps ${names(lacking)}, which ${file} lacks. To remove a node, run \`bluemarble node drain NAME\`.`,
-        ]),
-    ...(further.length === 0
-      ? []
-      : [`${file} only founded this world, so ${names(further)} isn't added. Run \`bluemarble node add\`.`]),
-  ];
+  if (!isInLog(before) || changedParts(edited, before).length === 0) return edited;
+  return parseTopology({ ...edited, revision: (before.revision ?? 0) + OFFLINE_REVISIONS, highest: highestOf(edited) });
 }

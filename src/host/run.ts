@@ -9,7 +9,6 @@ import { NEWEST_API_LEVEL } from '../base/api-level.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { isOfRules } from '../services/open-rules.ts';
-import { isInLog } from '../services/topology/growth.ts';
 import { lostIn, type Topology, withoutLost } from '../services/topology/topology.ts';
 import type { HappeningKind } from '../wire/page/watch.ts';
 import { MultiMachineSupervisor } from './machines/machines.ts';
@@ -46,7 +45,7 @@ import { ALL_DRAINED, LocalWorld } from './growth/local-world.ts';
 import { NearWatch } from './growth/near-watch.ts';
 import { drainOwnGateway } from './growth/own-gateway.ts';
 import { PlayersPorts } from './growth/players-ports.ts';
-import { answerChange, askOwnNode, isChangeQuestion, type GrowingWorld } from './growth/change-desk.ts';
+import { answerChange, askAnyNode, isChangeQuestion, type GrowingWorld } from './growth/change-desk.ts';
 import { loadWorldKey } from '../adapters/node/keys/world-key.ts';
 import { withMovedRevoked } from '../services/topology/revocations.ts';
 import { answerHolder, type GuardedSupervisor } from './machines/certificate-rights.ts';
@@ -262,11 +261,11 @@ export class Run {
       nodeControl: (name) => this.#nodeControl(name),
       adopt: (replaced, retired) => {
         const topology = isRevised(watch) ? withMovedRevoked(this.#world.topology, replaced, retired.name) : replaced;
-        this.#local.adoptReplaced(topology, [retired]);
+        this.#local.home.publish(topology);
         return this.#announceReplaced(topology, retired);
       },
       learn: (topology) => this.#local.learner.learn(topology),
-      wish: (change, by) => askOwnNode(this.#changeable(watch), change, watch.view, { by }),
+      wish: (change, by) => askAnyNode(this.#changeable(watch), change, watch.view, by),
       home: this.#local.home,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,
@@ -462,7 +461,7 @@ export class Run {
 
   /** Rates need a recent poll of all nodes to compare with. */
   async #lookAfresh(watch: Watch): Promise<WorldView> {
-    if (isInLog(this.#world.topology) && watch.upMs - watch.view.upMs > STALE_MS) {
+    if (watch.upMs - watch.view.upMs > STALE_MS) {
       await this.#look(watch);
       await waitFor(this.#doors.clock, RATE_MS_MIN).over;
     }

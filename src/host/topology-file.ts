@@ -7,15 +7,21 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { readTopologyFile } from '../adapters/node/files/process-files.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { isLoopback } from '../base/host.ts';
+import {
+  contradictionsOf,
+  withAdditionsOf,
+  withAddressesOf,
+  withGatewaysOf,
+  withSettingsOf,
+} from '../services/topology/file-edits.ts';
+import { wasChanged } from '../services/topology/growth.ts';
 import { predatesRestore, withHistory } from '../services/topology/lineage.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { addressFaults, soundTopology, validateTopology } from '../services/topology/topology-rules.ts';
 import {
-  type GroupPlan,
   type NodePlan,
   OPERATOR_PORT,
   parseTopology,
-  type RegionPlan,
   seedTopology,
   type Topology,
 } from '../services/topology/topology.ts';
@@ -52,7 +58,7 @@ export function withKeptTopology(topology: Topology, nodeFolder: string): Topolo
   const { engines = {}, operatorPort = OPERATOR_PORT, lost = [] } = topology;
   const hasMoreLost = lost.length > (kept.lost?.length ?? 0);
   return parseTopology({
-    ...withHistory(kept, topology),
+    ...withAdditionsOf(topology, withHistory(kept, topology)),
     engines,
     operatorPort,
     lost: hasMoreLost ? lost : (kept.lost ?? []),
@@ -157,10 +163,7 @@ function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-// A topology file of one's own: the world that `bluemarble up --topology` makes, or what it adds to one. Without `--only` all nodes
-// are children on this machine, so hosts are loopback addresses. A world that exists takes from a file what loses no promise and
-// asks nobody: further gateways, which are region nodes in no region's copies, and how groups are read, since all of its nodes
-// begin anew with that.
+// The code below serves `bluemarble up --topology`. Without `--only`, all hosts must be loopback addresses.
 
 /** A topology and the port that all of its ports count from, as those of the default world do. */
 export interface OwnTopology {
@@ -215,37 +218,31 @@ export function asNew({ file, topology }: OwnTopology): Topology {
   );
 }
 
-/** The own topology as that of a world which exists; throws `StartError` for more than it takes. */
-export function asGrown(before: { folder: string; topology: Topology }, own: OwnTopology): Topology {
-  const known = own.topology.nodes.filter(({ id }) => before.topology.nodes.some((node) => node.id === id));
-  const added = own.topology.nodes.filter((node) => !known.includes(node));
-  const by = basePortOf(before.topology.nodes) - basePortOf(known);
-  const kept = movedBy({ ...own.topology, nodes: known }, by);
-  const isSame = JSON.stringify(unread(kept)) === JSON.stringify(unread(before.topology));
-  if (isSame && added.every(({ kind }) => kind === 'region')) return withHistory(own.topology, before.topology);
-  const lacking = before.topology.nodes.find(({ name }) => own.topology.nodes.every((node) => node.name !== name));
-  if (lacking !== undefined && own.topology.world === before.topology.world) {
+/**
+ * Returns a stored world's topology with the edits of its file. On several machines, it takes only further gateways,
+ * because the other machines run on. Throws `StartError` for the file of another world.
+ */
+export function asGrown(before: { folder: string; topology: Topology }, own: OwnTopology, isApart = false): Topology {
+  const [now, file] = [before.topology, own.topology];
+  const refuse = (why: string): never => {
     throw new StartError(
-      `${own.file} lacks ${lacking.name}, but a file can't remove a node. Start the world without --topology, ` +
-        `and run \`bluemarble node drain ${lacking.name}\`.`,
+      `The world in ${before.folder} has another topology than ${own.file}. ${why} ` +
+        'Leave --topology out to start the world as it is, or choose another folder with --data.',
     );
-  }
-  throw new StartError(
-    `The world in ${before.folder} has another topology than ${own.file}, and a world takes nothing from a ` +
-      "file but further gateways (nodes of kind region in no region's copies), and reads and " +
-      'leaseDriftPerMille of its groups: leave --topology out to ' +
-      'continue with the world as it is, or choose another folder with --data.',
-  );
-}
-
-/** Without how its groups are read, without the engines that it uses, and without what only the world's history says. */
-function unread(topology: Topology): Topology {
-  const inAnyOrder = <Plan extends GroupPlan | RegionPlan>({ began: _, ...plan }: Plan): Omit<Plan, 'began'> => {
-    return { ...plan, features: plan.features.toSorted() };
   };
-  const groups = topology.groups.map(({ reads: _, leaseDriftPerMille: __, ...group }) => inAnyOrder(group));
-  const { engines: _, rewind: __, removed: ___, ...rest } = topology;
-  return { ...rest, groups, regions: topology.regions.map(inAnyOrder) };
+  if (file.world !== now.world) refuse(`The file is of the world "${file.world}".`);
+  if (isApart) return withGatewaysOf(file, now);
+  const shared = (one: Topology, other: Topology): readonly NodePlan[] =>
+    one.nodes.filter(({ name }) => other.nodes.some((node) => node.name === name));
+  // Nodes that commands have added or replaced move with the others.
+  const by = shared(file, now).length === 0 ? 0 : basePortOf(shared(file, now)) - basePortOf(shared(now, file));
+  const grown = withGatewaysOf(file, withSettingsOf(file, withAddressesOf(file, movedBy(now, by))));
+  const { engines, ...rest } = grown;
+  if (wasChanged(now)) return parseTopology({ ...rest, engines: { ...engines, ...file.engines } });
+  // Nothing has changed this world yet, so the file can't merely be old.
+  const contradictions = contradictionsOf(own.file, file, grown);
+  if (contradictions.length > 0) refuse(contradictions.join(' '));
+  return parseTopology({ ...rest, engines: file.engines ?? {} });
 }
 
 /** The topology with all ports so much higher. */

@@ -9,7 +9,8 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { supports } from '../base/api-level.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entropy } from '../runtime/ports.ts';
-import { isInLog } from '../services/topology/growth.ts';
+import { contradictionsOf, withGatewaysOf } from '../services/topology/file-edits.ts';
+import { wasChanged } from '../services/topology/growth.ts';
 import { withHistory } from '../services/topology/lineage.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
@@ -26,20 +27,13 @@ import {
   tryChange,
 } from './publish/change-trial.ts';
 import { claimWorld } from './claim.ts';
-import {
-  withFormerCode,
-  type AskOthers,
-  askOthers,
-  isKnown,
-  type KnownWorld,
-  refuseFewerShards,
-} from './joining/joining.ts';
+import { withFormerCode, type AskOthers, askOthers, type KnownWorld, refuseFewerShards } from './joining/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
-import { editedOffline, hereAtStart, ignoredFileNotes, namedHere, withKeptTopologies } from './logged-topology.ts';
+import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './logged-topology.ts';
 import { printResult } from './lines.ts';
 import { formerFeaturesOf } from './publish/publishing.ts';
 import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';
@@ -47,7 +41,7 @@ import { toType, unknownName } from './refusals.ts';
 import { rememberedFile } from './code/remembered-code.ts';
 import { Run, type RunPorts, type RunOptions } from './run.ts';
 import { plannedRisks } from './status/machine-risks.ts';
-import { type OwnTopology, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
+import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from './topology-file.ts';
 import { planChange } from './code/world-change.ts';
 import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
@@ -249,7 +243,8 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
     asking === undefined ? found : await askOthers({ found, given: first, here: asking });
   if (options.joined !== undefined && reported === undefined)
     throw new StartError('The world stopped answering while this machine joined. Start it again.', { mayPass: true });
-  const here = asking && reported ? hereAtStart(found, asking, reported.topology) : asking;
+  const here =
+    asking && reported ? hereAtStart(found, asking, withFileGateways(reported, topologyFile).topology) : asking;
   const published =
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
@@ -260,10 +255,9 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
   const former = isTaken
     ? reported
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
-  const isOld = former !== undefined && given !== undefined && isFounding(given.topology, former, here);
-  const notes = isOld ? ignoredFileNotes(given.file, given.topology, former.topology) : [];
-  const engines = isOld && here === undefined ? { ...given.topology.engines, ...options.engines } : options.engines;
-  const world = planWorld({ ...options, here, engines, former, own: isOld ? undefined : given, file, entropy });
+  const world = planWorld({ ...options, here, former, own: given, file, entropy });
+  const ported = given && movedBy(given.topology, here === undefined ? world.basePort - given.basePort : 0);
+  const notes = given && ported ? contradictionsOf(given.file, ported, world.topology) : [];
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);
@@ -290,20 +284,21 @@ function checkStartDuringUpgrade(world: KnownWorld, { digest, features }: WorldF
 function foundWorld(options: UpPlanOptions): World | undefined {
   const { folder, only, joined } = options;
   const stored = findWorld(folder, only);
-  const found = stored && withKeptTopologies(stored);
+  const kept = stored && withKeptTopologies(stored);
+  const found = kept?.here === undefined ? kept : withFileGateways(kept, options.topologyFile);
   if (found === undefined || joined === undefined) return spread(found, options);
   return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
 }
 
-/** On several machines, and once the topology is in the log, the start command stays the same for years. */
-function isFounding(given: Topology, former: World, here: World['here']): boolean {
-  if (isInLog(former.topology)) return given.world === former.topology.world;
-  return here !== undefined && isKnown(given, former);
+/** A new gateway of the file may run on this machine. */
+function withFileGateways(world: World, file: string | undefined): World {
+  return file === undefined ? world : { ...world, topology: withGatewaysOf(readPlaces(file), world.topology) };
 }
 
 /** A machine that has joined never had the studio's file. It runs the code that it got from the others. */
 function keptInstead(reported: World | undefined, found: World | undefined): WorldFile | undefined {
-  if (reported?.own === undefined || !isInLog(reported.topology)) return undefined;
+  if (reported?.own === undefined) return undefined;
+  if (found !== undefined && found.here === undefined && !wasChanged(found.topology)) return undefined;
   const { folder, own } = reported;
   const isAtHand = found !== undefined && hasFile(own.file);
   return isAtHand || !isCodeKept(folder, own.digest) ? undefined : keptFile(folder, own);

@@ -12,7 +12,6 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
-import { isInLog } from '../services/topology/growth.ts';
 import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
@@ -120,9 +119,9 @@ export function planWorld(o: WorldPlanOptions): World {
   const there = findWorld(o.folder, o.here);
   if (there !== undefined) refuseEdited(there);
   const former = o.former ?? there;
-  const found = former === undefined ? newWorld(o) : grownWorld(changedWorld(former, o.file), o.own);
+  const found = former === undefined ? newWorld(o) : grownWorld(changedWorld(former, o.file), o);
   const grown = withEngines(moved(sharded(found, o.shards), o.basePort ?? found.basePort), o.engines);
-  const world = former === undefined ? withLogsOutside(grown) : grown;
+  const world = former === undefined ? withLogsOutside(grown) : asEdited(former, grown, o);
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
   if (former !== undefined) refuseMissingSpends(former, world, o);
@@ -211,25 +210,11 @@ export function setNodeAside({ folder }: World, node: RetiredNode): void {
   setAside(folder, node.name, retiredName(node));
 }
 
-/** Writes down that these nodes were replaced, and makes room for those of their successors that run here. */
-export function adoptReplaced(world: World, topology: Topology, gone: readonly RetiredNode[]): World {
-  const hostOf = ({ nodes }: Topology, of: string): string | undefined => nodes.find(({ name }) => name === of)?.host;
-  const hasMoved = (name: string): boolean => hostOf(topology, name) !== hostOf(world.topology, name);
-  const here = world.here?.filter((name) => !gone.some((node) => node.name === name) || !hasMoved(name));
-  const adopted = { ...world, topology, here };
-  // First what a full disk may refuse: nothing is changed then. What is cut off after it, the next start does.
-  publishWorld(adopted);
-  for (const node of gone) setNodeAside(world, node);
-  return adopted;
-}
-
 /** Returns the replaced or drained nodes whose folders still have their names. */
 export function leftInPlace({ folder, topology }: World): readonly RetiredNode[] {
   const { nodes, retired, highest } = topology;
   const isDrained = (id: number): boolean => id <= (highest?.node ?? 0) && nodes.every((node) => node.id !== id);
-  const names = isInLog(topology)
-    ? namesIn(folder).filter((name) => !name.includes('.'))
-    : nodes.map(({ name }) => name);
+  const names = namesIn(folder).filter((name) => !name.includes('.'));
   return names.flatMap((name) => {
     const id = ownerOf(`${folder}/${name}`);
     return id !== undefined && (retired?.includes(id) === true || isDrained(id)) ? [{ id, name }] : [];
@@ -270,7 +255,7 @@ export function findWorld(folder: string, nodes: readonly string[] = []): World 
 /** The folders of nodes on this machine, which keep the audit log; those of replaced nodes too. */
 export function booksIn({ folder, topology }: World): readonly string[] {
   const isOf = (name: string, node: string): boolean => name === node || name.startsWith(`${node}.retired-`);
-  const isOfDrained = (name: string): boolean => isInLog(topology) && /\.retired-\d+$/.test(name);
+  const isOfDrained = (name: string): boolean => /\.retired-\d+$/.test(name);
   const names = namesIn(folder).filter(
     (name) => isOfDrained(name) || topology.nodes.some((node) => isOf(name, node.name)),
   );
@@ -337,14 +322,19 @@ function refuseForgotten({ folder, topology }: World, file: WorldFile | undefine
   );
 }
 
-function grownWorld(former: World, own: OwnTopology | undefined): World {
+/** One machine of several may have missed revisions. Its nodes add its edits to the latest one instead. */
+function asEdited(former: World, next: World, { here }: WorldPlanOptions): World {
+  return here === undefined ? { ...next, topology: editedOffline(former.topology, next.topology) } : next;
+}
+
+function grownWorld(former: World, { own, here }: WorldPlanOptions): World {
   if (own === undefined) return former;
-  return { ...former, basePort: own.basePort, topology: asGrown(former, own) };
+  return { ...former, basePort: own.basePort, topology: asGrown(former, own, here !== undefined) };
 }
 
 function sharded(world: World, count: number | undefined): World {
   if (count === undefined) return world;
-  if (isInLog(world.topology)) {
+  if (shardsOf(world.topology).some(({ isAdded }) => isAdded)) {
     // A service file may keep its --shards after `bluemarble shard add`.
     if (count <= Math.max(1, shardsOf(world.topology).length)) return world;
     throw new StartError('This world adds shards while it runs. Start it without --shards, and run `shard add`.');
@@ -368,7 +358,7 @@ function moved(world: World, basePort: number): World {
   return {
     ...world,
     basePort,
-    topology: editedOffline(world.topology, movedBy(world.topology, basePort - world.basePort)),
+    topology: movedBy(world.topology, basePort - world.basePort),
   };
 }
 

@@ -1,8 +1,7 @@
 // The text in which a node announces the rules that it wants for each log, and how two such texts compare.
 //
-// `releases.ts` sends and reads it. Once the topology is in the log, nodes may know different logs for a moment. They
-// then compare only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with
-// the world.
+// `releases.ts` sends and reads it. Nodes may know different logs for a moment. They then compare
+// only the logs that both list. Logs with the same rules are listed once, so the text doesn't grow with the world.
 import { InvalidInputError } from '../base/errors.ts';
 import { sameCallsAs } from '../system/frozen/released-features.ts';
 import { STORE } from '../wire/calls/levels.ts';
@@ -15,7 +14,6 @@ import {
 } from '../world/feature-versions.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import { storeFeatures } from './topology/store-plan.ts';
-import { isSparse } from './topology/growth.ts';
 import { featuresNow, logRules, type WorldCode } from './topology/log-rules.ts';
 import type { GroupPlan, Topology } from './topology/topology.ts';
 
@@ -44,8 +42,7 @@ export class AnnouncedRules {
   /** Returns the same text wherever the same logs are to have the same rules. */
   static of(source: RulesSource): AnnouncedRules {
     const entries = listedLogs(source).flatMap((plan) => entriesOf(plan.number, logRules(plan, source).wanted ?? []));
-    const mark: readonly Entry[] = isSparse(source.topology) ? [[SHORTENED, []]] : [];
-    return new AnnouncedRules(JSON.stringify([...entries, OF_ANY_LOG, ...mark]));
+    return new AnnouncedRules(JSON.stringify([...entries, OF_ANY_LOG, [SHORTENED, []]]));
   }
 
   get isShortened(): boolean {
@@ -70,13 +67,12 @@ export class AnnouncedRules {
 /** Returns the log whose entry stands for this one in the node's own text. */
 export function listedLogFor(log: number, source: RulesSource): Log | undefined {
   const plan = allLogs(source).find(({ number }) => number === log);
-  if (plan === undefined || log === STORE || !isSparse(source.topology)) return plan;
+  if (plan === undefined || log === STORE) return plan;
   return listedLogs(source).find((listed) => keyOf(listed, source) === keyOf(plan, source));
 }
 
 function listedLogs(source: RulesSource): readonly Log[] {
   const logs = allLogs(source).toSorted((a, b) => a.number - b.number);
-  if (!isSparse(source.topology)) return logs;
   return [...Map.groupBy(logs, (plan) => keyOf(plan, source)).values()].flatMap((same) => same.slice(0, 1));
 }
 

@@ -8,7 +8,6 @@ import type { NodeId } from '../base/id.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import type { NodePorts, NodeSetting } from './node-role.ts';
 import type { BatchedSender } from './calls/batched-sender.ts';
-import { isInLog } from './topology/growth.ts';
 import { nodePlan } from './topology/topology.ts';
 
 const ASK_EVERY_MS = 250;
@@ -21,7 +20,6 @@ export interface AwaitedGroups {
 }
 
 export class ClusterJoin {
-  readonly #setting: NodeSetting;
   readonly #groups: AwaitedGroups;
   /** The nodes that this one has shared a group with, as of the last topology. */
   #others: readonly NodeId[];
@@ -35,7 +33,6 @@ export class ClusterJoin {
 
   constructor(setting: NodeSetting, sender: BatchedSender, groups: AwaitedGroups) {
     const { topology, node, doors } = setting;
-    this.#setting = setting;
     this.#groups = groups;
     this.#others = doors.incarnations.others;
     this.#doors = doors;
@@ -52,7 +49,6 @@ export class ClusterJoin {
 
   /** The node has a later topology. It swaps what it knows with each new fellow member. */
   adopt(): void {
-    if (!isInLog(this.#setting.topology)) return;
     const { others } = this.#doors.incarnations;
     for (const other of others) if (!this.#others.includes(other)) this.#notify(other, true);
     this.#others = others;
@@ -80,7 +76,7 @@ export class ClusterJoin {
       this.#doors.fail(new CorruptionError(strangerSentence(this.#name)));
       return;
     }
-    if (asks && (isInLog(this.#setting.topology) || incarnations.others.includes(from))) this.#notify(from, false);
+    if (asks) this.#notify(from, false);
     this.#groups.adopt();
     if (heard !== 'settled') return;
     this.#whenSettled?.();

@@ -21,7 +21,6 @@ import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { GroupChanges } from './groups/group-changes.ts';
 import { HeldGroups } from './groups/held-groups.ts';
-import { isInLog } from './topology/growth.ts';
 import { shardsOf } from './topology/surroundings.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
@@ -178,7 +177,7 @@ function openGlobal(
     },
     memberOf(group) {
       const { topology, node } = setting;
-      const plan = isInLog(topology) ? topology.groups.find(({ number }) => number === group) : undefined;
+      const plan = topology.groups.find(({ number }) => number === group);
       return plan?.members.find((member) => member !== node && peers.connected(member));
     },
   });

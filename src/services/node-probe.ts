@@ -22,6 +22,8 @@ import type { Whereabouts } from './zones/open-zones.ts';
 export interface NodeProbe {
   /** Makes the node trust its own clock. A test that moves all clocks at once needs that. */
   readonly trustsOwnClock?: boolean;
+  /** Keeps the topology out of the log, as if nodes of 0.2.0 still ran. Plans that the simulator stored then need it. */
+  readonly keepsTopologyFile?: boolean;
   /** Sees each message from another node before the node handles it. */
   received?(from: NodeId, message: PeerMessage): void;
   /** Gets each exception of a feature. The node's log has only some of them, and only as text. */

@@ -28,9 +28,11 @@ import { NodeLinks } from './links/node-links.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
-import { holdersOf, isInLog, isSparse } from './topology/growth.ts';
+import { isInLog, isSparse } from './topology/beside-0.2.0.ts';
+import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
+import { worldGroupOf } from './topology/sites.ts';
 import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
@@ -74,7 +76,7 @@ export interface WorldNode {
   adopt(later: unknown): Topology | undefined;
   /** Returns the topology that the node uses now. */
   topology(): Topology;
-  /** Changes the topology through its log, for all nodes. The first change puts it there. */
+  /** Changes the topology through its log, for all nodes. */
   changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
@@ -120,7 +122,8 @@ export interface WorldNode {
 export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
   const parts: SharedParts = sharedParts(given, version, probe, {
     route: () => role.route,
-    adopt: (later) => adopt(later),
+    groups: () => role.groups(),
+    adopt: (later) => adoptIn(parts, role, later),
   });
   const { setting, known, common, preparations, outcomeChecks, playerRoom, map, links, reconciler } = parts;
   const { node, doors, troubles } = setting;
@@ -135,7 +138,6 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   const audit = doors.machine.disk && new AuditRoom({ clock, troubles, look: doors.machine.disk });
   const take = doors.machine.reachedLimits;
   const limits = take && new LimitReports({ ...doors, troubles, take });
-  const adopt = (later: unknown): Topology | undefined => adoptIn(parts, role, later);
   listenToPeers(parts, role, probe);
   common.start();
   role.start();
@@ -160,7 +162,7 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
     handOver: () => role.handOver(),
     worldEnds: () => role.worldEnds?.(),
-    adopt,
+    adopt: (later) => adoptGiven(parts, role, later),
     topology: () => known.now,
     changeMap: (edit, author) => map.change(edit, author),
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
@@ -172,6 +174,12 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
       await doors.peers.close();
     },
   };
+}
+
+function adoptGiven(parts: SharedParts, role: NodeRole, later: unknown): Topology | undefined {
+  const adopted = adoptIn(parts, role, later);
+  if (adopted !== undefined) parts.map.given(adopted);
+  return adopted;
 }
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
@@ -199,6 +207,7 @@ function adoptIn(
 /** The parts of a node that exist only after the shared ones. */
 interface LaterParts {
   route(): NodeRole['route'];
+  readonly groups: NodeRole['groups'];
   adopt(later: Topology): Topology | undefined;
 }
 
@@ -218,13 +227,15 @@ interface SharedParts {
 function sharedParts(
   given: GivenSetting,
   version: string,
-  { trustsOwnClock, threw }: NodeProbe,
+  { trustsOwnClock, keepsTopologyFile, threw }: NodeProbe,
   later: LaterParts,
 ): SharedParts {
   const { node } = given;
   const own = given.doors.clock;
   const live = given.studio?.live;
-  const known = new KnownTopology(given.topology, node, live);
+  // Nodes that start together are all new. Revision 0 means that the log decides, but hasn't answered yet.
+  const first = given.isApart || keepsTopologyFile ? given.topology : { revision: 0, ...given.topology };
+  const known = new KnownTopology(first, node, live);
   // Before all else that follows it: they read the topology.
   live?.watch(() => known.hold(live.logs));
   const troubles = new Troubles(own);
@@ -249,7 +260,9 @@ function sharedParts(
     topology: () => known.now,
     adopt: (topology) => later.adopt(topology) !== undefined,
     faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
-    awaited: () => (isSparse(known.now) ? '' : (releases?.awaited ?? '')),
+    file: given.topology,
+    mayFound: () => (isWorldRevised({ releases }) && !keepsTopologyFile) || isSparse(known.now),
+    leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),
   });
   const reconciler = new Reconciler({ ...doors, troubles, isActive: () => isInLog(known.now) });
   map.watch(() => reconciler.wake());

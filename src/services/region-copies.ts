@@ -49,7 +49,7 @@ import { mapLogOf } from './space/map-log.ts';
 import type { MapLog } from './space/map-space.ts';
 import { RegionTasks, type TaskSpace } from './space/region-tasks.ts';
 import { type SeenSpace, Turns } from './space/turns.ts';
-import { isInLog, holdersOf } from './topology/growth.ts';
+import { holdersOf, wasChanged } from './topology/growth.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
 
@@ -115,7 +115,7 @@ export class RegionCopies {
     this.#way = toLogs(events);
     this.#dispatcher = new Dispatcher(clock, []);
     // A copy may have left while the node was down. Erasures miss its folder, so backups must leave it out.
-    for (const plan of isInLog(topology) ? topology.regions : [])
+    for (const plan of wasChanged(topology) ? topology.regions : [])
       if (!holdersOf(plan).includes(setting.node)) doors.setCopyAside(plan.name);
     this.#holdCopies();
     const firstNumber = new ByteReader(entropy.bytes(4)).u32() * 2 ** 20;
@@ -178,8 +178,7 @@ export class RegionCopies {
     if (this.#counted.get(number)?.join() === copies.join()) return;
     this.#counted.set(number, copies);
     const plan = this.#setting.topology.regions.find((region) => region.number === number);
-    if (plan !== undefined && (isInLog(this.#setting.topology) || copies.join() !== plan.copies.join()))
-      this.#adoptCopies(plan);
+    if (plan !== undefined) this.#adoptCopies(plan);
   }
 
   /** False while a copy is not level whose folder had gone back in time. */
@@ -228,12 +227,7 @@ export class RegionCopies {
   }
 
   #adoptCopies(plan: RegionPlan): void {
-    const { topology } = this.#setting;
-    const counted = this.#counted.get(plan.number) ?? plan.copies;
-    // Until the topology is in the log, only `replace` changes the copies, and placement learns of that after this
-    // node.
-    const isOutdated = !isInLog(topology) && counted.some((node) => topology.retired?.includes(node));
-    this.#sets.get(plan.number)?.adopt(isOutdated ? plan.copies : counted, holdersOf(plan));
+    this.#sets.get(plan.number)?.adopt(this.#counted.get(plan.number) ?? plan.copies, holdersOf(plan));
   }
 
   #holdCopies(): void {

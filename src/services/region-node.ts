@@ -37,7 +37,7 @@ import { claimIn } from './space/newcomer-claims.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { KnownShards } from './calls/shard-calls.ts';
 import { Spaces, type SpacesOptions } from './space/spaces.ts';
-import { findRegion, isSparse, namedRegions } from './topology/growth.ts';
+import { findRegion, namedRegions } from './topology/growth.ts';
 import { Store } from './store/store.ts';
 import { featuresNow, openLogIns } from './topology/log-rules.ts';
 import { mapsRegionOf } from './topology/maps-region.ts';
@@ -290,7 +290,7 @@ function openGateway(
   const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
   const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
-  const visits = new Visits({ clock, node: self, calls, mayRest: () => isSparse(setting.topology) });
+  const visits = new Visits({ clock, node: self, calls });
   const live = openLiveQueries(setting, { calls, regional, presences, survey }, zones);
   const sanctions = openSanctions(setting, { clock, calls });
   const keys = { guard: accounts.guard, issued: new IssuedKeys(setting, asked) };

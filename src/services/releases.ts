@@ -3,7 +3,7 @@
 // `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together need none.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
 // rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.2.0.
-// Where links open on demand, `release-survey.ts` asks the unlinked nodes.
+// `release-survey.ts` asks the unlinked nodes.
 import type { NodeId } from '../base/id.ts';
 import { type Clock, isLinked, type Peers } from '../runtime/ports.ts';
 import { decodeCommand, decodeQuery } from '../wire/calls/command.ts';
@@ -13,7 +13,6 @@ import { STORE } from '../wire/calls/levels.ts';
 import { isAskedAlike } from '../world/feature-versions.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
-import { isSparse } from './topology/growth.ts';
 import { logRules, type WorldCode } from './topology/log-rules.ts';
 import { findNode, type NodePlan, type Topology } from './topology/topology.ts';
 import { shortened, WorldUpgrade, type WorldUpgradeOptions } from './world-upgrade.ts';
@@ -67,29 +66,25 @@ export class Releases {
     return this.#o.topology.nodes.filter(({ id }) => id !== this.#o.self);
   }
 
-  get #isSparse(): boolean {
-    return isSparse(this.#o.topology);
-  }
-
   get #differences(): readonly string[] {
     return this.#others.flatMap((node) => this.#difference(node) ?? []);
   }
 
-  /** Whether a node is linked and decides by the same rules. In a sparse world, an unlinked node is taken to. */
+  /** Whether a node decides by the same rules. An unlinked node counts as alike. */
   isLike(node: NodeId): boolean {
-    if (this.#isSparse) return this.#said.get(node)?.rules.isLike(this.#rules) !== false;
-    return this.#differenceOf(node) === undefined;
+    return this.#said.get(node)?.rules.isLike(this.#rules) !== false;
   }
 
-  /** Whether all nodes can be reached and decide alike. In a sparse world this starts a survey, so ask only at need. */
+  /** Whether all nodes can be reached and decide alike. This may start a survey, so ask only at need. */
   get areAlike(): boolean {
-    if (this.#isSparse) return this.#survey.awaited === '';
-    return this.#others.every((node) => this.#difference(node) === undefined);
+    return this.awaited === '';
   }
 
-  /** The clause that says who is waited for, and why; empty where nobody is. It starts a survey like `areAlike`. */
+  /** The clause that says who is waited for, and why; empty where nobody is. It may start a survey like `areAlike`. */
   get awaited(): string {
-    return this.#isSparse ? this.#survey.awaited : this.#differences.join(', ');
+    // In a small world, a node is linked to all others and needn't ask.
+    const hasHeardAll = this.#others.every(({ id }) => this.#said.has(id) && isLinked(this.#o.peers, id));
+    return hasHeardAll ? shortened(this.#differences) : this.#survey.awaited;
   }
 
   /** `changed` is called whenever `awaited` may have. */
@@ -124,12 +119,12 @@ export class Releases {
   }
 
   /**
-   * Answers a call that this node would misread, and returns whether it did. In a sparse world, a gateway sends its
+   * Answers a call that this node would misread, and returns whether it did. A gateway sends its
    * first calls before it has heard this node's rules.
    */
   refuses(from: NodeId, { number, group, mode, body }: Extract<PeerMessage, { kind: 'ask' }>): boolean {
     const theirs = this.#said.get(from)?.rules;
-    if (theirs === undefined || !this.#isSparse || theirs.isLike(this.#rules)) return false;
+    if (theirs === undefined || theirs.isLike(this.#rules)) return false;
     const { call } = mode === 'command' ? decodeCommand(body) : decodeQuery(body);
     const listed = listedLogFor(group, this.#o)?.number ?? 0;
     const features = [theirs, this.#rules].flatMap((rules) => rules.versionsOf(listed) ?? []);
@@ -196,8 +191,8 @@ export class Releases {
     if (said === undefined) this.#said.delete(node);
     else this.#said.set(node, said);
     this.#survey.forget(node);
-    // Links come and go all the time in a sparse world.
-    if (isUnlike || !this.#isSparse) this.#notify();
+    // Links come and go all the time.
+    if (isUnlike) this.#notify();
   }
 
   #differenceOf(node: NodeId): string | undefined {
@@ -207,8 +202,7 @@ export class Releases {
 
   #difference({ id, name }: NodePlan): string | undefined {
     const said = this.#said.get(id);
-    if (!isLinked(this.#o.peers, id) || (said === undefined && this.#isSparse)) return `${name} (unreachable)`;
-    if (said === undefined) return `${name} (older release)`;
+    if (!isLinked(this.#o.peers, id) || said === undefined) return `${name} (unreachable)`;
     if (said.rules.isLike(this.#rules)) return undefined;
     return said.release === this.#o.release ? `${name} (other features)` : `${name} (release ${said.release})`;
   }

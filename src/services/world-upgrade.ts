@@ -9,7 +9,6 @@ import type { Troubles } from '../runtime/troubles.ts';
 import { linkFrame } from '../wire/peers/peer.ts';
 import { REVISION } from '../world/revision.ts';
 import { Timers } from './timers.ts';
-import { isSparse } from './topology/growth.ts';
 import { worldGroupOf } from './topology/sites.ts';
 import type { NodePlan, Topology } from './topology/topology.ts';
 
@@ -93,10 +92,10 @@ export class WorldUpgrade {
     return worldGroupOf(this.#o.topology())?.members.includes(this.#o.self) ?? true;
   }
 
-  /** Links open on demand in a sparse world. So the members of the group `world` keep one to each node. */
+  /** Links open on demand. So the members of the group `world` keep one to each node. */
   #gather(): void {
     const { peers, self, topology } = this.#o;
-    this.#isGathering = isSparse(topology()) && this.#isInWorldGroup;
+    this.#isGathering = this.#isInWorldGroup;
     if (!this.#isGathering) return;
     this.#timers.after(GATHER_EVERY_MS, () => {
       const frame = linkFrame({ kind: 'stay' });

@@ -45,13 +45,26 @@ test('a world keeps what its logs began with, and in which order, which no file 
   assert.deepEqual(asGrown(world(changed), own(small(1))), changed);
 });
 
+test('a world takes ports and tunables from a file, also after commands have changed it', () => {
+  const regions = small(1).regions.map((region) => ({ ...region, tickMs: 50 }));
+  const file = { ...withNode(small(1), 2, { httpPort: 9_000 }), regions, homeAfterMs: 5_000 };
+  assert.deepEqual(asGrown(world({ ...small(1), revision: 9 }), own(file)), { ...file, revision: 9 });
+});
+
+test('an old file neither brings a drained gateway back, nor removes an added one', () => {
+  const drained = { ...small(0), revision: 9, highest: { node: 7, log: 200 } };
+  assert.deepEqual(asGrown(world(drained), own(small(1))), drained);
+  const grown = { ...small(2), revision: 9 };
+  assert.deepEqual(asGrown(world(grown), own(small(1))), grown);
+});
+
 test('a world takes nothing else from a file, and is told what to do', () => {
   const { nodes, groups, regions } = small(1);
   const others: readonly Topology[] = [
     { ...small(1), world: 'other' },
-    { ...small(1), nodes: nodes.map((node) => ({ ...node, httpPort: node.httpPort + node.id })) },
-    { ...small(1), groups: groups.slice(1) },
-    { ...small(1), regions: regions.map((region) => ({ ...region, tickMs: 50 })) },
+    { ...small(1), groups: groups.map((group) => ({ ...group, members: group.members.toReversed() })) },
+    { ...small(1), groups: groups.map((group) => ({ ...group, number: group.number + 20 })) },
+    { ...small(1), regions: regions.map((region) => ({ ...region, westLon: 5 })) },
     withNode(small(2), 8, { kind: 'global' }),
   ];
   for (const other of others) {

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { claimDataFolder } from '../../src/adapters/node/files/data-folder.ts';
 import { claimWorld } from '../../src/host/claim.ts';
-import { adoptReplaced, findWorld, openWorld, publishWorld } from '../../src/host/world-folder.ts';
+import { findWorld, openWorld, publishWorld, setNodeAside } from '../../src/host/world-folder.ts';
 import { replaceNode } from '../../src/services/topology/replacement.ts';
 import { EndingDisk } from '../support/ending-disk.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
@@ -33,7 +33,8 @@ test('a replacement that is cut off at any step leaves no node in the folder of 
     const disk = new EndingDisk(steps);
     disk.begin();
     try {
-      adoptReplaced({ ...world, folder }, topology, [old]);
+      publishWorld({ ...world, folder, topology });
+      setNodeAside({ ...world, folder }, old);
     } catch (cause) {
       if (!disk.hasEnded) throw cause;
     } finally {

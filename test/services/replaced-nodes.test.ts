@@ -12,7 +12,7 @@ async function replace(world: SeedWorld, before: Topology, gone: NodeId): Promis
   await world.stop(gone);
   const replaced = replaceNode(before, gone);
   for (const node of world.nodes.values()) {
-    assert.deepEqual(node.adopt(replaced.topology), replaced.topology);
+    assert.deepEqual(node.adopt(replaced.topology)?.nodes, replaced.topology.nodes);
     assert.equal(node.adopt(replaced.topology), undefined, 'what is known is no news');
   }
   world.start(replaced.id, replaced.topology);
@@ -72,7 +72,10 @@ test('a region fills its new copy, which can be counted on at once', async () =>
   await world.clock.live(8_000);
   const copies = world.node(id).status().copies;
   assert.deepEqual(copies.map(({ region }) => region).toSorted(), ['asia', 'eu', 'na-west']);
-  assert.ok(copies.every(({ isHealthy, role }) => isHealthy && role !== 'blank'), JSON.stringify(copies));
+  assert.ok(
+    copies.every(({ isHealthy, role }) => isHealthy && role !== 'blank'),
+    JSON.stringify(copies),
+  );
   // Of the three copies of `eu` the new one and the primary are left.
   await world.stop(nodeId(6));
   assert.equal(await say(2), 'done');
@@ -86,7 +89,10 @@ test('a region whose primary is gone for good has another one, which fills the s
   const { id } = await replace(world, world.topology, REGION);
   await world.clock.live(15_000);
   const copies = world.node(id).status().copies;
-  assert.ok(copies.every(({ isHealthy }) => isHealthy), JSON.stringify(copies));
+  assert.ok(
+    copies.every(({ isHealthy }) => isHealthy),
+    JSON.stringify(copies),
+  );
   const primary = copies.find(({ region }) => region === 'eu')?.primary;
   assert.ok(primary !== undefined && world.nodes.has(primary));
   const { link, session } = await world.player('ada', nodeId(6));
@@ -99,6 +105,7 @@ test('what is no later topology of the world, or has another node here, changes 
   const node = world.node(nodeId(1));
   const { topology } = replaceNode(world.topology, nodeId(1));
   const other = { ...replaceNode(world.topology, nodeId(2)).topology, world: 'other' };
-  for (const reported of [undefined, 7, {}, world.topology, topology, other]) assert.equal(node.adopt(reported), undefined);
+  for (const reported of [undefined, 7, {}, world.topology, topology, other])
+    assert.equal(node.adopt(reported), undefined);
   assert.equal(node.status().replaced, 0);
 });

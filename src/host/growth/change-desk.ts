@@ -8,12 +8,12 @@ import { isOfRules } from '../../services/open-rules.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { awaitedBy, type TopologyChange, parseChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/changes/topology-log.ts';
-import type { Topology } from '../../services/topology/topology.ts';
+import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX } from '../../services/zones/returning-players.ts';
 import { zoneOfSplit } from '../../services/changes/zone-edits.ts';
 import { problemsOf } from '../../wire/status/troubles.ts';
 import type { ChangeAnswer } from '../../wire/topology/change-answer.ts';
-import type { ChangeableWorld } from '../repair/changeable-world.ts';
+import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
@@ -128,6 +128,29 @@ export async function askOwnNode(
   return result ?? { kind: 'unavailable' };
 }
 
+/** Like `askOwnNode`, but falls back on another machine. Returns `undefined` if no supervisor has a running node. */
+export async function askAnyNode(
+  world: GrowingWorld,
+  change: TopologyChange,
+  view: WorldView,
+  by: string | undefined,
+): Promise<EditResult | undefined> {
+  const result = await askOwnNode(world, change, view, { by });
+  if (result !== undefined || hostWithNodes(world) === undefined) return result;
+  const answer = await forwarded(world, { kind: 'wish', wish: change, by });
+  if (answer.kind !== 'wished') return answer.kind === 'refused' ? answer : { kind: 'unavailable' };
+  const isHere = await pollUntil(world, START_MS_MAX, async () => {
+    await world.view();
+    return (world.topology().revision ?? 0) >= answer.revision;
+  });
+  return isHere ? { kind: 'done', topology: world.topology(), isChanged: answer.isChanged } : { kind: 'unavailable' };
+}
+
+function hostWithNodes({ machines, topology }: GrowingWorld): string | undefined {
+  const reports = [...trustedReports(topology(), machines?.reports)];
+  return reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up'))?.[0];
+}
+
 /** A world on one machine has one folder, which no drain takes away. */
 function renewalIn({ machines, home }: GrowingWorld): ChangeFacts['renewal'] {
   if (machines === undefined || home === undefined) return undefined;
@@ -154,6 +177,9 @@ function factsOf({ nodes }: WorldView): ChangeFacts {
 function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, troubles }: WorldView): string | undefined {
   const { nodes } = world.topology();
   const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
+  // The machine that asks for a replacement has checked it, and holds the lock.
+  if (change.kind === 'replace-node' && inHand?.includes(`${nodeName(world.topology(), change.id)} is being replaced`))
+    return undefined;
   if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
   if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
   if (inHand !== undefined) return `${inHand}. Try again when that is done`;
@@ -189,10 +215,9 @@ function startingNode({ kind }: TopologyChange, view: WorldView): Hindrance | un
   return starting !== undefined && CHOOSING.includes(kind) ? absenceOf(view, starting.name) : undefined;
 }
 
-async function forwarded({ machines, topology }: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
-  const reports = 'isForwarded' in question ? [] : [...trustedReports(topology(), machines?.reports)];
-  const [host] = reports.find(([, { nodes }]) => nodes.some(({ condition }) => condition === 'up')) ?? [];
-  const answer = host && (await machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
+async function forwarded(world: GrowingWorld, question: ChangeQuestion): Promise<ChangeAnswer> {
+  const host = 'isForwarded' in question ? undefined : hostWithNodes(world);
+  const answer = host && (await world.machines?.askOne(host, { ...question, isForwarded: true }, FORWARD_MS_MAX));
   return (
     (answer as ChangeAnswer | undefined) ?? { kind: 'later', sentence: 'No node runs that could change the topology.' }
   );

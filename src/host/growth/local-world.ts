@@ -5,7 +5,6 @@
 // 2. The saved revision never falls.
 // 3. The folder of a node that has left is renamed, and never deleted.
 import { isDrained } from '../../services/changes/unfinished-changes.ts';
-import { isInLog } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { TopologyAdopter } from '../joining/catching-up.ts';
@@ -13,16 +12,7 @@ import { nodesHere, withKeptTopologies } from '../logged-topology.ts';
 import type { WorldHome } from '../repair/changeable-world.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { Supervisor } from '../supervisor.ts';
-import {
-  adoptReplaced,
-  isHere,
-  leftInPlace,
-  publishWorld,
-  retiredFolder,
-  type RetiredNode,
-  setNodeAside,
-  type World,
-} from '../world-folder.ts';
+import { isHere, leftInPlace, publishWorld, retiredFolder, setNodeAside, type World } from '../world-folder.ts';
 
 export const ALL_DRAINED =
   'All nodes of this machine have left the world, which runs on without it. You can switch the machine off.';
@@ -39,7 +29,7 @@ export interface LocalWorldOptions {
 export class LocalWorld {
   readonly learner: TopologyAdopter = new TopologyAdopter({
     topology: () => this.#world.topology,
-    adopt: (topology, gone) => this.#adoptFromOthers(topology, gone),
+    adopt: (topology) => this.#save(topology),
   });
   readonly #o: LocalWorldOptions;
   #world: World;
@@ -65,12 +55,6 @@ export class LocalWorld {
     };
   }
 
-  /** Records a replacement while the topology isn't in the log yet. */
-  adoptReplaced(topology: Topology, gone: readonly RetiredNode[]): void {
-    this.#world = adoptReplaced(this.#world, topology, gone);
-    this.#o.changed();
-  }
-
   /** Takes over the topology of a local node that reports a later one. */
   async learnFromNodes(statuses: Statuses): Promise<void> {
     if (this.#isBehind) this.#followLater();
@@ -84,22 +68,13 @@ export class LocalWorld {
   #save(given: Topology, code?: Parameters<WorldHome['publish']>[1]): void {
     const before = this.#world;
     const topology = withLatestRevision(given, before.topology);
-    const isNewTopology = topology.revision !== before.topology.revision;
+    const isNewTopology = !haveSameNodes(topology, before.topology);
     const world = { ...before, ...code, topology, here: isNewTopology ? nodesHere(before, topology) : before.here };
     publishWorld(world);
     this.#world = world;
     if (!isNewTopology) return;
     this.#o.changed();
     this.#followLater();
-  }
-
-  /** Nobody hears what still runs here under a retired identity. Its successor starts if its place is still here. */
-  async #adoptFromOthers(topology: Topology, gone: readonly RetiredNode[]): Promise<void> {
-    if (isInLog(topology)) return this.#save(topology);
-    const nodeControls = gone.flatMap(({ name }) => this.#o.supervisor().nodeControl(name) ?? []);
-    await Promise.all(nodeControls.map((nodeControl) => nodeControl.kill()));
-    this.adoptReplaced(topology, gone);
-    for (const nodeControl of nodeControls) if (isHere(this.#world, nodeControl.name)) nodeControl.start();
   }
 
   #followLater(): void {
@@ -119,7 +94,7 @@ export class LocalWorld {
     const plans = topology.nodes.filter((node) => isHere(world, node.name) && !isDrained(topology, node));
     await supervisor.keepOnly(plans);
     // The step for a later topology waits behind this one.
-    if (this.#world.topology.revision !== topology.revision) return;
+    if (!haveSameNodes(this.#world.topology, topology)) return;
     for (const node of leftInPlace(world)) {
       setNodeAside(world, node);
       this.#o.event(
@@ -136,4 +111,9 @@ function withLatestRevision(given: Topology, saved: Topology): Topology {
   const { revision } = saved;
   if (revision === undefined || (given.revision ?? 0) >= revision) return given;
   return { ...withHistory(saved, given), revision };
+}
+
+/** A replacement without the log brings a new node, but no new revision. */
+function haveSameNodes(one: Topology, other: Topology): boolean {
+  return one.revision === other.revision && one.retired?.length === other.retired?.length;
 }

@@ -2,7 +2,6 @@
 //
 // `run.ts` asks it each second while nobody watches. If it finds anything to do, `run.ts` polls the whole world, as it
 // does for every command. All catching up and repairing starts from such a full poll.
-import { isInLog } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, lostIn } from '../../services/topology/topology.ts';
 import { isLater } from '../code/kept-code.ts';
@@ -39,7 +38,7 @@ export class NearWatch {
   /** Polls, and takes over a later topology. Returns false if the whole world must be polled. */
   async isEnough(): Promise<boolean> {
     const { watch, local, machines } = this.#o;
-    if (machines === undefined || !isInLog(local.now.topology) || this.#isRepairing()) return false;
+    if (machines === undefined || this.#isRepairing()) return false;
     const own = local.now.topology.nodes.filter(({ name }) => isHere(local.now, name));
     const [statuses, report] = await Promise.all([watch.statusesOf(own), machines.reportInTurn(this.#turn++)]);
     // A full poll learns of a later topology too, and reports it if the disk refuses that topology.

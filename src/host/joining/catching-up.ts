@@ -4,9 +4,8 @@
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
 import { unpackKept } from '../../adapters/node/code/kept-module.ts';
-import { isInLog } from '../../services/topology/growth.ts';
-import { goneSince, isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
-import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
+import { isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
+import type { Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
 import type { ChangeableWorld, WorldHome } from '../repair/changeable-world.ts';
 import { codeFolder, isCodeKept, isLater, keptFeatures, knownCode, todaysStock } from '../code/kept-code.ts';
@@ -19,7 +18,7 @@ import { trustedReports } from '../machines/certificate-rights.ts';
 interface LearningMachine {
   topology(): Topology;
   /** Applies the topology on this machine only, and starts the local nodes that have a new identity. */
-  adopt(topology: Topology, gone: readonly Pick<NodePlan, 'id' | 'name'>[]): Promise<void>;
+  adopt(topology: Topology): void | Promise<void>;
 }
 
 /** Adopts reported topologies one at a time, so a replacement that is reported twice is applied once. */
@@ -43,8 +42,7 @@ export class TopologyAdopter {
     if (isAcrossRestore(mine, reported)) return false;
     const { kind } = lineageOf(mine, reported);
     // Include all replacements that this machine missed, not only the last one.
-    if (kind === 'earlier')
-      await this.#machine.adopt(withEnginesOf(mine, withHistory(reported, mine)), goneSince(mine, reported));
+    if (kind === 'earlier') await this.#machine.adopt(withEnginesOf(mine, withHistory(reported, mine)));
     return kind !== 'other';
   }
 }
@@ -55,16 +53,7 @@ export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter):
   const later = [...trustedReports(mine, world.machines?.reports).values()].find(
     ({ topology }) => lineageOf(mine, topology).kind === 'earlier' && !isAcrossRestore(mine, topology),
   );
-  if (later === undefined) return;
-  if (isInLog(later.topology)) return void (await learner.learn(later.topology));
-  const gone = goneSince(mine, later.topology);
-  const lost = lostIn(later.topology).filter(({ id }) => mine.lost?.includes(id) !== true);
-  const names = [...gone, ...lost].map(({ name }) => name).join(', ');
-  if (names === '') return;
-  await world.inHand.during(`this machine learns that ${names} was replaced or given up`, async () => {
-    world.event(`${names} was replaced or given up while this machine was cut off`);
-    await learner.learn(later.topology);
-  });
+  if (later !== undefined) await learner.learn(later.topology);
 }
 
 const REPORT_MS_MAX = 2_000;

@@ -5,7 +5,6 @@
 // that the others know. At the first start, or after a full stop, no machine answers. This machine then uses its own
 // data, and later machines compare theirs with it.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { isInLog } from '../../services/topology/growth.ts';
 import { goneSince, lineageOf, predatesRestore, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import { shardsOf, withShardsOf } from '../../services/topology/shards.ts';
 import type { Topology } from '../../services/topology/topology.ts';
@@ -29,8 +28,6 @@ export type ReportsByHost = ReadonlyMap<string, MachineReport>;
 export interface Joining {
   readonly folder: string;
   readonly keyMark: string;
-  /** The nodes that will run here. */
-  readonly here: readonly string[];
   /** The world in the folder. */
   readonly found: World | undefined;
   /** The topology from the file given at the start. */
@@ -47,7 +44,7 @@ export interface KnownWorld extends World {
  * Returns the newest known state of the world, or `undefined` if no machine has one. Throws `StartError` if the others
  * have a different key or a conflicting topology.
  */
-export function knownWorld({ folder, keyMark, here, found, given, heard }: Joining): KnownWorld | undefined {
+export function knownWorld({ folder, keyMark, found, given, heard }: Joining): KnownWorld | undefined {
   let known = found;
   for (const [host, report] of heard) {
     if (report.keyMark !== keyMark) {
@@ -56,24 +53,14 @@ export function knownWorld({ folder, keyMark, here, found, given, heard }: Joini
       );
     }
     if (known !== undefined) refuseAcrossRestore(known, report.topology, host);
-    if (known !== undefined && !isInLog(known.topology) && !isInLog(report.topology)) {
+    if (known !== undefined) {
       refuseFewerShards(known.topology, [report]);
       const topology = withShardsOf(known.topology, report.topology);
       if (topology !== known.topology) known = { ...known, topology };
     }
     known = laterOf(known, report, { folder, host, given: given && withShardsOf(given, report.topology) });
   }
-  // A topology from the log says which nodes run here.
-  const isKnownFromLog = known !== undefined && isInLog(known.topology);
-  const moved = here.find(
-    (name) => !isKnownFromLog && found !== undefined && hostOf(found, name) !== hostOf(known, name),
-  );
-  if (moved === undefined)
-    return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
-  throw new StartError(
-    `${moved} was replaced while this machine was unreachable, and now runs at ${hostOf(known, moved)}: leave it out of --only ` +
-      'here, or replace it once more with this machine as its --host.',
-  );
+  return known === undefined || heard.size === 0 ? known : { ...known, others: [...heard.values()] };
 }
 
 /** Throws `StartError` if only one of this machine and the one at `host` has started from a backup. */
@@ -106,8 +93,7 @@ export function withFormerCode(known: KnownWorld, wanted: Pick<SharedWorld, 'own
  * with different shards would route players' gold differently.
  */
 export function refuseFewerShards(topology: Topology, others: readonly SharedWorld[] = []): void {
-  if (isInLog(topology)) return;
-  const countOf = (each: Topology): number => Math.max(1, shardsOf(each).length);
+  const countOf = (each: Topology): number => Math.max(1, shardsOf(each).filter(({ isAdded }) => !isAdded).length);
   const count = countOf(topology);
   const fewer = others.find((other) => countOf(other.topology) < count);
   if (fewer === undefined) return;
@@ -122,16 +108,6 @@ function isSameCode(one: Pick<SharedWorld, 'own' | 'stock'>, other: Pick<SharedW
   const [mine, theirs] = [one.stock ?? {}, other.stock ?? {}];
   const names = Object.keys({ ...mine, ...theirs });
   return one.own?.digest === other.own?.digest && names.every((name) => mine[name] === theirs[name]);
-}
-
-function hostOf(world: World | undefined, name: string): string | undefined {
-  return world?.topology.nodes.find((node) => node.name === name)?.host;
-}
-
-/** Whether the topology file adds nothing new to the world. The file may be older than the last replacement. */
-export function isKnown(given: Topology, world: World): boolean {
-  const { kind } = lineageOf(withShardsOf(given, world.topology), world.topology);
-  return kind === 'same' || kind === 'earlier';
 }
 
 function laterOf(
@@ -182,7 +158,7 @@ export function askOthers(folder: string): AskOthers {
       await machines.look(JOIN_MS_MAX);
       machines.refuseTooOld();
       const heard = trustedReports(topology, machines.reports);
-      const known = knownWorld({ folder, here, found, given, keyMark, heard });
+      const known = knownWorld({ folder, found, given, keyMark, heard });
       await completeWorldKey(folder, machines, heard);
       // Logs need the code that decided their entries for as long as they exist.
       const isNews = found === undefined || isLater(known?.published, found.published);

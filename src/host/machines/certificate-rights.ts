@@ -3,7 +3,6 @@
 // `run.ts` passes every request from another machine through here, so a revocation also covers open connections.
 // The topology gives the rights, so certificates of every release work. New kinds of requests are closed to gateways.
 import { type CertificateHolder, OPERATOR } from '../../adapters/node/keys/certificates.ts';
-import { isInLog } from '../../services/topology/growth.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineReport } from './machine-questions.ts';
@@ -79,7 +78,7 @@ function limitedReport(report: MachineReport, isValid: boolean): MachineReport {
   const { engines, ...topology } = report.topology;
   const withheld = { ...topology, ...(topology.salts && { salts: WITHHELD }) };
   if (!isValid) return { ...report, topology: withheld, nodes: [], published: undefined, limit: 'revoked' };
-  if (engines === undefined || !isInLog(topology)) return { ...report, limit: 'gateway' };
+  if (engines === undefined) return { ...report, limit: 'gateway' };
   const { archive: _, ...needed } = engines;
   return { ...report, topology: { ...topology, engines: needed }, limit: 'gateway' };
 }

@@ -35,7 +35,7 @@ import {
   writeWorldKey,
 } from '../../adapters/node/keys/world-key.ts';
 import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
-import { isInLog } from '../../services/topology/growth.ts';
+import { withGatewaysOf } from '../../services/topology/file-edits.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { addressFaults } from '../../services/topology/topology-rules.ts';
 import { type NodePlan, parseTopology, type Topology } from '../../services/topology/topology.ts';
@@ -84,7 +84,7 @@ export async function makeCertificates(options: CertsOptions, terminal: Terminal
   const [fault] = addressFaults(given);
   if (fault !== undefined)
     throw new StartError(`${options.topologyFile} names no machines that others reach: ${fault}`);
-  const topology = await latestOf(given, { ...options, out }, terminal);
+  const topology = await latestOf(given, { ...options, out });
   const machines = machinesOf(topology, options.added ?? []);
   const hosts = [...machines.keys()].map((host) => folderOf(out, host).slice(out.length + 1));
   keepOutOfGit(out, [KEY_FILE, GATEWAY_KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
@@ -143,22 +143,12 @@ function topologyIn(file: string): Topology {
 }
 
 /** Returns the latest topology. Nodes may have moved to other machines since the operator wrote the file. */
-async function latestOf(given: Topology, { out, topologyFile }: CertsOptions, terminal: Terminal): Promise<Topology> {
+async function latestOf(given: Topology, { out }: CertsOptions): Promise<Topology> {
   const folder = `${out}/${OPERATOR}`;
   if (readJson(folder, TOPOLOGY_FILE).kind !== 'json') return given;
   const known = (await askWorld(folder)) ?? topologyIn(`${folder}/${TOPOLOGY_FILE}`);
   if (lineageOf(given, known).kind !== 'earlier') return { ...given, ...(known.revoked && { revoked: known.revoked }) };
-  // The log holds the topology by now, so nobody needs to update the file.
-  if (isInLog(known)) return known;
-  const moved = known.nodes.filter(({ host, name }) =>
-    given.nodes.some((node) => node.name === name && node.host !== host),
-  );
-  const where = moved.map(({ host, name }) => `${name} runs at ${host}`).join(', ');
-  terminal.note(
-    `${topologyFile} is older than the world${where === '' ? '' : `: ${where} by now`}. The certificates are made for the world ` +
-      `as it is. To bring the file up to date, copy ${folder}/${TOPOLOGY_FILE} over it.\n`,
-  );
-  return known;
+  return withGatewaysOf(given, known);
 }
 
 /** Returns the world's current topology, or `undefined` if the machines can't be asked. */

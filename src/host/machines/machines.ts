@@ -14,7 +14,6 @@ import {
 import { loadWorldKey, markOfKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { atHost } from '../../base/host.ts';
-import { isInLog } from '../../services/topology/growth.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { ageOf, OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { isReportTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
@@ -332,9 +331,8 @@ export class MultiMachineSupervisor {
 /** Returns the addresses of a world's supervisors, in the order of their first nodes. Each host is one machine. */
 export function addressesOf(topology: Topology): readonly MachineAddress[] {
   const { nodes, operatorPort: port = OPERATOR_PORT, world } = topology;
-  const changing = isInLog(topology) ? { mayHaveOthers: true } : {};
   return Array.from(
     Map.groupBy(nodes, ({ host }) => host),
-    ([host, plans]) => ({ host, port, world, names: plans.map(({ name }) => name), ...changing }),
+    ([host, plans]) => ({ host, port, world, names: plans.map(({ name }) => name), mayHaveOthers: true }),
   );
 }

@@ -3,7 +3,6 @@
 // Each supervisor has one, and calls `goOn` after every poll. Running nodes receive the new topology, and each group's
 // leader then exchanges the member. Every message may be sent twice, and by several supervisors.
 import type { NodeId } from '../../base/id.ts';
-import { isInLog } from '../../services/topology/growth.ts';
 import { exchangesIn, type Statuses, takeOversIn, nodesWithOldTopology } from '../status/awaited-members.ts';
 import { type ChangeableWorld, notify } from './changeable-world.ts';
 import type { WorldView } from '../status/view.ts';
@@ -36,8 +35,7 @@ export class ReplacementDriver {
       isUp: (node) => running.includes(node),
     });
     // Once the topology is in the log, each leader exchanges its members by itself.
-    for (const { group, next } of isInLog(topology) ? [] : exchanges)
-      if (next !== undefined) this.#exchange(group, next);
+    for (const { group, next } of exchanges) if (next !== undefined) this.#exchange(group, next);
   }
 
   #exchange(group: string, next: readonly NodeId[]): void {

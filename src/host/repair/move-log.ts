@@ -5,8 +5,10 @@
 // 1. The destination has the whole log before the topology names it. So an interruption leaves the group where it was.
 // 2. After any earlier failure, the group reopens at the old location. A node that exited does so when it restarts.
 import type { LogHome, LogStep, LogStepDone } from '../../services/calls/operation.ts';
-import { isInLog } from '../../services/topology/growth.ts';
-import { type GroupPlan, nodePlan, type Topology } from '../../services/topology/topology.ts';
+import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { isInLog } from '../../services/topology/beside-0.2.0.ts';
+import { type GroupPlan, nodePlan } from '../../services/topology/topology.ts';
+import { editedOffline, withKeptTopologies } from '../logged-topology.ts';
 import { type ChangeableWorld, type ChangeResult, leaderOf, type WorldHome } from './changeable-world.ts';
 import { absenceOf, askUntilClear } from './hindrances.ts';
 import { formatDuration } from '../duration.ts';
@@ -27,8 +29,10 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (group === undefined) return { done: false, text: `There is no group ${name}.` };
   if (home === undefined) return { done: false, text: "The logs of this world can't be moved." };
   if ((group.log ?? 'embedded') === to) return { done: false, text: `The log of ${name} is ${placeOf(to)} already.` };
-  if (isInLog(topology))
-    return { done: false, text: "A world whose nodes were changed by commands can't move its logs." };
+  const [unfinished] = isInLog(topology) ? unfinishedChanges(topology) : ["The upgrade isn't finished"];
+  if (unfinished !== undefined) return { done: false, text: `${unfinished}: try again when that is done.` };
+  if (group.site !== undefined)
+    return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
   if (topology.engines?.log === undefined) {
     return {
       done: false,
@@ -41,7 +45,7 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (refusal !== undefined) return { done: false, text: refusal };
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
   if (!world.inHand.take(work)) return { done: false, text: `${world.inHand.work}: try again when that is done.` };
-  void carry(world, { group, to, topology, home, nodeControls }).then((text) => {
+  void carry(world, { group, to, home, nodeControls }).then((text) => {
     world.inHand.release();
     world.event(text);
   });
@@ -51,7 +55,6 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
 interface LogMove {
   readonly group: GroupPlan;
   readonly to: LogHome;
-  readonly topology: Topology;
   readonly home: WorldHome;
   readonly nodeControls: readonly NodeProcess[];
 }
@@ -59,7 +62,7 @@ interface LogMove {
 /** Moves the log, and returns a sentence about the result. */
 async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
   const { clock } = world;
-  const { group, to, topology, home, nodeControls } = way;
+  const { group, to, home, nodeControls } = way;
   const stays = `the log of ${group.name} stays where it is`;
   const members = new Members(group, nodeControls);
   try {
@@ -67,11 +70,12 @@ async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
     const beganMs = clock.monotonicMs();
     const fault = await members.moved(to);
     // A node that starts from now on finds the log at its new location. The others keep the group closed and wait.
-    if (fault === undefined)
-      home.publish({
-        ...topology,
-        groups: topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan)),
-      });
+    if (fault === undefined) {
+      // The log can't record this first, because the closed group may be the one that keeps the topology.
+      const { topology } = withKeptTopologies(home.world());
+      const groups = topology.groups.map((plan) => (plan.name === group.name ? moved(plan, to) : plan));
+      home.publish(editedOffline(topology, { ...topology, groups }));
+    }
     await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
     if (fault !== undefined) return `${stays}: ${fault}`;
     const isLed = await pauseUntil(clock, LED_MS_MAX, async () => (await leaderOf(world, group.name)) !== undefined);

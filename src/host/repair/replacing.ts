@@ -6,7 +6,7 @@
 // Invariant: only one replacement starts at a time, because each derives its topology from the previous one.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
-import { isInLog } from '../../services/topology/growth.ts';
+import { isInLog } from '../../services/topology/beside-0.2.0.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { GroupPlan, NodePlan, Topology } from '../../services/topology/topology.ts';
 import { placement } from '../../system/placement.ts';
@@ -102,7 +102,8 @@ async function requestSuccessor(
   const old = world.topology().nodes.find((node) => node.name === name);
   if (old === undefined) return `There is no node ${name}.`;
   const result = await world.wish?.({ kind: 'replace-node', id: old.id, host: host ?? null }, by);
-  if (result === undefined) return 'No node of this machine runs. Run the command on another machine.';
+  // Only unsupervised nodes run. They record the replacement when they start with this machine's topology file.
+  if (result === undefined) return adoptSuccessor(world, name, host);
   if (result.kind === 'refused') return result.sentence;
   if (result.kind === 'unavailable')
     return `The group that keeps the topology doesn't answer. \`bluemarble status\` shows whether ${name} was replaced.`;
@@ -115,11 +116,7 @@ async function requestSuccessor(
 async function followReplacement(world: ChangeableWorld, { id, old, reported, topology }: Replacement): Promise<void> {
   const { name } = old;
   await reported;
-  // The supervisor of another machine may have started it already.
   await world.view();
-  const condition = world.nodeControl(name)?.facts.condition;
-  // Once the topology is in the log, each supervisor starts its new nodes by itself.
-  if (!isInLog(topology) && (condition === 'down' || condition === 'failed')) await world.nodeControl(name)?.restart();
   if (isAway(world, id)) {
     const { host: at } = topology.nodes.find((node) => node.id === id) ?? old;
     const how = `start it with \`bluemarble up --only ${name}\`, and it takes its place`;

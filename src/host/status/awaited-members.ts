@@ -5,7 +5,7 @@
 // are pure.
 import type { NodeId } from '../../base/id.ts';
 import { hasQuorum, majority } from '../../base/quorum.ts';
-import { isInLog, holdersOf } from '../../services/topology/growth.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
 import { isNewGroup } from '../../services/topology/sites.ts';
 import { ageOf, type GroupPlan, lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld } from '../../wire/peers/oldest-release.ts';
@@ -120,7 +120,7 @@ export interface StrandedGroup {
 export function groupsWithoutMajority(topology: Topology, statuses: Statuses): readonly StrandedGroup[] {
   const { groups, nodes } = topology;
   // Once the topology is in the log, a new member runs without the group until most others have confirmed its folder.
-  const runs = ({ id, name }: NodePlan): boolean => isInLog(topology) && statuses.get(name)?.node === id;
+  const runs = ({ id, name }: NodePlan): boolean => statuses.get(name)?.node === id;
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);
     const survivors = answering.filter(({ isOutside }) => !isOutside);

@@ -9,7 +9,6 @@ import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts'
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
-import { hasPanels } from '../../services/topology/sites.ts';
 import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status/status.ts';
@@ -306,8 +305,7 @@ function standingOf(topology: Topology, name: string, statuses: Statuses): Trust
   const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
   const globals = topology.nodes.filter((node) => node.kind === 'global' && !topology.lost?.includes(node.id)).length;
   // No witness watches a gateway without copies, so its own answer counts.
-  const isUnwatched =
-    hasPanels(topology) && topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));
+  const isUnwatched = topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));
   if (kind === 'region' && isUnwatched) return statuses.has(name) ? 'trusted' : undefined;
   let standing: TrustState | undefined;
   for (const { placement } of statuses.values()) {

@@ -1,10 +1,10 @@
-// Keeps a node's topology in step with the log, and writes changes to that log.
+// Keeps a node's topology in step with the log of the group `world`, and changes it there.
 //
 // `node.ts` has one. Any part of a node may change the topology, for an operator or to record that a step is finished.
-// 1. Until the topology is in the log, this sends no message and sets no timer.
-// 2. A change is made from the latest topology, or not at all. The log refuses it if another change came first.
-// 3. A node adopts only what the log has committed. If the log has lost revisions, the node writes its own topology
-//    back.
+// 1. The leader of `world` writes the first revision, as soon as no node of 0.2.0 is left.
+// 2. A change is made from the latest revision, or not at all. The log refuses it if another change came first.
+// 3. A node adopts only what the log has committed, and the edits of its own file, which it then records.
+// 4. If the log has lost revisions, the node writes its own topology back.
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -23,18 +23,25 @@ import {
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import { contradictionsOf, withAddressesOf, withEditsAt } from '../topology/file-edits.ts';
+import { withHistory } from '../topology/lineage.ts';
 import { storeCopies } from '../topology/store-plan.ts';
-import { isInLog, highestOf, spreadPollMs } from '../topology/growth.ts';
+import { highestOf, spreadPollMs } from '../topology/growth.ts';
 import { worldGroupOf, placementGroups } from '../topology/sites.ts';
-import { parseTopology, type Topology } from '../topology/topology.ts';
+import { findNode, parseTopology, type Topology } from '../topology/topology.ts';
 import { changedParts, withOthersRemoved, withParts } from './topology-parts.ts';
 
 /** Hints bring a change at once. The poll only makes up for a lost hint. */
 const POLL_MS = 5_000;
+/** Until the first revision, a node looks this often whether it must write it. */
+const FIRST_POLL_MS = 200;
 /** A change that loses to others so often gives up, and its caller tries again later. */
 const ATTEMPTS_MAX = 8;
 const CHANGES_WAITING_MAX = 256;
 
+const FILE_AUTHOR: ChangeAuthor = { by: 'operator', change: 'topology-file' };
+const NOT_UPGRADED =
+  "The topology can't change until all nodes have run this release together. `bluemarble status` names the others.";
 const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
 const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 const JOIN = { name: RULES_JOIN, shape: joinRules };
@@ -63,14 +70,18 @@ export interface TopologyLogOptions {
   readonly logger: Logger;
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
   fail(cause: unknown): void;
+  /** The topology with which the node was started. */
+  readonly file: Topology;
   route(): AskingRoute;
   topology(): Topology;
   /** Switches the node to a later topology. Returns false if the node refuses it. */
   adopt(later: Topology): boolean;
   /** Returns one sentence for each promise that a topology can't keep. */
   faultsOf(topology: Topology): readonly string[];
-  /** Names the nodes that may run another release. It's empty if there are none. */
-  awaited(): string;
+  /** Whether all nodes can follow a topology in the log. */
+  mayFound(): boolean;
+  /** Whether this node leads the group `world`. */
+  leads(): boolean;
 }
 
 export class TopologyLog {
@@ -78,6 +89,8 @@ export class TopologyLog {
   readonly #watchers: (() => void)[] = [];
   #changes: Promise<unknown> = Promise.resolve();
   #changesWaiting = 0;
+  /** A topology from outside the log, until the log is known to have its edits. */
+  #unrecorded: Topology | undefined;
   #isFollowing = false;
   /** The highest revision that another node has named. */
   #hinted = 0;
@@ -86,10 +99,11 @@ export class TopologyLog {
 
   constructor(options: TopologyLogOptions) {
     this.#o = options;
+    this.#noteEdits(options.file);
   }
 
   start(): void {
-    if (isInLog(this.#o.topology())) this.#pollAt(this.#o.clock.monotonicMs());
+    this.#pollAt(this.#o.clock.monotonicMs());
   }
 
   stop(): void {
@@ -105,10 +119,25 @@ export class TopologyLog {
   /** The node has a later topology now, from the log or from its supervisor. */
   adopted(): void {
     const topology = this.#o.topology();
-    if (isInLog(topology) && this.#cancelPoll === undefined) this.#pollLater(POLL_MS);
     // Every node is linked to the members of its placement group, and those hear from the group `world`.
     if (placementGroups(topology).some(({ members }) => members.includes(this.#o.self))) this.#hintAll();
     for (const changed of this.#watchers) changed();
+  }
+
+  /** The node has adopted a topology from its supervisor or program. The log may lack some of it. */
+  given(topology: Topology): void {
+    this.#noteEdits(topology);
+    if (this.#hasRevision) this.#follow();
+  }
+
+  /** A node that was added as a gateway has no right to write. */
+  #noteEdits(topology: Topology): void {
+    if (findNode(topology, this.#o.self)?.isGateway !== true) this.#unrecorded = topology;
+  }
+
+  /** Whether this node knows that the log has, or once had, a topology. */
+  get #hasRevision(): boolean {
+    return Math.max(this.#hinted, this.#o.topology().revision ?? 0) > 0;
   }
 
   up(node: NodeId): void {
@@ -138,21 +167,22 @@ export class TopologyLog {
       const from = await this.#catchUp();
       if (from === undefined) break;
       const now = this.#o.topology();
+      if (!this.#hasRevision && !this.#o.mayFound()) return { kind: 'refused', sentence: NOT_UPGRADED };
+      if (from === 0 || from < (now.revision ?? 0)) {
+        await this.#writeWhole(from, now);
+        continue;
+      }
       const next = this.#edited(now, edit);
       if (typeof next === 'string') return { kind: 'refused', sentence: next };
       const parts = changedParts(next, withFounding(now));
       if (parts.length === 0) return { kind: 'done', topology: now, isChanged: hasWritten };
-      const signed = author === undefined ? parts : [...parts, { key: AUTHOR_PART, json: JSON.stringify(author) }];
-      const refusal = this.#refusalOf(now, signed);
-      if (refusal !== undefined) return { kind: 'refused', sentence: refusal };
-      if (from !== now.revision) {
-        await this.#writeWhole(from, now);
-        continue;
-      }
+      const signed = withAuthor(parts, author);
+      if (firstPage(signed).length < signed.length)
+        return { kind: 'refused', sentence: 'This change is too large for one step. Make it in smaller steps.' };
       const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
       hasWritten ||= kind === 'done' || kind === 'uncertain';
       if (kind !== 'done') continue;
-      this.#adopt(now, parts, from + 1);
+      this.#adopt(withParts(now, parts, from + 1));
       this.#hintAll();
       return { kind: 'done', topology: this.#o.topology(), isChanged: true };
     }
@@ -174,12 +204,8 @@ export class TopologyLog {
     }
   }
 
-  #refusalOf(now: Topology, parts: readonly TopologyPart[]): string | undefined {
-    if (firstPage(parts).length < parts.length)
-      return 'This change is too large for one step. Make it in smaller steps.';
-    const awaited = isInLog(now) ? '' : this.#o.awaited();
-    if (awaited === '') return undefined;
-    return `A world's first change needs all nodes running this release, but it's waiting for ${awaited}. See \`bluemarble status\`.`;
+  get #isFounder(): boolean {
+    return this.#o.mayFound() && this.#o.leads();
   }
 
   #follow(): void {
@@ -196,7 +222,7 @@ export class TopologyLog {
       const before = this.#o.topology().revision ?? 0;
       const latest = await this.#catchUp();
       if (latest === undefined) return;
-      if (latest < before) await this.#writeWhole(latest, this.#o.topology());
+      if (latest < before || (latest === 0 && this.#isFounder)) await this.#writeWhole(latest, this.#o.topology());
       else if (hinted === this.#hinted) return;
     }
   }
@@ -205,10 +231,14 @@ export class TopologyLog {
   async #catchUp(): Promise<number | undefined> {
     const now = this.#o.topology();
     const revision = now.revision ?? 0;
+    const file = this.#unrecorded;
     let parts: readonly TopologyPart[] = [];
     let latest: number | undefined;
     for (;;) {
-      const outcome = await this.#ask('query', SINCE, { revision, after: parts.at(-1)?.key ?? '' });
+      const outcome = await this.#ask('query', SINCE, {
+        revision: file ? 0 : revision,
+        after: parts.at(-1)?.key ?? '',
+      });
       // The feature hasn't joined the log yet.
       if (outcome.kind === 'rejected') return 0;
       if (outcome.kind !== 'done') return undefined;
@@ -221,21 +251,58 @@ export class TopologyLog {
     }
     // The topology has changed while the answer was under way.
     if ((this.#o.topology().revision ?? 0) > Math.max(latest, revision)) return this.#catchUp();
-    if (latest <= revision) return latest;
-    return this.#adopt(now, parts, latest) ? latest : undefined;
+    if (file !== this.#unrecorded) return this.#catchUp();
+    if (latest === 0 || latest < revision) return latest;
+    if (latest === revision && file === undefined) return latest;
+    const logged = this.#read(now, parts, latest);
+    if (logged === undefined) return undefined;
+    if (file !== undefined) return this.#record(file, logged);
+    return this.#adopt(logged) ? latest : undefined;
   }
 
-  /** Returns whether the node has this revision or a later one afterwards. */
-  #adopt(base: Topology, parts: readonly TopologyPart[], revision: number): boolean {
-    if (this.#isStopped) return false;
-    if ((this.#o.topology().revision ?? 0) >= revision) return true;
+  /** Writes the file's edits into the log, and adopts the result. Returns like `#catchUp`. */
+  async #record(file: Topology, logged: Topology): Promise<number | undefined> {
+    const { logger, self } = this.#o;
+    const from = logged.revision ?? 0;
+    // The log doesn't follow the features of known logs.
+    const base = withHistory(logged, { ...this.#o.topology(), revision: from });
+    const edited = this.#edited(base, (now) => withEditsAt(self, file, now));
+    if (typeof edited === 'string') logger.log('error', 'topology-file-differs', { text: edited });
+    const parts = typeof edited === 'string' ? [] : changedParts(edited, withFounding(base));
+    if (parts.length > 0) {
+      const signed = withAuthor(parts, FILE_AUTHOR);
+      const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
+      if (kind !== 'done' && kind !== 'rejected') return undefined;
+      // This write or another one has made a revision.
+      const latest = await this.#catchUp();
+      this.#hintAll();
+      return latest;
+    }
+    if (!this.#adopt(logged)) return undefined;
+    this.#unrecorded = undefined;
+    for (const text of file.revision === undefined ? contradictionsOf('the file', file, this.#o.topology()) : [])
+      logger.log('warn', 'topology-file-differs', { text });
+    return from;
+  }
+
+  #read(base: Topology, parts: readonly TopologyPart[], revision: number): Topology | undefined {
     try {
-      if (this.#o.adopt(withParts(base, parts, revision))) return true;
-      this.#o.logger.log('warn', 'map-not-adopted', { revision });
+      return withParts(base, parts, revision);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError)) throw cause;
       this.#o.logger.log('error', 'unreadable-map', { revision, cause: cause.message });
+      return undefined;
     }
+  }
+
+  /** Returns whether the node has this revision or a later one afterwards. */
+  #adopt(logged: Topology): boolean {
+    const { revision = 0 } = logged;
+    if (this.#isStopped) return false;
+    if ((this.#o.topology().revision ?? 0) >= revision) return true;
+    // Other nodes may not have recorded their new addresses yet.
+    if (this.#o.adopt(withAddressesOf(this.#o.file, logged))) return true;
+    this.#o.logger.log('warn', 'map-not-adopted', { revision });
     return false;
   }
 
@@ -243,7 +310,7 @@ export class TopologyLog {
   async #writeWhole(from: number, topology: Topology): Promise<void> {
     if ((await this.#ask('command', JOIN, TOPOLOGY_FEATURE)).kind !== 'done') return;
     // The topology keeps its revision. Another node may have a later topology, which must then still be the later one.
-    const to = topology.revision ?? 1;
+    const to = topology.revision || 1;
     let rest = changedParts(withFounding(topology));
     while (rest.length > 0) {
       const parts = firstPage(rest);
@@ -273,21 +340,22 @@ export class TopologyLog {
   }
 
   #hint(nodes: readonly NodeId[]): void {
-    const { revision } = this.#o.topology();
-    if (revision === undefined) return;
+    const { revision = 0 } = this.#o.topology();
+    if (revision === 0) return;
     const frame = encodePeerMessage({ kind: 'map', revision });
     for (const node of nodes) this.#o.peers.send(node, frame);
     this.#o.peers.flush();
   }
 
-  #pollLater(everyMs: number = spreadPollMs(POLL_MS, this.#o.topology())): void {
+  #pollLater(): void {
+    const everyMs = spreadPollMs(this.#hasRevision ? POLL_MS : FIRST_POLL_MS, this.#o.topology());
     this.#pollAt(nextTickMs(this.#o.clock.monotonicMs(), everyMs));
   }
 
   #pollAt(atMs: number): void {
     if (this.#isStopped) return;
     this.#cancelPoll = this.#o.clock.wakeAt(atMs, () => {
-      this.#follow();
+      if (this.#hasRevision || this.#isFounder) this.#follow();
       this.#pollLater();
     });
   }
@@ -316,5 +384,9 @@ export function askWorldGroup<Args, Value>(
 
 /** Adds what a world records when its topology enters the log. */
 function withFounding(topology: Topology): Topology {
-  return isInLog(topology) ? topology : { ...topology, highest: highestOf(topology), store: storeCopies(topology) };
+  return { ...topology, highest: highestOf(topology), store: storeCopies(topology) };
+}
+
+function withAuthor(parts: readonly TopologyPart[], author: ChangeAuthor | undefined): readonly TopologyPart[] {
+  return author === undefined ? parts : [...parts, { key: AUTHOR_PART, json: JSON.stringify(author) }];
 }

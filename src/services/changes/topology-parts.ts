@@ -41,6 +41,10 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const itemsOf = (list: List): readonly Fields[] =>
     [...parts].filter(([key]) => key.startsWith(`${list} `)).map(([, part]) => part);
   const lists = Object.fromEntries(LISTS.map((list) => [list, itemsOf(list)]));
+  // A node that replaces another takes its place in the list.
+  const places = new Map<unknown, number>(now.nodes.map(({ name }, at) => [name, at]));
+  const placeOf = (node: Fields): number => places.get(node['name']) ?? places.size;
+  const nodes = itemsOf('nodes').toSorted((a, b) => placeOf(a) - placeOf(b));
   // The part lacks these fields once the store has arrived.
   const { storeWanted: _wanted, storeChange: _change, ...lasting } = now;
   // Releases before 0.3.0 can't read this list, even if it's empty.
@@ -50,6 +54,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
     ...parts.get(WORLD),
     ...parts.get(SALTS_PART),
     ...lists,
+    nodes,
     ...(revoked.length > 0 && { revoked }),
     revision,
   });

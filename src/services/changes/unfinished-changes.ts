@@ -3,7 +3,7 @@
 // `status` shows these clauses, and commands wait until theirs are gone.
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
-import { isInLog, holdersOf } from '../topology/growth.ts';
+import { holdersOf } from '../topology/growth.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
@@ -80,7 +80,7 @@ export function isDrained(topology: Topology, { id, isDraining, handsOver }: Nod
 
 /** Whether the topology is in the log, and no log counts on this node yet. */
 export function isSpare(topology: Topology, { id }: NodePlan): boolean {
-  return isInLog(topology) && logsOf(topology).every((log) => !confirmedOf(log).includes(id));
+  return logsOf(topology).every((log) => !confirmedOf(log).includes(id));
 }
 
 export function logsOf({ groups, regions }: Topology): readonly LogPlan[] {

@@ -9,7 +9,6 @@ import type { Clock, Peers } from '../../runtime/ports.ts';
 import { type GatewayList, NAMED_GATEWAYS_MAX } from '../../wire/clients/gateway-list.ts';
 import { encodePeerMessage, type PeerMessage } from '../../wire/peers/peer.ts';
 import { BatchedSender } from '../calls/batched-sender.ts';
-import { isInLog } from '../topology/growth.ts';
 import type { NodePlan, Topology } from '../topology/topology.ts';
 
 /** About one core's worth of players who walk. */
@@ -59,8 +58,6 @@ interface Candidates {
   readonly own: NodePlan | undefined;
   readonly near: readonly NodePlan[];
   readonly far: readonly NodePlan[];
-  /** Whether all nodes can read the question. */
-  readonly mayAsk: boolean;
 }
 
 export class GatewayFinder {
@@ -124,10 +121,10 @@ export class GatewayFinder {
   }
 
   /** Asks the best half again, and goes through the others in turn. */
-  #askIfDue({ near, far, mayAsk }: Candidates): void {
+  #askIfDue({ near, far }: Candidates): void {
     const { clock, sender } = this.#o;
     const nowMs = clock.monotonicMs();
-    if (!mayAsk || nowMs - this.#askedAtMs < ASK_EVERY_MS) return;
+    if (nowMs - this.#askedAtMs < ASK_EVERY_MS) return;
     const best = this.#others?.slice(0, NAMED_GATEWAYS_MAX / 2) ?? [];
     const asked = new Set([
       ...best,
@@ -181,7 +178,6 @@ function candidatesIn(topology: Topology, self: NodeId): Candidates {
     own,
     near: others.filter(({ site }) => site === own?.site),
     far: others.filter(({ site }) => site !== own?.site),
-    mayAsk: isInLog(topology) || nodes.some(({ url, playersMax }) => (url ?? playersMax) !== undefined),
   };
 }
 

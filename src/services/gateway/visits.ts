@@ -22,8 +22,6 @@ const AGAIN_MS = 250;
 export interface VisitsOptions {
   readonly clock: Clock;
   readonly node: number;
-  /** Whether a gateway without players may fall silent. The log then forgets it until its next player. */
-  readonly mayRest?: () => boolean;
   readonly calls: Pick<GroupCalls, 'find' | 'isInForce' | 'serve'>;
 }
 
@@ -110,7 +108,8 @@ export class Visits {
       this.#here.delete(player);
       this.#note(player);
     }
-    const rests = this.#here.size + this.#reported.size === 0 && this.#o.mayRest?.() === true;
+    // A gateway without players falls silent. The log then forgets it until its next player.
+    const rests = this.#here.size + this.#reported.size === 0;
     if (!rests && nowMs - this.#reportedAtMs >= ALIVE_EVERY_MS) this.#notify();
     this.#timers.after(LOOK_EVERY_MS, () => this.#look());
   }

@@ -14,7 +14,7 @@ import { MovingLogs } from '../moving-logs.ts';
 import type { GlobalProbe } from '../node-probe.ts';
 import type { NodeSetting, Storage } from '../node-role.ts';
 import { Timers } from '../timers.ts';
-import { isInLog, holdersOf } from '../topology/growth.ts';
+import { holdersOf } from '../topology/growth.ts';
 import { isNewGroup } from '../topology/sites.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { GroupOpener } from './group-opener.ts';
@@ -109,7 +109,10 @@ export class HeldGroups {
 
   #mayOpen(plan: GroupPlan): boolean {
     const { topology, doors, node } = this.#setting;
-    if (!isInLog(topology) || plan.log === 'etcd') return true;
+    if (plan.log === 'etcd') return true;
+    // A new node says nothing in any group until all of them have confirmed it (`cluster-join.ts`).
+    if (!doors.incarnations.own.isSettled && plan.founders?.includes(node) !== false && !isNewGroup(topology, plan))
+      return true;
     // Nobody is left to confirm the last member of a new group, and nobody else can lead it.
     const isLast = plan.members.every((member) => member === node || topology.lost?.includes(member) === true);
     if (isLast && isNewGroup(topology, plan)) return true;
@@ -129,7 +132,7 @@ export class HeldGroups {
   }
 
   get #hasLeftovers(): boolean {
-    return isInLog(this.#setting.topology) && (this.#mayHaveLeftovers || this.#left.length > 0);
+    return this.#mayHaveLeftovers || this.#left.length > 0;
   }
 
   async #sweep(): Promise<void> {

@@ -13,7 +13,7 @@ import type { NodeRequests } from '../links/node-requests.ts';
 import { confirmedOf, type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import type { NodeRole, NodeSetting } from '../node-role.ts';
 import { isWorldRevised } from '../releases.ts';
-import { isInLog, holdersOf } from '../topology/growth.ts';
+import { holdersOf } from '../topology/growth.ts';
 import { worldGroupOf } from '../topology/sites.ts';
 import { findNode, lostIn, type NodePlan, type Topology } from '../topology/topology.ts';
 import { HistoryExchange, type HistoryReport } from './history-exchange.ts';
@@ -107,7 +107,7 @@ export class HistoryKeeper {
   /** Like the other steps, it returns whether nothing is left to do. */
   async #recordLosses(): Promise<boolean> {
     const { topology, map } = this.#setting;
-    if (!isInLog(topology) || lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
+    if (lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
     const role = this.#roleInWorldGroup();
     if (role !== 'leader') return role === undefined;
     return (await map?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';

@@ -9,7 +9,7 @@ import { linkFrame } from '../../wire/peers/peer.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
 import { TopologyCopies } from '../changes/topology-copies.ts';
-import { isSparse } from '../topology/growth.ts';
+import { isSparse } from '../topology/beside-0.2.0.ts';
 import type { KnownTopology } from '../topology/lineage.ts';
 import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';
 import { GatewaySearch } from './gateway-search.ts';

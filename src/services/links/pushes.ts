@@ -2,6 +2,7 @@
 //
 // `BatchedSender` hands it the notices of this node's logs. So a log's leader knows no gateway, and a new leader has
 // nothing to learn. If it reaches no relay of a site, it sends the push to all gateways of that site itself.
+// It always does so in a small world.
 import type { NodeId } from '../../base/id.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
@@ -16,6 +17,9 @@ import type { Relay } from './relay.ts';
 /** This many pushes go to another relay if the dial fails. Further ones are lost then. */
 const UNSENT_MAX = 10_000;
 
+/** With up to this many gateways, a frame for each costs less than the hop over a relay. */
+const DIRECT_GATEWAYS_MAX = 8;
+
 export interface PushesOptions {
   readonly self: NodeId;
   readonly peers: Pick<Peers, 'connected' | 'linked'>;
@@ -29,6 +33,8 @@ export class Pushes {
   /** By the relay whose link is still being dialled. */
   readonly #unsent = new Map<NodeId, NewsOf<'relay'>[]>();
 
+  #isDirect = false;
+
   constructor(options: PushesOptions) {
     this.#o = options;
   }
@@ -40,6 +46,8 @@ export class Pushes {
 
   adopt(neighbours: Pick<Neighbours, 'groups' | 'zoneRegions'>): void {
     this.#neighbours = neighbours;
+    const [only, ...others] = neighbours.groups.values();
+    this.#isDirect = others.length === 0 && (only?.gateways.size ?? 0) <= DIRECT_GATEWAYS_MAX;
   }
 
   notify(notice: Notice): void {
@@ -72,7 +80,7 @@ export class Pushes {
 
   #send(push: NewsOf<'relay'>): void {
     const { peers, relay, self, sender } = this.#o;
-    const to = relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
+    const to = this.#isDirect ? self : relayFor(this.#neighbours?.groups.get(push.group), self, this.#o);
     if (to === self) return relay.forward(push);
     sender.send(to, linkFrame(push));
     if (isLinked(peers, to)) return;

@@ -74,6 +74,8 @@ export class Relay {
     const unreached = gateways.filter((gateway) => !this.#o.sender.send(gateway, frame));
     for (let at = 0; at < unreached.length; at += DETOURED_MAX)
       this.#detour(push, unreached.slice(at, at + DETOURED_MAX));
+    // Without subscriptions, every gateway has got the push.
+    if (this.#subscriptions.size === 0) return;
     const isSent = unreached.length < gateways.length;
     if (region > 0 || (topic > 0 && !isSent)) this.#keep({ topic, group, frame, atMs: this.#o.clock.monotonicMs() });
   }

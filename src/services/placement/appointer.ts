@@ -80,7 +80,7 @@ export class Appointer {
   get nodes(): readonly WitnessedNode[] {
     const witnesses = this.#panel.witnesses.length;
     const standings = [...this.#standings.values()];
-    return this.#o.hasPanels() ? standings.map((standing) => ({ ...standing, witnesses })) : standings;
+    return standings.map((standing) => ({ ...standing, witnesses }));
   }
 
   watches(node: NodeId): boolean {
@@ -138,7 +138,7 @@ export class Appointer {
 
   /** Asks for a change that a push has announced. An answer that is under way may be older. */
   catchUp(): void {
-    this.#isBehind = this.#isAsking && this.#o.hasPanels();
+    this.#isBehind = this.#isAsking;
     this.ask();
   }
 

@@ -11,10 +11,10 @@ import type { BatchedSender } from '../calls/batched-sender.ts';
 import { type AskingRoute, GroupCalls } from '../calls/group-calls.ts';
 import type { Operation } from '../calls/operation.ts';
 import type { NodeSetting } from '../node-role.ts';
+import { hasPanels } from '../topology/beside-0.2.0.ts';
 import { holdersOf } from '../topology/growth.ts';
 import {
   groupOfSite,
-  hasPanels,
   homeGroupOf,
   placementGroupOf,
   placementGroups,
@@ -22,7 +22,7 @@ import {
   watchedBy,
   witnessesOf,
 } from '../topology/sites.ts';
-import { foundationOf, type GroupPlan, regionNodesOf } from '../topology/topology.ts';
+import { foundationOf, type GroupPlan } from '../topology/topology.ts';
 import { callsTo } from './calls-to.ts';
 import { followedPages } from './followed-pages.ts';
 import { Mandate, type MandateOptions } from './mandate.ts';
@@ -89,8 +89,8 @@ export class Witnesses {
   /** Whether this node has links to most of the nearest witnesses. The groups judge for themselves. */
   get seesMajority(): boolean {
     const { topology, node, doors } = this.#setting;
-    const home = hasPanels(topology) ? homeGroupOf(topology, node) : undefined;
-    const incoming = home === undefined ? foundationOf(topology).witnesses : witnessesOf(topology, home);
+    const home = homeGroupOf(topology, node);
+    const incoming = home === undefined ? [] : witnessesOf(topology, home);
     return hasQuorum({ incoming, outgoing: [] }, (witness) => doors.peers.connected(witness));
   }
 
@@ -162,10 +162,10 @@ export class Witnesses {
         return foundationOf(setting.topology);
       },
       get pages() {
-        return hasPanels(setting.topology) ? followedPages(setting.topology, plan) : undefined;
+        return mandates.has(plan.number) ? followedPages(setting.topology, plan) : undefined;
       },
       get nodes() {
-        return hasPanels(setting.topology) ? watchedBy(setting.topology, plan) : regionNodesOf(setting.topology);
+        return watchedBy(setting.topology, plan);
       },
       get mandate() {
         return mandates.get(plan.number);

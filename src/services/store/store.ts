@@ -23,7 +23,7 @@ import { openWhole } from '../region-copies.ts';
 import { isWorldRevised } from '../releases.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { homeIn } from '../topology/surroundings.ts';
-import { isInLog, namedRegions } from '../topology/growth.ts';
+import { namedRegions, wasChanged } from '../topology/growth.ts';
 import { regionNodesOf, type Topology } from '../topology/topology.ts';
 import { Dispatcher } from '../dispatcher.ts';
 import { StoreChanges } from './store-changes.ts';
@@ -109,7 +109,7 @@ export class Store {
     setting.reconciler?.add(this.#changes);
     const { topology, node } = setting;
     // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
-    if (isInLog(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
+    if (wasChanged(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
     this.#holdCopy();
   }
 
@@ -209,8 +209,7 @@ export class Store {
     });
     this.#dispatcher.add([this.#tasks]);
     if (this.#stage === 'started') copy.start();
-    if (isInLog(topology)) this.#adoptCopies();
-    else this.#known = storeCopies(topology);
+    this.#adoptCopies();
   }
 
   #adoptCopies(): void {
@@ -220,8 +219,7 @@ export class Store {
     const learners = holders.filter((node) => !copies.includes(node));
     this.copy.adopt(copies, learners);
     // The link to a new copy may stand already, and then nobody reports it.
-    const added =
-      this.#stage === 'started' && isInLog(topology) ? holders.filter((node) => !this.#known.includes(node)) : [];
+    const added = this.#stage === 'started' ? holders.filter((node) => !this.#known.includes(node)) : [];
     for (const node of added) if (doors.peers.connected(node)) this.copy.up(node);
     this.#known = holders;
   }

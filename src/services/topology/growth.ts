@@ -5,22 +5,16 @@ import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
 const LOG_NAME_MAX = 32;
 
-/** Whether the world keeps its topology in a log. All its nodes then run this release or a later one. */
-export function isInLog({ revision }: Pick<Topology, 'revision'>): boolean {
-  return revision !== undefined;
-}
+const POLLERS_MAX = 64;
 
-/** Release 418a08b can't read a topology with more nodes. */
-const MESH_NODES_MAX = 64;
-
-/** Whether the world's nodes link on demand, and not each to all others. No node of 418a08b runs in such a world. */
-export function isSparse(topology: Pick<Topology, 'revision' | 'nodes'>): boolean {
-  return isInLog(topology) || topology.nodes.length > MESH_NODES_MAX;
+/** Whether anything has changed the topology since its first revision. Until then, no node or copy can have left. */
+export function wasChanged({ revision = 0 }: Pick<Topology, 'revision'>): boolean {
+  return revision > 1;
 }
 
 /** Stretches the period of a poll that every node makes, so that its log gets no more of them than from 64 nodes. */
 export function spreadPollMs(everyMs: number, { nodes }: Pick<Topology, 'nodes'>): number {
-  return everyMs * Math.ceil(nodes.length / MESH_NODES_MAX);
+  return everyMs * Math.ceil(nodes.length / POLLERS_MAX);
 }
 
 /** Returns the nodes that run a log now: its members or copies, and those that it's changing to. */

@@ -23,7 +23,7 @@ import type { NodeId } from '../../base/id.ts';
 import type { Entropy } from '../../runtime/ports.ts';
 import { type Claim, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
-import { isInLog, holdersOf } from './growth.ts';
+import { holdersOf } from './growth.ts';
 import { worldGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
@@ -67,7 +67,6 @@ export class Incarnations {
   #others: readonly NodeId[] = [];
   #tieBreakers: readonly NodeId[] = [];
   #lost: readonly NodeId[] = [];
-  #isInLog = false;
   readonly #known: Map<NodeId, KnownNode>;
   readonly #confirmed = new Set<NodeId>();
   readonly #former: ReadonlySet<string>;
@@ -97,12 +96,11 @@ export class Incarnations {
     const held = groups.filter((plan) => holdersOf(plan).includes(this.#self));
     const globals = nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
     this.#lost = lost;
-    this.#isInLog = isInLog(topology);
     this.#members = new Set(groups.flatMap(({ members }) => members));
-    this.#remembered = this.#isInLog ? new Set(globals) : this.#members;
+    this.#remembered = new Set(globals);
     this.#companies = held.map(({ members }) => this.#othersAmong(members));
     this.#others = this.#othersAmong([...new Set(held.flatMap(holdersOf))]);
-    this.#tieBreakers = this.#isInLog ? this.#othersAmong(worldGroupOf(topology)?.members ?? []) : [];
+    this.#tieBreakers = this.#othersAmong(worldGroupOf(topology)?.members ?? []);
   }
 
   /** Whether enough other members of a group have written this node's folder ID down, and said so since it started. */
@@ -175,7 +173,7 @@ export class Incarnations {
       if (known.node !== this.#self && this.#remembered.has(known.node)) this.#learn(known);
     }
     // Members come and go, so this node may soon be one of the few that remember.
-    if (this.#isInLog) this.#keep();
+    this.#keep();
     const { incarnation, isSettled } = this.own;
     const me = reported.find(({ node }) => node === this.#self);
     if (me === undefined) return 'heard';

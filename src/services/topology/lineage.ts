@@ -6,7 +6,9 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { FeatureVersions } from '../../world/feature-versions.ts';
-import { isInLog } from './growth.ts';
+import { isInLog } from './beside-0.2.0.ts';
+import { withGatewaysOf, withReplacementsOf } from './file-edits.ts';
+import { highestOf } from './growth.ts';
 import { foundingsIn, type LiveCode, withFoundings } from './log-rules.ts';
 import { laterRewind } from './rewind.ts';
 import {
@@ -32,8 +34,7 @@ export function lineageOf(one: Topology, other: Topology): Lineage {
   const more = { retired: moreIn(one.retired, other.retired), lost: moreIn(one.lost, other.lost) };
   for (const at of ['retired', 'lost'] as const) if (more[at] === undefined) return { kind: 'other', at };
   const { retired = 0, lost = 0 } = more;
-  if (isInLog(one) || isInLog(other))
-    return loggedLineage((one.revision ?? 0) - (other.revision ?? 0), { retired, lost });
+  if ([one, other].some(isInLog)) return loggedLineage((one.revision ?? 0) - (other.revision ?? 0), { retired, lost });
   if (retired * lost < 0) return { kind: 'other', at: 'lost' };
   if (retired !== 0 || lost !== 0) return { kind: retired + lost > 0 ? 'later' : 'earlier' };
   const [added, missing] = [addedTo(other, one), addedTo(one, other)];
@@ -90,7 +91,7 @@ export function withHistory(given: Topology, before: Topology): Topology {
  */
 export function predatesRestore(old: Topology, restored: Topology): boolean {
   const { rewind } = restored;
-  return isInLog(old) && rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
+  return rewind?.cause === 'backup' && laterRewind(old, restored) === rewind && rewind !== old.rewind;
 }
 
 /**
@@ -105,7 +106,6 @@ export function isAcrossRestore(one: Topology, other: Topology): boolean {
  * nothing.
  */
 export function withEnginesOf(mine: Topology, taken: Topology): Topology {
-  if (!isInLog(mine)) return taken;
   const { engines: _, ...rest } = taken;
   return { ...rest, ...(mine.engines && { engines: mine.engines }) };
 }
@@ -113,7 +113,7 @@ export function withEnginesOf(mine: Topology, taken: Topology): Topology {
 /** The nodes of the earlier one that were replaced or drained in the later one. */
 export function goneSince(earlier: Topology, later: Topology): readonly Pick<NodePlan, 'id' | 'name'>[] {
   const kept = new Set(later.nodes.map(({ id }) => id));
-  const isGone = (id: NodeId): boolean => later.retired?.includes(id) === true || (isInLog(later) && !kept.has(id));
+  const isGone = (id: NodeId): boolean => !kept.has(id) && id <= highestOf(later).node;
   return earlier.nodes.filter(({ id }) => isGone(id)).map(({ id, name }) => ({ id, name }));
 }
 
@@ -199,8 +199,12 @@ export class KnownTopology {
 
   /** The ids that are gone by it; `undefined`, with nothing changed, for what is no later topology with this node in it. */
   learn(reported: unknown): readonly NodeId[] | undefined {
-    const given = parsed(reported);
-    if (given === undefined || lineageOf(this.#now, given).kind !== 'earlier') return undefined;
+    const read = parsed(reported);
+    if (read?.world !== this.#now.world) return undefined;
+    const given = read.revision === undefined ? withNewsOf(read, this.#now) : read;
+    const { kind } = lineageOf(this.#now, given);
+    const hasNewGateways = kind === 'same' && withGatewaysOf(given, this.#now) !== this.#now;
+    if (kind !== 'earlier' && !hasNewGateways) return undefined;
     if (isAcrossRestore(this.#now, given) || areWithheld(given.salts)) return undefined;
     const later = withHistory(given, this.#now);
     if (!later.nodes.some(({ id }) => id === this.#self)) return undefined;
@@ -212,9 +216,16 @@ export class KnownTopology {
   /** A running node opens a log only once the topology is in the log. It must replay that log from its first rules. */
   #completed(topology: Topology): Topology {
     if (this.#live === undefined) return topology;
-    const begun = isInLog(topology) ? withFoundings(topology, this.#foundings) : topology;
-    return withZoneFeatures(begun, this.#live.features);
+    return withZoneFeatures(withFoundings(topology, this.#foundings), this.#live.features);
   }
+}
+
+/** A topology without a revision is an edited file. It may bring replacements, gateways and lost members. */
+function withNewsOf(file: Topology, now: Topology): Topology {
+  const { lost, rewind } = file;
+  const hasMoreLost = lost !== undefined && lost.length > (now.lost?.length ?? 0);
+  const grown = withGatewaysOf(file, withReplacementsOf(file, now));
+  return isAcrossRestore(now, file) ? now : { ...grown, ...(hasMoreLost && { lost }), ...(rewind && { rewind }) };
 }
 
 /** Why a member must not go on that the others have given up. */

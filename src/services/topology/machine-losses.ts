@@ -5,7 +5,7 @@ import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { MachineView } from '../../wire/status/world-view.ts';
 import { storeCopies } from './store-plan.ts';
-import { hasPanels, placementGroupOf } from './sites.ts';
+import { placementGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
 
 /** At least `needed` of these nodes must run. */
@@ -33,12 +33,11 @@ export function machineLosses(topology: Topology, down: ReadonlySet<NodeId> = ne
       ),
     );
   };
-  const globals = hasPanels(topology) ? undefined : nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
   const ofGroups = namesByHost(groups, (plan) => neededHosts(quorumOf(plan)));
   // A primary needs most of its witnesses for its lease, and their group for a successor.
   const ofRegions = namesByHost(regions, (plan) => {
     const group = placementGroupOf(topology, plan);
-    return neededHosts(mostOf(plan.copies), ...(group ? [quorumOf(group), mostOf(globals ?? group.members)] : []));
+    return neededHosts(mostOf(plan.copies), ...(group ? [quorumOf(group), mostOf(group.members)] : []));
   });
   const ofStore = neededHosts(mostOf(storeCopies(topology)));
   return [...Map.groupBy(nodes, ({ host }) => host)].map(([host, here]) => ({

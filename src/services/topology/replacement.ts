@@ -8,7 +8,6 @@ import { invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
 import { nextNodeId } from './growth.ts';
-import { hasPanels } from './sites.ts';
 import type { NodePlan, Topology } from './topology.ts';
 
 /**
@@ -19,13 +18,13 @@ export function replaceNode(
   topology: Topology,
   id: NodeId,
   host?: string,
+  fresh: NodeId = nextNodeId(topology),
 ): { readonly topology: Topology; readonly id: NodeId } {
   const retired = [...(topology.retired ?? []), id];
   invariant(
     topology.nodes.some((node) => node.id === id),
     `node ${id} is in the topology`,
   );
-  const fresh = nextNodeId(topology);
   const exchanged = (node: NodeId): NodeId => (node === id ? fresh : node);
   const listsOf = <Plan extends object>(plan: Plan, names: readonly (keyof Plan)[]): Plan => {
     const given = names.filter((name) => plan[name] !== undefined);
@@ -35,7 +34,7 @@ export function replaceNode(
     ...node,
     id: fresh,
     ...(host === undefined ? {} : { host }),
-    ...(hasPanels(topology) ? { replaces: [...(node.replaces ?? []), id].slice(-REPLACED_IDS_MAX) } : {}),
+    replaces: [...(node.replaces ?? []), id].slice(-REPLACED_IDS_MAX),
   });
   const { highest, storeChange } = topology;
   return {
@@ -49,7 +48,7 @@ export function replaceNode(
       }),
       regions: topology.regions.map((region) => listsOf(region, ['copies', 'wanted', 'admitted'])),
       retired,
-      ...(highest && { highest: { ...highest, node: fresh } }),
+      ...(highest && { highest: { ...highest, node: Math.max(highest.node, fresh) } }),
       ...(storeChange && { storeChange: { ...listsOf(storeChange, ['awaited']), node: exchanged(storeChange.node) } }),
     },
   };

@@ -107,7 +107,8 @@ export function withShardsOf(topology: Topology, other: Topology): Topology {
   const hub = topology.groups.find(({ name }) => name === first?.name);
   const isNew = (shard: GroupPlan): boolean =>
     topology.groups.every(({ name, number }) => name !== shard.name && number !== shard.number);
-  const added = further.filter(isNew);
+  // Only the log brings the shards of `shard add`, and no other kind may follow them.
+  const added = [...topology.groups, ...further].some(({ isAdded }) => isAdded) ? [] : further.filter(isNew);
   if (hub === undefined || added.length === 0) return topology;
   return { ...topology, groups: [...topology.groups, ...added.map((shard) => ({ ...shard, members: hub.members }))] };
 }

@@ -3,8 +3,7 @@
 // The group `world` appoints all regions that have no `site`. A site's own placement group appoints the others.
 import type { NodeId } from '../../base/id.ts';
 import { SITE_TIMING, type Timing, WORLD_TIMING } from '../../protocols/liveness/timing.ts';
-import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
-import { holdersOf, isSparse } from './growth.ts';
+import { holdersOf } from './growth.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
 export const PLACEMENT = 'placement';
@@ -40,12 +39,6 @@ export function isNewGroup({ regions }: Pick<Topology, 'regions'>, { isOpening, 
 export function homeGroupOf(topology: Pick<Topology, 'groups' | 'nodes'>, node: NodeId): GroupPlan | undefined {
   const site = topology.nodes.find(({ id }) => id === node)?.site;
   return groupOfSite(topology, site) ?? groupOfSite(topology, undefined);
-}
-
-/** Whether each placement group has its members as witnesses. Otherwise, all global nodes are witnesses. */
-export function hasPanels(topology: Pick<Topology, 'revision' | 'nodes' | 'groups' | 'regions'>): boolean {
-  if (topology.regions.length > FOUNDED_REGIONS_MAX) return true;
-  return isSparse(topology) || topology.groups.some(({ site }) => site !== undefined);
 }
 
 export function timingOf({ site }: Pick<GroupPlan, 'site'>): Timing {

@@ -70,6 +70,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
     ...probe(peers),
     threw,
     trustsOwnClock,
+    keepsTopologyFile: plan.growth === undefined,
   });
 }
 

@@ -5,6 +5,7 @@ import type { ControlAnswer } from '../../../src/adapters/node/processes/control
 import { nodeId } from '../../../src/base/id.ts';
 import { TopologyAdopter } from '../../../src/host/joining/catching-up.ts';
 import { Machines } from '../../../src/host/machines/machines.ts';
+import { goneSince } from '../../../src/services/topology/lineage.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
 import { parseTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { smallTopology } from '../../support/small-topology.ts';
@@ -22,10 +23,14 @@ function machineWith(first: Topology): {
   const adopted: string[] = [];
   const learner = new TopologyAdopter({
     topology: () => topology,
-    async adopt(later, gone) {
+    async adopt(later) {
       // Processes end meanwhile.
       await new Promise((resolve) => setImmediate(resolve));
-      adopted.push(gone.map(({ name }) => name).join(' '));
+      adopted.push(
+        goneSince(topology, later)
+          .map(({ name }) => name)
+          .join(' '),
+      );
       topology = later;
     },
   });

@@ -4,7 +4,8 @@ import test from 'node:test';
 
 import { StartError } from '../../../src/adapters/node/start-error.ts';
 import { nodeId } from '../../../src/base/id.ts';
-import { withFormerCode, isKnown, type Joining, knownWorld } from '../../../src/host/joining/joining.ts';
+import { withFormerCode, type Joining, knownWorld } from '../../../src/host/joining/joining.ts';
+import { hereAtStart } from '../../../src/host/logged-topology.ts';
 import type { MachineReport } from '../../../src/host/machines/machine-questions.ts';
 import type { World } from '../../../src/host/world-folder.ts';
 import { replaceNode } from '../../../src/services/topology/replacement.ts';
@@ -19,7 +20,7 @@ function heard(topology: Topology, keyMark: string = 'ours'): Joining['heard'] {
   return new Map([['10.0.0.2', report]]);
 }
 
-const here = { folder: '/w', keyMark: 'ours', here: ['global-1', 'east'], found: undefined, given: undefined };
+const here = { folder: '/w', keyMark: 'ours', found: undefined, given: undefined };
 
 test('a machine that nobody answers goes on with what it has', () => {
   assert.equal(knownWorld({ ...here, given: founded, heard: new Map() }), undefined);
@@ -31,7 +32,6 @@ test('a new machine takes over what the others know, and the file that it was gi
   const { topology } = replaceNode(founded, nodeId(2));
   const joined = knownWorld({ ...here, given: founded, heard: heard(topology) });
   assert.deepEqual([joined?.topology, joined?.stock], [topology, { holdings: 3 }]);
-  assert.ok(joined !== undefined && isKnown(founded, joined) && !isKnown(topology, world(founded)));
 });
 
 test('a machine that was away goes on with the later topology, and makes room for who was replaced', () => {
@@ -41,7 +41,7 @@ test('a machine that was away goes on with the later topology, and makes room fo
   assert.deepEqual(joined?.gone, [{ id: 2, name: 'global-2' }]);
 });
 
-test('another key, another topology and a place that was given away are refused with what to do', () => {
+test('another key and another topology are refused with what to do', () => {
   const refused = (joining: Partial<Joining>, why: RegExp): void => {
     const start = (): unknown => knownWorld({ ...here, found: world(founded), heard: heard(founded), ...joining });
     assert.throws(start, (cause) => cause instanceof StartError && why.test(cause.message));
@@ -55,11 +55,11 @@ test('another key, another topology and a place that was given away are refused 
     { heard: heard({ ...founded, nodes }) },
     /not that of 10\.0\.0\.2, beginning with nodes\.3\.httpPort: start all/,
   );
+});
+
+test('a machine starts without a node whose place was given away', () => {
   const { topology } = replaceNode(founded, nodeId(5), '10.0.0.9');
-  refused(
-    { heard: heard(topology) },
-    /east was replaced while this machine was unreachable, and now runs at 10\.0\.0\.9/,
-  );
+  assert.deepEqual(hereAtStart(world(founded), ['global-1', 'east'], topology), ['global-1']);
 });
 
 test('a machine goes back to its former features as long as another one runs them', () => {

@@ -27,7 +27,7 @@ const RESTORED = [{}, { revision: 4 }, { revision: 1_004 }].map((topology) => ({
 function started(found: Topology, topology: Topology): Topology | undefined {
   const heard = new Map([['m2', { kind: 'machine', keyMark: '', nodes: [], topology } as const]]);
   const world = { folder: '/w', basePort: 7_400, topology: found };
-  return knownWorld({ folder: '/w', keyMark: '', here: [], found: world, given: undefined, heard })?.topology;
+  return knownWorld({ folder: '/w', keyMark: '', found: world, given: undefined, heard })?.topology;
 }
 
 async function learned(first: Topology, reported: Topology): Promise<Topology> {

@@ -99,7 +99,7 @@ test('a dead node gets a successor, and no other node starts again', async () =>
   const world = new World();
   assert.equal(await beginReplacement(world, 'global-5'), undefined);
   await whenDone(world);
-  assert.deepEqual([world.restarts, world.members], [['global-5'], [1, 2, 3, 4, 10]]);
+  assert.deepEqual([world.restarts, world.members], [[], [1, 2, 3, 4, 10]]);
   assert.deepEqual(world.reported, ['global-5 is replaced: its new identity is 10, 5 is never used again']);
 });
 

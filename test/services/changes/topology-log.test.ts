@@ -58,7 +58,7 @@ test('a change that breaks a promise is refused, and the topology stays as it is
   const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== 1) });
   const result = await settled(world, world.node(REGION).changeMap(drain));
   assert.match(result.kind === 'refused' ? result.sentence : '', /Group auth names node 1/);
-  assert.equal(world.node(REGION).status().revision, undefined);
+  assert.equal(world.node(REGION).status().revision, 1);
 });
 
 test('a node writes its topology back into a log that has lost it, page by page', async () => {
@@ -88,7 +88,7 @@ test(
     for (const other of others) world.network.cut(away, other);
     world.node(away).adopt(later);
     world.node(REGION).adopt(earlier);
-    while (others.some((id) => world.node(id).topology().revision === undefined)) await world.clock.live(1_000);
+    while (others.some((id) => world.node(id).topology().revision !== 6)) await world.clock.live(1_000);
     await world.clock.live(5_000);
     for (const other of others) world.network.mend(away, other);
     for (let seconds = 0; seconds < 30 && namesAt(world).length > 1; seconds++) await world.clock.live(1_000);

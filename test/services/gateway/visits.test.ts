@@ -124,7 +124,8 @@ test('a gateway that the log took for dead tells it of everybody again, in a lat
 });
 
 test('a gateway without news gives a sign of life every few seconds', () => {
-  const { clock, reported } = openGateway();
+  const { clock, reported, visits } = openGateway();
+  visits.entered(ANN);
   const before = reported.length;
   clock.advance(60_000);
   const signs = reported.length - before;

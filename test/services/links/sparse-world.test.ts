@@ -33,7 +33,7 @@ const TOKYO = { lat: 356_762_000, lon: 1_396_503_000 };
 
 async function withGateways(world: SeedWorld = new SeedWorld()): Promise<SeedWorld> {
   await world.ready();
-  await addGateways(world, 3);
+  await addGateways(world, 5);
   return world;
 }
 
@@ -101,13 +101,17 @@ test('pushes reach only the gateways of their players, also after a relay has re
   assert.deepEqual(world.failures, []);
 });
 
-test('a push arrives while only its sender knows that the topology is in the log', async () => {
+test('in a small world, a push takes no hop over a relay', async () => {
   const world = new SeedWorld();
   await world.ready();
   const { link, session } = await world.player('ada');
-  world.node(REGION).adopt({ ...world.topology, revision: 1 });
+  let hops = 0;
+  world.network.overhear = (_from, _to, frame) => {
+    const message = decodePeerMessage(frame);
+    if (message.kind === 'link' && message.news.kind === 'relay') hops += 1;
+  };
   await link.call('chat.say', { channel: 'region', text: 'hello' }, `${session}.1`);
-  assert.deepEqual([pushesOf(link, 'chat'), world.node(nodeId(4)).status().revision], [1, undefined]);
+  assert.deepEqual([pushesOf(link, 'chat'), hops], [1, 0]);
 });
 
 test('a later connection in another region ends the earlier one, and other gateways hear nothing of it', async () => {

@@ -16,7 +16,7 @@ test('a replaced node keeps its place and gets an id above all that were ever us
   assert.equal(twice.id, 11);
   assert.deepEqual(twice.topology.retired, [3, 10]);
   const place = twice.topology.nodes.find(({ name }) => name === 'global-3');
-  assert.deepEqual(place, { ...seed.nodes[2], id: 11 });
+  assert.deepEqual(place, { ...seed.nodes[2], id: 11, replaces: [3, 10] });
   assert.deepEqual(validateTopology(twice.topology, stockFeatures), []);
 });
 

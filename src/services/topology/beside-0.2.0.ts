@@ -1,0 +1,26 @@
+// Answers what a node may do while nodes of 0.2.0 may still run beside it. Nothing else depends on a world's mode.
+//
+// 0.2.0 kept a topology in files until a command changed it. Such a world linked all nodes, sent pushes to all gateways,
+// and had all global nodes as witnesses. Its supervisors replaced nodes. It behaves so until its last node is new.
+// Delete this file, and each branch that asks it, once 0.2.0 no longer has to run beside this release.
+import { FOUNDED_REGIONS_MAX } from '../../wire/topology/placement.ts';
+import type { Topology } from './topology.ts';
+
+/** With more nodes, 0.2.0 linked on demand from the start. */
+const MESH_NODES_MAX = 64;
+
+/** Whether the log of the group `world` decides the topology. */
+export function isInLog({ revision }: Pick<Topology, 'revision'>): boolean {
+  return revision !== undefined;
+}
+
+/** Whether nodes link on demand, and relays pass pushes on. */
+export function isSparse({ revision, nodes }: Pick<Topology, 'revision' | 'nodes'>): boolean {
+  return revision !== undefined || nodes.length > MESH_NODES_MAX;
+}
+
+/** Whether each placement group has its members as witnesses. */
+export function hasPanels(topology: Pick<Topology, 'revision' | 'nodes' | 'groups' | 'regions'>): boolean {
+  if (topology.regions.length > FOUNDED_REGIONS_MAX) return true;
+  return isSparse(topology) || topology.groups.some(({ site }) => site !== undefined);
+}

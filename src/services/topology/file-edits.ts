@@ -1,0 +1,148 @@
+// Works out what a world takes from an edited topology file, and what only commands can change.
+//
+// The log has the world's topology, and a file may be years older. So a world takes only what no command changes, or what
+// can't be an old state. `up` and each node apply these edits at their start, and `topology-log.ts` records them.
+import type { NodeId } from '../../base/id.ts';
+import { highestOf, holdersOf, wasChanged } from './growth.ts';
+import { replaceNode } from './replacement.ts';
+import { withShardsOf } from './shards.ts';
+import { findNode, type GroupPlan, type NodePlan, type RegionPlan, type Topology } from './topology.ts';
+
+const ADDRESS = ['host', 'peerPort', 'httpPort'] as const;
+const OF_GATEWAY = ['url', 'playersMax'] as const;
+const OF_GROUP = ['reads', 'leaseDriftPerMille'] as const;
+const OF_REGION = ['tickMs', 'sightMetres', 'ground'] as const;
+const OF_WORLD = ['homeAfterMs', 'lagEntriesMax', 'operatorPort'] as const;
+
+/** Returns the topology with all that the file adds: replacements, gateways and shards. */
+export function withAdditionsOf(file: Topology, now: Topology): Topology {
+  return withShardsOf(withGatewaysOf(file, withReplacementsOf(file, now)), file);
+}
+
+/** Returns the topology with the edits that the node `self` answers for: additions, its address, and its logs' settings. */
+export function withEditsAt(self: NodeId, file: Topology, now: Topology): Topology {
+  const isHeld = (log: GroupPlan | RegionPlan): boolean => holdersOf(log).includes(self);
+  const nodes = file.nodes.filter(({ id }) => id === self);
+  const own = { ...file, nodes, groups: file.groups.filter(isHeld), regions: file.regions.filter(isHeld) };
+  const edited = withSettingsOf(own, withAddressesOf(own, withAdditionsOf(file, now)));
+  // Commands change these fields too, so a copy of an older revision must not put them back.
+  if (file.revision !== undefined) return edited;
+  return {
+    ...edited,
+    nodes: edited.nodes.map((node) => ({ ...node, ...taken<Partial<NodePlan>>({}, sameNode(file, node), OF_GATEWAY) })),
+    groups: edited.groups.map((group) => taken(group, sameLog(own.groups, group), ['log'])),
+  };
+}
+
+/** A node that moves to another machine gets a new ID, so a file never has an outdated address for a known ID. */
+export function withAddressesOf(file: Topology, now: Topology): Topology {
+  return { ...now, nodes: now.nodes.map((node) => taken(node, sameNode(file, node), ADDRESS)) };
+}
+
+/** Zones follow their regions. */
+export function withSettingsOf(file: Topology, now: Topology): Topology {
+  const regionOf = ({ number, zoneOf = number }: RegionPlan): RegionPlan | undefined =>
+    file.regions.find((region) => region.number === zoneOf);
+  return {
+    ...taken(now, file, OF_WORLD),
+    groups: now.groups.map((group) => taken(group, sameLog(file.groups, group), OF_GROUP)),
+    regions: now.regions.map((region) => taken(region, regionOf(region), OF_REGION)),
+  };
+}
+
+/** Adds the file's new gateways, which are region nodes in no region's copies. A drained one never returns this way. */
+export function withGatewaysOf(file: Topology, now: Topology): Topology {
+  const holders = new Set(file.regions.flatMap(holdersOf));
+  const { retired = [] } = now;
+  const isUnused = (id: NodeId): boolean =>
+    id > highestOf(now).node || (!wasChanged(now) && !retired.includes(id) && findNode(now, id) === undefined);
+  const added = unknownNodes(file, now).filter(({ id, kind }) => kind === 'region' && !holders.has(id) && isUnused(id));
+  return added.length === 0 ? now : { ...now, nodes: [...now.nodes, ...added] };
+}
+
+/** A supervisor or a program may replace a node without the log. Its list of retired IDs is then the longer one. */
+export function withReplacementsOf(file: Topology, now: Topology): Topology {
+  const [known, all] = [now.retired ?? [], file.retired ?? []];
+  if (known.some((id, at) => id !== all[at])) return now;
+  let topology = now;
+  for (const id of all.slice(known.length)) {
+    const name = findNode(topology, id)?.name;
+    const successor = file.nodes.find((node) => node.name === name);
+    if (successor === undefined || findNode(topology, successor.id) !== undefined) continue;
+    topology = replaceNode(topology, id, successor.host, successor.id).topology;
+  }
+  return topology === now || all.some((id) => findNode(topology, id))
+    ? now
+    : { ...topology, retired: all, ...(file.revoked && { revoked: file.revoked }) };
+}
+
+/** Returns a sentence for each way in which the file, called `name`, contradicts the world. Each says what to do. */
+export function contradictionsOf(name: string, file: Topology, world: Topology): readonly string[] {
+  const say = (plans: readonly { readonly name: string }[], sentence: (first: string) => string): readonly string[] =>
+    plans.slice(0, 1).map((plan) => {
+      const more = plans.length > 1 ? ` The same holds for ${plans.length - 1} more.` : '';
+      return sentence(plan.name) + more;
+    });
+  const logs = [...world.groups, ...world.regions];
+  const ofFile = [...file.groups, ...file.regions];
+  const namesIn = (topology: Topology, log: GroupPlan | RegionPlan): string =>
+    (log.wanted ?? holdersOf(log)).map((id) => findNode(topology, id)?.name).join();
+  return [
+    ...say(
+      unknownNodes(world, file),
+      (node) => `The world keeps ${node}, which ${name} lacks. To remove it, run \`bluemarble node drain ${node}\`.`,
+    ),
+    ...say(
+      unknownNodes(file, world).filter((node) => world.drained?.includes(node.name) !== true),
+      (node) => `${name} can add only gateways with new IDs, so ${node} isn't added. Run \`bluemarble node add\`.`,
+    ),
+    ...say(
+      world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
+      (node) => `${node} has another address or kind in ${name}, which the world ignores. ${ADD_AND_DRAIN}`,
+    ),
+    ...say(
+      world.nodes.filter((node) => differs(node, { ...node, ...sameNode(file, node) }, OF_GATEWAY)),
+      (node) => `The world ignores url and playersMax of ${node} in ${name}. Run \`bluemarble node set ${node}\`.`,
+    ),
+    ...say(
+      logs.filter((log) => ofFile.some((own) => own.name === log.name && namesIn(file, own) !== namesIn(world, log))),
+      (log) => `${log} runs on other nodes than ${name} says. To change them, run \`bluemarble members ${log}\`.`,
+    ),
+    ...say(
+      ofFile.filter((log) => sameLog(logs, log) === undefined),
+      (log) => `${name} can't add ${log}. Run \`bluemarble shard add\`, \`site add\` or \`zone split\`.`,
+    ),
+    ...say(
+      world.regions.filter((region) => differs(region, sameLog(file.regions, region), ['westLon', 'eastLon'])),
+      (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble zone split ${region}\`.`,
+    ),
+  ];
+}
+
+const ADD_AND_DRAIN = 'To move a node, run `bluemarble node add`, and then `bluemarble node drain`.';
+
+/** Returns the nodes of `one` whose names `other` lacks. */
+function unknownNodes(one: Topology, other: Topology): readonly NodePlan[] {
+  const names = new Set(other.nodes.map(({ name }) => name));
+  return one.nodes.filter(({ name }) => !names.has(name));
+}
+
+function sameNode(file: Topology, { id, name }: NodePlan): NodePlan | undefined {
+  const node = findNode(file, id);
+  return node?.name === name ? node : undefined;
+}
+
+function sameLog<Log extends GroupPlan | RegionPlan>(logs: readonly Log[], { number, name }: Log): Log | undefined {
+  return logs.find((log) => log.number === number && log.name === name);
+}
+
+function differs<Plan extends object>(plan: Plan, other: Plan | undefined, fields: readonly (keyof Plan)[]): boolean {
+  return other !== undefined && fields.some((field) => plan[field] !== other[field]);
+}
+
+/** Returns the plan with these fields as `from` has them. A field that `from` lacks is removed. */
+function taken<Plan extends object>(plan: Plan, from: Plan | undefined, fields: readonly (keyof Plan)[]): Plan {
+  if (from === undefined || !differs(plan, from, fields)) return plan;
+  const all = { ...plan, ...Object.fromEntries(fields.map((field) => [field, from[field]])) };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Plan;
+}
