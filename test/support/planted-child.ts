@@ -1,6 +1,6 @@
 // Plants the fault that `PLANTED_FAULT` names in the sources of this process, in memory.
 //
-// `catalogue.test.ts` starts tests with it: `node --import` this file.
+// `raft-pitfalls.test.ts` starts tests with it: `node --import` this file.
 import { registerHooks } from 'node:module';
 import { plantedText } from '../../tools/planted/load-planted.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';

@@ -1,4 +1,4 @@
-// The table test/protocols/raft/catalogue.md, held to its word: with the planted fault of a row in the
+// The table test/protocols/raft/pitfalls.md, held to its word: with the planted fault of a row in the
 // sources, the tests that the row names for it fail. Without it they pass, as every run of all tests shows.
 //
 // A part of a row reads `planted NAMES: FILE "words of a test", "words of another"; ...`, and is a child
@@ -18,7 +18,7 @@ const PLANT: string = join(root, 'test/support/planted-child.ts');
 const ALONE = 'the simulator alone';
 
 interface Cited {
-  /** As the catalogue names it: without its ending, and without its folder where that says enough. */
+  /** As the table names it: without its ending, and without its folder where that says enough. */
   readonly file: string;
   readonly words: readonly string[];
 }
@@ -44,8 +44,8 @@ const testFiles: readonly string[] = readdirSync(join(root, 'test'), { recursive
   .map((name) => join(root, 'test', name).replaceAll('\\', '/'));
 
 function partsOf(document: string): readonly Part[] {
-  const [, catalogue = ''] = document.split('\n## The catalogue\n');
-  const rows = catalogue.split('\n').filter((line) => line.startsWith('| ') && !line.includes('Noticed by'));
+  const [, table = ''] = document.split('\n## The pitfalls\n');
+  const rows = table.split('\n').filter((line) => line.startsWith('| ') && !line.includes('Noticed by'));
   return rows.flatMap((line) => {
     const cells = line.split('|').map((cell) => cell.trim());
     const row = cells[1] ?? '';
@@ -98,10 +98,10 @@ async function attempt({ fault, path, titles }: Attempt): Promise<readonly strin
   });
 }
 
-const parts: readonly Part[] = partsOf(readFileSync(join(root, 'test/protocols/raft/catalogue.md'), 'utf8'));
+const parts: readonly Part[] = partsOf(readFileSync(join(root, 'test/protocols/raft/pitfalls.md'), 'utf8'));
 
-test('each part of the catalogue names tests that exist, and faults that are planted', () => {
-  assert.ok(parts.length > 60, 'the catalogue was read');
+test('each part of the table names tests that exist, and faults that are planted', () => {
+  assert.ok(parts.length > 60, 'the table was read');
   const planted = new Set(plantedFaults.map(({ name }) => name));
   for (const { row, faults, isAlone, cited } of parts) {
     for (const one of cited) found(one, row);
@@ -111,25 +111,29 @@ test('each part of the catalogue names tests that exist, and faults that are pla
   }
 });
 
-test('with the planted fault of a row in the sources, each test that it names for it fails', { skip: untilNight }, async () => {
-  const all = new Map<string, Attempt>();
-  for (const { row, faults, cited } of parts) {
-    for (const fault of faults) {
-      for (const one of cited) {
-        const { path, titles } = found(one, row);
-        const before = all.get(`${fault} ${path}`)?.titles ?? [];
-        all.set(`${fault} ${path}`, { fault, path, titles: [...new Set([...before, ...titles])] });
+test(
+  'with the planted fault of a row in the sources, each test that it names for it fails',
+  { skip: untilNight },
+  async () => {
+    const all = new Map<string, Attempt>();
+    for (const { row, faults, cited } of parts) {
+      for (const fault of faults) {
+        for (const one of cited) {
+          const { path, titles } = found(one, row);
+          const before = all.get(`${fault} ${path}`)?.titles ?? [];
+          all.set(`${fault} ${path}`, { fault, path, titles: [...new Set([...before, ...titles])] });
+        }
       }
     }
-  }
-  const waiting = [...all.values()];
-  const wrong: string[] = [];
-  const work = async (): Promise<void> => {
-    for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-      wrong.push(...(await attempt(next)));
-    }
-  };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
-  assert.ok(all.size >= 40, 'the catalogue names faults and tests');
-  assert.deepEqual(wrong, []);
-});
+    const waiting = [...all.values()];
+    const wrong: string[] = [];
+    const work = async (): Promise<void> => {
+      for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+        wrong.push(...(await attempt(next)));
+      }
+    };
+    await Promise.all(Array.from({ length: availableParallelism() }, work));
+    assert.ok(all.size >= 40, 'the table names faults and tests');
+    assert.deepEqual(wrong, []);
+  },
+);
