@@ -58,6 +58,8 @@ interface Tally {
   decided: number;
   /** Of those, by feature of a studio that players can ask something of. */
   readonly decidedOf: Map<string, number>;
+  /** Counts the finished changes of topologies by kind, and the publishes. */
+  readonly changes: Record<string, number>;
   readonly exercised: Set<Subject>;
   /** Lists the checks that no run has exercised. It's set after the last run. */
   notChecked: readonly string[];
@@ -73,7 +75,7 @@ export async function runSeeds(options: SeedsOptions, terminal: Terminal): Promi
   const world = await loadWorld(options);
   // A failing seed has a picture: better refused now than after all seeds have run.
   mustTakeFiles(options.out);
-  const none = { seeds: 0, isStopped: false, virtualMs: 0, steps: 0, decided: 0 };
+  const none = { seeds: 0, isStopped: false, virtualMs: 0, steps: 0, decided: 0, changes: {} };
   const decidedOf = new Map(world.asked.map((feature) => [feature, 0]));
   const tally: Tally = { ...none, decidedOf, exercised: new Set(), notChecked: [], failures: [], digests: new Map() };
   const beganMs = performance.now();
@@ -134,6 +136,7 @@ function count(tally: Tally, { seed, verdict }: Failure): void {
   for (const [feature, decided] of tally.decidedOf) {
     tally.decidedOf.set(feature, decided + (verdict.decidedOf[feature] ?? 0));
   }
+  for (const [kind, times] of Object.entries(verdict.changes)) tally.changes[kind] = (tally.changes[kind] ?? 0) + times;
   for (const subject of verdict.exercised) tally.exercised.add(subject);
   if (verdict.economy !== undefined) tally.economy = addActivity(tally.economy, verdict.economy);
   tally.digests.set(seed, verdict.digest);
@@ -145,6 +148,7 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
   const failed = tally.failures.map(({ seed }) => seed).join(', ');
   const kept = tally.seeds === 0 ? 'nothing was run' : 'every guarantee was kept';
   const own = [...tally.decidedOf].map(([feature, decided]) => `${feature} ${decided}`).join(', ');
+  const changes = Object.entries(tally.changes).map(([kind, times]) => `${kind} ${times}`);
   // A run ends where a promise breaks, so that then little is asked of anybody.
   const silent = failed === '' ? unasked(tally).join(', ') : '';
   return [
@@ -154,6 +158,7 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
       `${tally.steps} steps, ${tally.decided} decided calls; ` +
       `${failed === '' ? kept : `FAILED: ${failed}`}`,
     ...(own === '' ? [] : [`decided calls of your features: ${own}`]),
+    ...(changes.length === 0 ? [] : [`finished changes: ${changes.toSorted().join(', ')}`]),
     ...(silent === '' ? [] : [`NOT CALLED: ${silent}, so nothing is known about it. Export nextAction to call it`]),
     '',
   ].join('\n');

@@ -10,6 +10,7 @@ import { type DrawnWorldFile, readDrawnWorldFile, readHoldings } from '../host/c
 import { worldFeatures } from '../presets/registry.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { drawPlan } from '../sim/plan/faults.ts';
+import { withGrowth } from '../sim/plan/growth-plan.ts';
 import type { Plan } from '../sim/plan/plan.ts';
 import { stockDeedsIn } from '../sim/play/deeds.ts';
 import { changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
@@ -51,7 +52,15 @@ export function planOf(
   { seed, chaosMs }: { readonly seed: number; readonly chaosMs: number | undefined },
   { topology, codeChanges, stores, hasMarkets }: WorldUnderTest,
 ): Plan {
-  return drawPlan({ seed, topology, codeChanges, stores, hasMarkets, ...(chaosMs === undefined ? {} : { chaosMs }) });
+  const plan = drawPlan({
+    seed,
+    topology,
+    codeChanges,
+    stores,
+    hasMarkets,
+    ...(chaosMs === undefined ? {} : { chaosMs }),
+  });
+  return withGrowth(plan, { topology, hasMarkets });
 }
 
 function worldIn({ file, features, drawDeed }: DrawnWorldFile, shards: number, topology?: Topology): WorldUnderTest {

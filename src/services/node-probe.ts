@@ -55,7 +55,7 @@ export interface RegionProbe {
   /** The clock for the gateway's rate limits, and for players who have left. */
   readonly gatewayClock?: Clock | undefined;
   /** Sees each answer to one of the gateway's calls, in bytes, just before the caller gets it. */
-  readonly answered?: (answer: RouteAnswer) => void;
+  readonly answered?: (answer: RouteAnswer, log: number) => void;
   /** Gets the node's parts before they start. */
   opened?(parts: ProbedRegionParts): void;
 }

@@ -162,7 +162,7 @@ function overheard(route: AskingRoute, { answered }: RegionProbe): AskingRoute {
     route.ask({
       ...asked,
       answer(answer) {
-        answered(answer);
+        answered(answer, asked.group);
         asked.answer(answer);
       },
     });

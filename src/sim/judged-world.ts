@@ -171,9 +171,11 @@ export class JudgedWorld {
 
   /** Extends all checks to the logs and copies of this topology. */
   #follow(topology: Topology): void {
-    const { logClocks } = this.cluster.world;
+    const { logClocks, spaceInvariants } = this.cluster.world;
     this.invariants.follow(topology);
     this.regionInvariants.follow(topology);
+    spaceInvariants.follow(topology);
+    this.things?.follow(topology);
     this.store?.invariants.follow(storeCopies(topology));
     if (shardsOf(topology).length > 0) this.books.addShard();
     for (const { histories } of [this.invariants, this.regionInvariants]) {

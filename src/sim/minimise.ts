@@ -33,6 +33,9 @@ export async function minimise(plan: Plan, verdict: Verdict, world: WorldUnderTe
       await holds({ ...best.plan, faults: without(best.plan.faults, start, size) });
     }
   }
+  for (let at = (plan.growth?.length ?? 0) - 1; at >= 0; at--) {
+    await holds({ ...best.plan, growth: best.plan.growth?.toSpliced(at, 1) ?? [] });
+  }
   const endsMs = Math.max(0, ...best.plan.faults.map(({ atMs, forMs }) => atMs + forMs)) + REST_MS;
   if (endsMs < best.plan.chaosMs) await holds({ ...best.plan, chaosMs: endsMs });
   if (best.plan.clients > 2) await holds({ ...best.plan, clients: 2 });

@@ -11,6 +11,7 @@ import type { Topology } from '../services/topology/topology.ts';
 import { type EconomyActivity, economyScopeOf, type EconomyScope } from '../world/checks/economy-replay.ts';
 import { tracksPlayers } from '../world/checks/standing-players.ts';
 import { createVersionedMachine } from '../world/group-machine.ts';
+import { lostHistory } from './checks/settled-topology.ts';
 import { areRegionsCommitted, type ClusterLook, isGroupLevel, lookAt } from './cluster/levels.ts';
 import { topologyOfNodes } from './cluster/shipped-node.ts';
 import { VirtualSpace } from './cluster/virtual-space.ts';
@@ -26,12 +27,21 @@ import { areWorkshopsAnswered, countRareItems } from './drills/rare-items.ts';
 import { countPurchases, openSaga } from './drills/sagas.ts';
 import { rotMemory } from './drills/rot-drill.ts';
 import { JudgedWorld } from './judged-world.ts';
+import { type ChangeCounts, Growth } from './nemesis/growth.ts';
+import { SIM_TICK_MS } from './plan/motion-plan.ts';
 import { hasNewCode, type Plan } from './plan/plan.ts';
 import { checkEconomy } from './checks/economy-checks.ts';
 import type { Subject } from './checks/unchecked.ts';
 import { type Invariant, isLiveness } from './checks/violation.ts';
 import { Walkers } from './drills/walkers.ts';
-import { heldEverywhere, shardedWorld, sharingWorld, wildWorld, type WorldUnderTest } from './play/worlds.ts';
+import {
+  heldEverywhere,
+  readyForShards,
+  shardedWorld,
+  sharingWorld,
+  wildWorld,
+  type WorldUnderTest,
+} from './play/worlds.ts';
 import { evolvingWorld } from './play/evolving-world.ts';
 import { marketWorld } from './play/market-world.ts';
 import { replay } from './checks/replay.ts';
@@ -49,6 +59,8 @@ const SERVE_ELECTIONS_MAX = 27;
  * for five seconds; then it is fenced, and perhaps a copy is brought level.
  */
 const REGIONS_SERVE_MS_MAX = 14_000;
+/** Regions serve again first. Then several changes may have to take their turns in one log. */
+const GROWTH_MS_MAX = 40_000;
 const CHANGE_ELECTIONS_MAX = 27;
 const CONVERGE_ELECTIONS_MAX = 27;
 
@@ -68,6 +80,8 @@ export interface Verdict {
   readonly decidedOf: Readonly<Record<string, number>>;
   /** Lists the subjects whose checks had something to check in this run. */
   readonly exercised: readonly Subject[];
+  /** Counts the changes of the topology and the publishes that were finished. */
+  readonly changes: ChangeCounts;
   readonly unavailable: number;
   readonly uncertain: number;
   /** Counts what happened in a world with a catalogue or with requests. */
@@ -81,7 +95,9 @@ export type Note = (atMs: number, lane: number, what: string, look: () => Cluste
 export async function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Promise<Verdict> {
   // The space of players who stand still takes the place of the one that walkers need.
   const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
-  return new Run(played, peopled(plan, world), note).verdict(untilMs);
+  const chosen = peopled(plan, world);
+  const addsShard = plan.growth?.some(({ kind }) => kind === 'add-shard') === true;
+  return new Run(played, addsShard ? readyForShards(chosen) : chosen, note).verdict(untilMs);
 }
 
 function arePlayersPlaced(world: WorldUnderTest): boolean {
@@ -97,11 +113,13 @@ function peopled(plan: Plan, world: WorldUnderTest): WorldUnderTest {
   return plan.hasMarket === true ? marketWorld : world;
 }
 
-function asPlanned(topology: Topology, { isMobile, homeCalmMs, readsAnywhere }: Plan): Topology {
+function asPlanned(topology: Topology, { isMobile, homeCalmMs, readsAnywhere, growth }: Plan): Topology {
   const held = isMobile ? heldEverywhere(topology) : topology;
   const reads = readsAnywhere ? 'any' : 'leader';
   const groups = held.groups.map((group) => ({ ...group, reads }) as const);
-  return { ...held, groups, ...(homeCalmMs === undefined ? {} : { homeAfterMs: homeCalmMs }) };
+  // Spaces take their tick from each later topology.
+  const regions = growth === undefined ? held.regions : held.regions.map((plan) => ({ ...plan, tickMs: SIM_TICK_MS }));
+  return { ...held, groups, regions, ...(homeCalmMs === undefined ? {} : { homeAfterMs: homeCalmMs }) };
 }
 
 class Run {
@@ -115,6 +133,7 @@ class Run {
   readonly #operator: JudgedWorld['operator'];
   readonly #nemesis: JudgedWorld['nemesis'];
   readonly #workload: JudgedWorld['workload'];
+  readonly #growth: Growth;
   readonly #walkers: Walkers;
   /** `undefined` where there are no things. */
   readonly #foragers: Foragers | undefined;
@@ -153,6 +172,7 @@ class Run {
     [this.#store, this.#books] = [judged.store, judged.books];
     this.#foragers = judged.things && new Foragers(cluster, plan, { stage: workload, things: judged.things });
     this.#walkers = new Walkers(cluster, plan, this.#foragers && ((...shown) => this.#foragers?.sees(...shown)));
+    this.#growth = new Growth(cluster, operator);
     this.#progress = new RunProgress({
       queue,
       verdicts,
@@ -172,6 +192,7 @@ class Run {
     const { deafLeaderOf, ...drill } = this.#plan.drill;
     this.#cluster.startAll();
     this.#nemesis.schedule();
+    this.#growth.schedule();
     this.#queue.at(300_000, () => this.#workload.begin());
     this.#walkers.begin();
     this.#queue.at(FORAGE_US, () => this.#foragers?.begin(this.#walkers.all));
@@ -214,6 +235,7 @@ class Run {
   async #conclude(): Promise<Verdict> {
     const economy = this.#economy && !this.#progress.isOver && (await checkEconomy(this.#progress, this.#economy));
     const { first } = this.#verdicts;
+    const publish = first === undefined ? this.#plan.faults.filter(({ kind }) => kind === 'new-code').length : 0;
     if (first !== undefined) this.#note?.(this.#queue.nowMs, 0, `${first.invariant}: ${first.what}`, this.#look);
     return {
       result: first === undefined ? 'ok' : isLiveness(first) ? 'liveness' : 'safety',
@@ -225,6 +247,7 @@ class Run {
       decided: this.#answerChecker.decided,
       decidedOf: Object.fromEntries(this.#workload.decidedOf),
       exercised: this.#judged.exercised(),
+      changes: { ...this.#growth.finished, ...(publish > 0 && { publish }) },
       unavailable: this.#answerChecker.unavailable,
       uncertain: this.#answerChecker.uncertain,
       ...(economy && { economy }),
@@ -271,7 +294,8 @@ class Run {
     const { electionMs, mark } = progress.parts;
     mark('all faults end');
     this.#nemesis.heal();
-    this.#operator.tend();
+    if (this.#plan.growth === undefined) this.#operator.tend();
+    else await this.#finishGrowth();
     const regionsMs = this.#plan.regions === undefined ? 0 : REGIONS_SERVE_MS_MAX;
     const serveMs = Math.max(SERVE_ELECTIONS_MAX * electionMs, regionsMs);
     await progress.serve(serveMs, 'after all faults ended');
@@ -286,6 +310,24 @@ class Run {
     else progress.broken('CONVERGE', `${limitMs} ms after all faults ended, ${this.#unfinished()}`);
     await this.#walkers.settle(progress, 'after all faults ended');
     await this.#foragers?.settle(progress, 'after all faults ended');
+  }
+
+  /** Every change that the log has accepted must finish, while players play on. */
+  async #finishGrowth(): Promise<void> {
+    const [progress, growth] = [this.#progress, this.#growth];
+    const isFinished = (): boolean => {
+      growth.replaceDamaged();
+      return growth.unfinished() === undefined;
+    };
+    if (!(await progress.until(isFinished, GROWTH_MS_MAX))) {
+      progress.broken(
+        'GROW',
+        `${GROWTH_MS_MAX} ms after all faults ended, ${growth.unfinished()}: ${progress.picture()}`,
+      );
+    }
+    const lost = growth.hasLostDisk ? undefined : lostHistory(this.#cluster);
+    if (lost !== undefined) progress.broken('HISTORY', lost);
+    this.#mark('all changes are finished');
   }
 
   /** What is not over; `undefined` once all who vote have applied all that is there, and so have all copies of regions. */

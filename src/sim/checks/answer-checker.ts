@@ -11,7 +11,7 @@ import { askedCommand, decodeReply, isSessionRefusal, type Reply } from '../../w
 import { carriedReply, LATE_PUSH } from '../../wire/economy/journeys.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
-import type { LogHistory } from './log-history.ts';
+import type { KnownEntry, LogHistory } from './log-history.ts';
 import type { Asking, RegionHistory } from './region-history.ts';
 import type { StoreAsking, StoredPart, StoreLevels } from './store-levels.ts';
 import type { Verdicts } from './violation.ts';
@@ -58,6 +58,7 @@ export interface Call {
 interface Answered {
   readonly bytes: Uint8Array;
   readonly at: LogPosition;
+  readonly log?: LogHistory;
 }
 
 /** An answer as it came back, and what was asked for. */
@@ -70,6 +71,8 @@ export interface Answer {
 /** Where a region answered. */
 export interface RegionalAnswer extends Asking {
   readonly epoch: number;
+  /** The number of the region, or of one of its zones. */
+  readonly log: number;
 }
 
 interface Decoded {
@@ -139,9 +142,11 @@ export class AnswerChecker {
     for (const { group, stored, session, number, name, mayHappen, answer } of this.#refused) {
       // A copy of it may have been under way when it was given up.
       if (mayHappen || answer !== undefined) continue;
-      const log = this.#groups.get(group) ?? this.#regions.get(group);
+      const logs = [this.#groups.get(group) ?? this.#logsOf(group)].flat();
       const places =
-        stored === undefined ? log?.appliedAt(session, number).map(textOf) : this.store?.doneAt(session, number);
+        stored === undefined
+          ? logs.flatMap((log) => log.appliedAt(session, number)).map(textOf)
+          : this.store?.doneAt(session, number);
       const [place] = places ?? [];
       if (place === undefined) continue;
       this.#verdicts.broken('TRUTH', `${name} (${session}.${number}) was unavailable, and is applied at ${place}`);
@@ -172,15 +177,37 @@ export class AnswerChecker {
   }
 
   #isOfRegion(call: Call, { bytes, reply }: Decoded, asked: AskedRegion): void {
-    const log = this.#regions.get(call.group);
+    const log = this.#regions.get(asked.log);
     if (log === undefined) return;
     const place: LogPosition = { epoch: asked.epoch, sequence: reply.order };
     if (call.mode === 'query') log.read(call.name, place, asked);
     else if (!isSessionRefusal(reply)) {
-      const at = this.#isDecided(log, call, { bytes, at: place });
-      log.acknowledged(call.name, asked.level, { at, nowUs: asked.nowUs });
-      this.#hasOneAnswer(log, call, { bytes, at });
+      // A player's answers travel with their rows, so another log of the region may have committed the command.
+      const committed = { epoch: 0, sequence: reply.order };
+      const isIn = (each: RegionHistory, at: LogPosition): boolean => isAnswerOf(each.decidedAt(at).entry, call, bytes);
+      const other = isIn(log, place)
+        ? undefined
+        : this.#logsOf(call.group).find((each) => each !== log && isIn(each, committed));
+      const at = this.#isDecided(other ?? log, call, { bytes, at: other === undefined ? place : committed });
+      if (other === undefined) log.acknowledged(call.name, asked.level, { at, nowUs: asked.nowUs });
+      this.#hasOneAnswer(other ?? log, call, { bytes, at });
+      this.#ranInOneLog(call);
     }
+  }
+
+  /** Returns a region's own log and those of its zones. */
+  #logsOf(region: number): readonly RegionHistory[] {
+    return [...this.#regions.values()].filter((log) => log.region === region);
+  }
+
+  #ranInOneLog({ group, name, session, number }: Call): void {
+    const runs = this.#logsOf(group).flatMap((log) => {
+      const at = log.appliedAt(session, number).find((place) => log.chain.holds(log.committed, place));
+      return at === undefined ? [] : [{ log: log.name, sequence: at.sequence }];
+    });
+    // A remembered answer looks like a new one if its repeat happens to get the same position.
+    if (new Set(runs.map(({ sequence }) => sequence)).size > 1)
+      this.#verdicts.broken('EO', `${name} (${session}.${number}) ran in ${runs.map(({ log }) => log).join(' and ')}`);
   }
 
   #isOfStore(call: Call, part: StoredPart, asked: StoreAsking & Decoded): void {
@@ -205,12 +232,20 @@ export class AnswerChecker {
   /** Unless the log has lost the first one. */
   #hasOneAnswer(log: LogHistory, call: Call, { bytes, at }: Answered): void {
     if (call.session === 0) return;
-    const first = (call.answer ??= { bytes, at });
-    const hasBoth = at.sequence === 0 || log.chain.holds(at, first.at);
+    const first = (call.answer ??= { bytes, at, log });
+    const hasBoth = at.sequence === 0 || (first.log === log && log.chain.holds(at, first.at));
     if (isEqual(first.bytes, bytes) || !hasBoth) return;
     const story = `${log.name}: ${call.name} (${call.session}.${call.number}) is answered at ${textOf(at)}`;
     this.#verdicts.broken('EO', `${story}, and was answered otherwise before`);
   }
+}
+
+function isAnswerOf(entry: KnownEntry | undefined, call: Call, bytes: Uint8Array): boolean {
+  if (entry?.reply === undefined) return false;
+  return (
+    entry.notices.some((notice) => isReplyTo(call, bytes, notice)) ||
+    (isEqual(entry.reply, bytes) && isOf(call, entry.data))
+  );
 }
 
 /** The answer to a command that asked another log stands at the entry that took the reply. */

@@ -9,6 +9,7 @@ import type { Entry, HardState, LogWrite, Recovered } from '../../protocols/raft
 import type { Applied, AppliedEntry, Notice } from '../../protocols/state-machine.ts';
 import { readChanges, recordAt } from '../../runtime/journal-record.ts';
 import { emptyRecovered } from '../../runtime/journal.ts';
+import { isRedirect } from '../../services/calls/zone-calls.ts';
 import { decodeCommand, decodeCommandHead, decodeReply, isSessionRefusal } from '../../wire/calls/command.ts';
 import type { LostRange } from '../../wire/status/status.ts';
 import { isDeferred } from '../../wire/economy/journeys.ts';
@@ -336,7 +337,7 @@ export class LogHistory {
     if (session === 0) return;
     const reply = decodeReply(bytes);
     // What another shard is to decide may have found no way there, and then it was not asked.
-    if (reply.order !== place.sequence || isSessionRefusal(reply) || isDeferred(reply)) return;
+    if (reply.order !== place.sequence || isSessionRefusal(reply) || isDeferred(reply) || isRedirect(reply)) return;
     const known = this.appliedAt(session, number);
     const twice = known.find((former) => this.chain.holds(place, former));
     if (twice !== undefined)

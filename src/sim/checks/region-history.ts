@@ -2,6 +2,7 @@
 //
 // `region-invariants.ts` feeds one per region, and `answer-checker.ts` asks it of each answer.
 import type { LogWrite } from '../../protocols/raft/messages.ts';
+import type { RegionPlan } from '../../services/topology/topology.ts';
 import { schemaOf } from '../../wire/columns.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import type { Job } from '../../wire/calls/regional-calls.ts';
@@ -30,6 +31,8 @@ interface Acknowledged {
 }
 
 export class RegionHistory extends LogHistory {
+  /** The number of the region that players name. A zone has its region's. */
+  readonly region: number;
   /** Every list of copies that placement has named, oldest first. A replacement changes the list within an epoch. */
   readonly #placed: { readonly epoch: number; readonly copies: readonly number[] }[];
   /** The highest epoch in which anything was answered. */
@@ -38,8 +41,17 @@ export class RegionHistory extends LogHistory {
   /** By the primary of an epoch alone. */
   readonly #one = new Map<number, Acknowledged[]>();
 
-  constructor({ name, copies }: { readonly name: string; readonly copies: readonly number[] }, verdicts: Verdicts) {
+  constructor(
+    {
+      name,
+      copies,
+      number,
+      zoneOf,
+    }: Pick<RegionPlan, 'name' | 'number' | 'zoneOf'> & { readonly copies: readonly number[] },
+    verdicts: Verdicts,
+  ) {
     super(name, verdicts);
+    this.region = zoneOf ?? number;
     this.#placed = [{ epoch: 0, copies }];
   }
 

@@ -3,6 +3,7 @@
 // `cluster.ts` and `region-host.ts` report what processes do and what travels. A region is held against
 // what the player's gateway issued, and a gateway against what regions took: neither is believed alone.
 import { playerId } from '../../base/id.ts';
+import { findRegion } from '../../services/topology/growth.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import type { Presence } from '../../world/space/presence.ts';
 import type { Residents, ResidentStay } from '../../world/space/residents.ts';
@@ -68,7 +69,7 @@ interface Living {
 export class SpaceInvariants {
   /** Told of each frame about a player, before it leaves; for drills. */
   onFrame: (from: number, to: number, player: number) => void = () => {};
-  readonly #regions: readonly RegionPlan[];
+  #regions: readonly RegionPlan[];
   readonly #queue: EventQueue;
   readonly #verdicts: Verdicts;
   readonly #living = new Map<number, Living>();
@@ -86,6 +87,11 @@ export class SpaceInvariants {
     this.#regions = regions;
     this.#queue = queue;
     this.#verdicts = verdicts;
+  }
+
+  /** Begins to watch the zones that are new in this topology. */
+  follow({ regions }: Topology): void {
+    this.#regions = regions;
   }
 
   /** He walks in this world. */
@@ -279,7 +285,7 @@ export class SpaceInvariants {
     if (this.#lies.has(spotOf(player, place))) {
       this.#verdicts.broken('SPEED', `${story}, at ${textOf(place)}, where he can't have gone`);
     }
-    if (regionAt(this.#regions, place)?.number !== region) {
+    if (regionAt(this.#regions, place)?.number !== (findRegion({ regions: this.#regions }, region)?.zoneOf ?? region)) {
       this.#verdicts.broken('STAY', `${story}, at ${textOf(place)}, which is another region's`);
     }
     if (before !== undefined && before.epoch > epoch) {

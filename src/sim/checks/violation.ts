@@ -43,8 +43,7 @@
  * - `REPLAY` a log that is replayed from its beginning comes to something else; `KEEP` a change of code loses
  *   what players had.
  * - `OUTCOME` a copy goes on after its replay contradicts its record, or after it contradicts most other copies.
-  | 'BACK'
-  | 'TIMER'
+ * - `HISTORY` no node has a part of an audit log any more; `GROW` an accepted change of the topology doesn't finish.
  * - `DIE` a process ends for no reason that the faults give; `FORGET` a start that lost memory.
  * - `LEAD` `SERVE` `CHANGE` `CONVERGE` `CALM`: liveness once faults have ended, or in spite of those allowed.
  *   `PLACE` who is in the world stands in one region then, and `GHOST` is seen where he is, by those near.
@@ -108,6 +107,8 @@ export type Invariant =
   | 'KEEP'
   | 'BACK'
   | 'TIMER'
+  | 'HISTORY'
+  | 'GROW'
   | 'LEAD'
   | 'SERVE'
   | 'CHANGE'
@@ -120,6 +121,7 @@ export type Invariant =
   | 'ROT';
 
 const LIVENESS: readonly Invariant[] = [
+  'GROW',
   'LEAD',
   'SERVE',
   'CHANGE',

@@ -6,11 +6,14 @@ import { CorruptionError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { Random } from '../../base/random.ts';
-import { isDrained } from '../../services/changes/unfinished-changes.ts';
+import { isDrained, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import type { WorldNode } from '../../services/node.ts';
+import { findRegion, tileOwnersOf } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
-import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import type { NodePlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
+import type { Place } from '../../wire/calls/calls.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
+import { regionAt } from '../../world/space/region-map.ts';
 import { MachineClock } from '../machine/queue.ts';
 import type { Drive } from '../machine/drive.ts';
 import { GlobalHost } from './global-host.ts';
@@ -54,7 +57,7 @@ export class Cluster {
   readonly #machines = new Map<number, MachineClock>();
   readonly #globals = new Map<number, GlobalHost>();
   readonly #regions = new Map<number, RegionHost>();
-  readonly #watchers: ((topology: Topology) => void)[] = [];
+  readonly #watchers: ((topology: Topology, by: number) => void)[] = [];
   readonly #random: Random;
   /** The new identity of each node that was replaced. */
   readonly #successors = new Map<number, number>();
@@ -78,8 +81,8 @@ export class Cluster {
     this.regions = this.#regions;
   }
 
-  /** Calls `changed` with each later topology, before any node acts on it. */
-  watch(changed: (topology: Topology) => void): void {
+  /** Calls `changed` with each later topology and the node that has it first, before any node acts on it. */
+  watch(changed: (topology: Topology, by: number) => void): void {
     this.#watchers.push(changed);
   }
 
@@ -141,13 +144,19 @@ export class Cluster {
 
   /** A machine is lost with its disk: a new one takes its place, under the identity `topology` gives it. */
   replace(node: number, id: number, topology: Topology): void {
-    this.kill(node, true);
-    this.#globals.delete(node);
+    this.remove(node, true);
     this.#successors.set(node, id);
     this.world.topology = topology;
     this.world.folders.found(topology);
     this.#addHost({ id: nodeId(id), kind: 'global' });
     this.start(id);
+  }
+
+  /** Ends the node for good. */
+  remove(node: number, power: boolean): void {
+    this.kill(node, power);
+    this.#globals.delete(node);
+    this.#regions.delete(node);
   }
 
   /** Who stands in the place of this node by now. */
@@ -199,6 +208,13 @@ export class Cluster {
     return primary;
   }
 
+  /** Returns the region or zone that has a place. */
+  logAt(place: Place): RegionPlan | undefined {
+    const { topology } = this.world;
+    const region = regionAt(topology.regions, place);
+    return region && findRegion(topology, tileOwnersOf(topology, region.number).logAt(place));
+  }
+
   /** The newest that any region node was told of. */
   lastAppointment(region: number): Appointment | undefined {
     let newest: Appointment | undefined;
@@ -224,7 +240,8 @@ export class Cluster {
       // Nodes that are only gateways know no regions.
       const regions = this.world.plan.regions === undefined ? before.regions : later.regions;
       this.world.topology = withHistory({ ...later, regions }, before);
-      for (const changed of this.#watchers) changed(this.world.topology);
+      for (const changed of this.#watchers) changed(this.world.topology, node);
+      this.world.note?.(node, `has topology ${later.revision}: ${unfinishedChanges(later).join('; ') || 'settled'}`);
       this.#supervise(before);
     }
     this.regions.get(node)?.adopt(later);
@@ -242,19 +259,13 @@ export class Cluster {
       soon(() => this.start(plan.id));
     }
     const staying = new Set(topology.nodes.filter((plan) => !isDrained(topology, plan)).map(({ id }) => id));
-    for (const { id } of before.nodes) if (!staying.has(id)) soon(() => this.#removeHost(id));
+    for (const { id } of before.nodes) if (!staying.has(id)) soon(() => this.remove(id, false));
   }
 
   #addHost({ id, kind }: Pick<NodePlan, 'id' | 'kind'>): void {
     this.#newMachine(id);
     if (kind === 'global') this.#globals.set(id, new GlobalHost(this.world, id));
     else this.#regions.set(id, new RegionHost(this.world, id));
-  }
-
-  #removeHost(node: number): void {
-    this.kill(node, false);
-    this.#globals.delete(node);
-    this.#regions.delete(node);
   }
 
   /** None for a node that has left the world. */

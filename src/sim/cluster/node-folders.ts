@@ -1,16 +1,17 @@
-// The small files in the folders of simulated nodes: the topology that each node has saved, and the folder IDs it knows.
+// What simulated nodes keep beside their logs: their topology, the folder IDs that they know, and their audit logs.
 //
-// `cluster.ts` has one, and `shipped-node.ts` starts nodes from it. Real nodes replace both files in one synced step,
-// so no fault tears them.
+// `cluster.ts` has one, and `shipped-node.ts` starts nodes from it. No fault damages these files.
 import type { NodeId } from '../../base/id.ts';
 import type { IncarnationStore } from '../../services/topology/incarnations.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { type Claim, INCARNATION_BYTES, type KnownNode } from '../../wire/peers/incarnation.ts';
 import { VirtualDisk } from '../machine/disk.ts';
+import { VirtualAuditLogs } from './virtual-audit-logs.ts';
 
 export class NodeFolders {
   readonly #topologies = new Map<number, Topology>();
+  readonly #auditLogs = new Map<number, VirtualAuditLogs>();
   readonly #known = new Map<number, readonly KnownNode[]>();
   readonly #outcomes = new Map<number, VirtualDisk>();
 
@@ -37,6 +38,12 @@ export class NodeFolders {
     if (kept.revision === latest.revision) return latest;
     const { revision: _, ...published } = latest;
     return withHistory(kept, published);
+  }
+
+  auditLogsOf(node: NodeId): VirtualAuditLogs {
+    const logs = this.#auditLogs.get(node) ?? new VirtualAuditLogs();
+    this.#auditLogs.set(node, logs);
+    return logs;
   }
 
   incarnationsOf(node: NodeId): IncarnationStore {

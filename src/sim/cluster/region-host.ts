@@ -58,7 +58,7 @@ export class RegionHost {
   readonly #left = new Set<number>();
   #parts: ProbedRegionParts | undefined;
   /** The latest answer to one of the gateway's calls, in bytes. */
-  #heard: RouteAnswer | undefined;
+  #heard: readonly [answer: RouteAnswer, log: number] | undefined;
 
   constructor(world: World, node: number) {
     this.#world = world;
@@ -147,7 +147,7 @@ export class RegionHost {
   }
 
   /** Asks a region as a player's frame does; `settle` is told what came back in bytes. */
-  askRegion(call: RegionalCall, settle: (answer: RouteAnswer) => void): void {
+  askRegion(call: RegionalCall, settle: (answer: RouteAnswer, log: number) => void): void {
     this.life?.take('order', () => {
       const { calls, regional } = this.#parts?.gateway.parts ?? {};
       const found = calls?.find(call.name);
@@ -155,8 +155,11 @@ export class RegionHost {
       regional?.ask({
         ...call,
         call: found,
-        settle: () => {
-          if (this.#heard !== undefined) settle(this.#heard);
+        settle: (outcome) => {
+          if (this.#heard === undefined) return;
+          const [answer, log] = this.#heard;
+          // The gateway may have given up following the call from zone to zone.
+          settle(outcome.kind === 'unavailable' || outcome.kind === 'uncertain' ? outcome : answer, log);
         },
       });
     });
@@ -187,7 +190,7 @@ export class RegionHost {
       standsIn,
       whereabouts: this.#world.virtualSpace,
       gatewayClock: plan.hasOneClock === true ? jumpingClock(life.clock) : undefined,
-      answered: (answer) => void (this.#heard = answer),
+      answered: (...heard) => void (this.#heard = heard),
       opened: (parts) => this.#opened(parts),
     };
   }

@@ -7,6 +7,7 @@ import type { NodeProbe } from '../../services/node-probe.ts';
 import type { NodePorts } from '../../services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../services/node.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
+import { storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { Fault } from '../../world/entry-work.ts';
@@ -33,7 +34,9 @@ interface HostedParts {
 
 /** Returns the topology that nodes start with. In a run without regions, region nodes are only gateways. */
 export function topologyOfNodes({ plan, topology }: Pick<World, 'plan' | 'topology'>): Topology {
-  return plan.regions === undefined ? { ...topology, regions: [] } : topology;
+  if (plan.regions !== undefined) return topology;
+  // The log refuses a topology whose store has no copies.
+  return { ...topology, regions: [], ...(plan.growth && { store: storeCopies(topology) }) };
 }
 
 export function startShippedNode(world: World, life: VirtualProcess, { disks, probe }: HostedParts): WorldNode {
@@ -43,6 +46,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
   const entropy = entropyOf(world, life);
   const incarnations = new Incarnations({ topology, self: node, store: world.folders.incarnationsOf(node), entropy });
   const { peers, adopted } = joinNetwork(world, life, topology, incarnations);
+  const history = world.folders.auditLogsOf(node);
   const doors: NodePorts = {
     clock,
     entropy,
@@ -57,6 +61,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
     setCopyAside: missingDisk,
     openOutcomes: () => world.folders.openOutcomes(node),
     ...disks,
+    ...(plan.growth && { history, openBooks: (log) => history.open(log) }),
     loadLand: () => () => true,
     parcelOf,
     fail: (cause) => life.end(cause),

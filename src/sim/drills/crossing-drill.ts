@@ -3,7 +3,6 @@
 //
 // `run.ts` calls it. The region that he leaves, the one that he enters and his gateway are struck at each
 // frame, by some seed; afterwards everyone must stand where he is, once, and be seen there.
-import { regionAt } from '../../world/space/region-map.ts';
 import type { RunProgress } from './run-progress.ts';
 import type { CrossingDrill } from '../plan/motion-plan.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
@@ -57,9 +56,8 @@ interface Victims {
 }
 
 function victimsOf({ parts: { cluster } }: RunProgress, { place, beyond, gateway }: Walker): Victims | undefined {
-  const { regions } = cluster.world.topology;
-  const here = regionAt(regions, place);
-  const there = regionAt(regions, beyond);
+  const here = cluster.logAt(place);
+  const there = cluster.logAt(beyond);
   if (here === undefined || there === undefined) return undefined;
   const left = cluster.primaryOf(here.number);
   return { region: here.number, left, entered: cluster.primaryOf(there.number), gateway };
@@ -67,7 +65,7 @@ function victimsOf({ parts: { cluster } }: RunProgress, { place, beyond, gateway
 
 /** He has reported himself beyond the edge. */
 function hasCrossed({ parts: { cluster } }: RunProgress, { place }: Walker, victims: Victims | undefined): boolean {
-  return regionAt(cluster.world.topology.regions, place)?.number !== victims?.region;
+  return cluster.logAt(place)?.number !== victims?.region;
 }
 
 /** Returns what ends it. */

@@ -6,6 +6,7 @@ import type { Random } from '../../base/random.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import type { RaftNode } from '../../protocols/raft/node.ts';
+import { COPIES_MIN } from '../../services/topology/topology-rules.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { RunProgress } from './run-progress.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
@@ -132,6 +133,7 @@ export async function exchange(progress: RunProgress, drill: ExchangeDrill, rand
   const fresh = [...cluster.globals.keys()].find((node) => !voters.includes(nodeId(node)));
   const target = voters.filter((node) => node !== goes);
   if (fresh !== undefined) target.push(nodeId(fresh));
+  if (cluster.world.plan.growth !== undefined && target.length < COPIES_MIN) return;
   mark(`group ${group}: ${fresh ?? 'nobody'} comes for ${goes}, and ${strike} strikes ${leader}`);
   const desist = operator.insist(group, target);
   if (strike !== 'none') await strikeLeader(progress, { leader, fresh, drill, random });

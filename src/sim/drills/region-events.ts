@@ -2,6 +2,8 @@
 //
 // `run.ts` calls it. The world's channel is the witness: each region has of each other one what was said
 // there, in that order, and all regions show the same.
+import { namedRegions } from '../../services/topology/growth.ts';
+import type { RegionPlan } from '../../services/topology/topology.ts';
 import { decodeReply, encodeQuery, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { pendingEvents } from '../../wire/events/events.ts';
 import { type ChatMessage, chatHistory } from '../../wire/calls/regional-calls.ts';
@@ -63,7 +65,10 @@ interface RegionChat {
 }
 
 function reportedIn(cluster: Cluster): readonly RegionChat[] {
-  return primariesOf(cluster).map(({ name, read }) => ({ name, messages: historyOf(read(SAID)) }));
+  return primariesOf(cluster, namedRegions(cluster.world.topology)).map(({ name, read }) => ({
+    name,
+    messages: historyOf(read(SAID)),
+  }));
 }
 
 /** Who has a region at the moment, to be read. */
@@ -72,8 +77,11 @@ export interface Primary {
   readonly read: (request: Uint8Array) => Uint8Array;
 }
 
-export function primariesOf(cluster: Cluster): readonly Primary[] {
-  return cluster.world.topology.regions.flatMap(({ name, number }) => {
+export function primariesOf(
+  cluster: Cluster,
+  logs: readonly RegionPlan[] = cluster.world.topology.regions,
+): readonly Primary[] {
+  return logs.flatMap(({ name, number }) => {
     const host = cluster.regions.get(cluster.primaryOf(number) ?? 0);
     const set = host?.sets.get(number);
     return set === undefined ? [] : [{ name, read: (request) => set.read(request) }];

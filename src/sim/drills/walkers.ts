@@ -6,7 +6,6 @@
 import { Random } from '../../base/random.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { FORGET_AFTER_MS } from '../../wire/space/motion.ts';
-import { regionAt } from '../../world/space/region-map.ts';
 import { UNNAMED_MS_MAX } from '../../world/space/residents.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { RunProgress } from './run-progress.ts';
@@ -119,9 +118,9 @@ export class Walkers {
 
   /** Who does not stand in one region, the one of his place, on the node that has it. */
   #misplaced(): string | undefined {
-    const { spaceInvariants, topology } = this.#cluster.world;
+    const { spaceInvariants } = this.#cluster.world;
     for (const { player, isIn, place } of this.all) {
-      const region = regionAt(topology.regions, place);
+      const region = this.#cluster.logAt(place);
       const primary = this.#cluster.primaryOf(region?.number ?? 0);
       const stands = spaceInvariants.standsAt(player);
       const [one] = stands;

@@ -4,6 +4,7 @@
 // starts every node that is down.
 import { nodeId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { World } from '../cluster/setting.ts';
 import { type Sides, type Way, waysOf } from './cuts.ts';
@@ -22,6 +23,9 @@ const LOOK_US = 20_000;
 /** A cut connection breaks within so long, where it breaks. */
 const BREAKS_MS_MAX = 2_000;
 const HUNT_BREAKS_MS_MAX = 60;
+/** The next step of a change is under way within this time. */
+const NEXT_STEP_US_MAX = 200_000;
+const STRUCK_US_MAX = 2_000_000;
 /** Jitter of links and time of syncs where nothing is wrong. */
 const CALM_US_MAX = 2_000;
 
@@ -130,6 +134,8 @@ export class Nemesis {
       }
       case 'hunt':
         return this.#hunt(fault);
+      case 'hunt-changes':
+        return this.#huntChanges(fault);
       case 'usurp':
         return this.#usurp(fault.group, fault.power);
       case 'reconfigure':
@@ -232,6 +238,23 @@ export class Nemesis {
       release();
       release = () => {};
     };
+  }
+
+  #huntChanges({ by }: Extract<Fault, { kind: 'hunt-changes' }>): () => void {
+    const random = this.#random;
+    let isOver = false;
+    const strike = (node: number): void => {
+      if (isOver) return;
+      const isKill = by === 'kill' || by === 'power';
+      const undo = isKill ? this.#kill(node, by === 'power', random.integer(0, 20)) : this.cut(node, by, BREAKS_MS_MAX);
+      this.#last({}, undo, random.integer(20_000, STRUCK_US_MAX));
+    };
+    this.#cluster.watch(({ nodes }, author) => {
+      if (isOver || random.chance(1, 2)) return;
+      const node = random.chance(2, 3) ? author : Math.max(...nodes.map(({ id }) => id));
+      this.#cluster.world.queue.after(random.integer(0, NEXT_STEP_US_MAX), () => strike(node));
+    });
+    return () => void (isOver = true);
   }
 
   /** Back at the worst moment: a member that knows the least may then want to lead. */
@@ -383,11 +406,15 @@ function changeCode(
 function become(world: World, { topology, features, studio, drawDeed }: LaterCode): void {
   const logs = [...topology.groups, ...topology.regions];
   const changed = <Plan extends { readonly number: number }>(plan: Plan): Plan => {
-    const { features: held = [], began = [] } = logs.find(({ number }) => number === plan.number) ?? {};
-    return { ...plan, features: held, began };
+    const coded = logs.find(({ number }) => number === plan.number);
+    // A log that was added names its first rules itself.
+    return coded === undefined ? plan : { ...plan, features: coded.features, began: coded.began ?? [] };
   };
   const { groups, regions } = world.topology;
-  world.topology = { ...world.topology, groups: groups.map(changed), regions: regions.map(changed) };
+  world.topology = withZoneFeatures(
+    { ...world.topology, groups: groups.map(changed), regions: regions.map(changed) },
+    features,
+  );
   Object.assign(world, { features, studio, drawDeed });
 }
 

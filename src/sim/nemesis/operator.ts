@@ -1,16 +1,18 @@
-// Who runs a simulated world: changes members, hands leadership over, replaces machines that are lost.
+// The operator of a simulated world: changes its topology, hands leadership over, and replaces lost machines.
 //
-// `nemesis.ts` and `drills.ts` call it. It asks whoever leads, looks, and asks again, as supervisors do
-// (`host/repair/finishing.ts`). A new topology is written, then each group exchanges the old identity for the new one. All other
-// nodes learn of it in the harder way, that of releases before 0.2.0: they start again in order.
+// `growth.ts`, `nemesis.ts` and `drills.ts` call it. If a plan keeps the topology in files, the operator finishes changes
+// as supervisors do (`host/repair/finishing.ts`), and restarts the nodes one by one with the new file.
 import { type NodeId, nodeId } from '../../base/id.ts';
 import type { Membership } from '../../protocols/raft/messages.ts';
 import { goalOf } from '../../protocols/raft/reconfiguration.ts';
 import type { ChangeFacts } from '../../services/changes/change-kind.ts';
 import { type TopologyChange, withChange } from '../../services/changes/changes.ts';
 import type { EditResult, TopologyEdit } from '../../services/changes/topology-log.ts';
+import { findRegion } from '../../services/topology/growth.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
+import { groupOfSite } from '../../services/topology/sites.ts';
+import { nodeName } from '../../services/topology/topology.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { movePrimary } from '../../wire/topology/placement.ts';
 import { encodeWith } from '../../wire/schema.ts';
@@ -37,7 +39,7 @@ export class Operator {
   request(change: TopologyChange, at?: number): Promise<EditResult> {
     const cluster = this.#cluster;
     const nodes = cluster.running();
-    const [id = 0] = at === undefined ? nodes.keys() : [at];
+    const [id = 0] = at === undefined ? this.askable : [at];
     const [node, life] = [nodes.get(id), cluster.life(id)];
     if (node === undefined || life === undefined) return Promise.resolve({ kind: 'unavailable' });
     const { facts } = this;
@@ -52,6 +54,13 @@ export class Operator {
     });
   }
 
+  /** The running nodes that may change the topology. A gateway may not. */
+  get askable(): readonly number[] {
+    const { topology } = this.#cluster.world;
+    const running = this.#cluster.running();
+    return topology.nodes.filter(({ id, isGateway }) => running.has(id) && isGateway !== true).map(({ id }) => id);
+  }
+
   /** What a supervisor knows besides the topology. */
   get facts(): ChangeFacts {
     const { topology, features, studio } = this.#cluster.world;
@@ -59,8 +68,13 @@ export class Operator {
     return { running, code: { features, studio }, isRevised: true };
   }
 
-  /** Asks the group's leader, if it has one, to make these nodes the voters. */
+  /** Asks for these voters: through the topology if it's in the log, or else at the group's leader. */
   reconfigure(group: number, voters: readonly NodeId[]): void {
+    const { plan, topology } = this.#cluster.world;
+    if (plan.growth !== undefined) {
+      const log = topology.groups.find(({ number }) => number === group)?.name ?? '';
+      return void this.request({ kind: 'set-members', log, nodes: voters.map((id) => nodeName(topology, id)) });
+    }
     const host = this.#cluster.globals.get(this.#cluster.leaderOf(group) ?? 0);
     host?.life?.take('order', () => void host.groups.get(group)?.reconfigure(voters));
   }
@@ -89,7 +103,7 @@ export class Operator {
   /** Asks placement to hand a region to another copy. */
   move(region: number, to: number): void {
     const { topology } = this.#cluster.world;
-    const group = topology.groups.find(({ features }) => features.includes('placement'))?.number;
+    const group = groupOfSite(topology, findRegion(topology, region)?.site)?.number;
     const [host] = [...this.#cluster.regions.values()].filter(({ life }) => life !== undefined);
     if (group === undefined) return;
     const args = encodeWith(movePrimary.args, { region, to: nodeId(to), acceptLoss: false });

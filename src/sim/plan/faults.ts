@@ -25,8 +25,8 @@ import { type CodeChanges, drawNewCode } from './new-code.ts';
 import { drawRegions, drawStore, type StoreShare, type RegionDraw } from './region-faults.ts';
 import { inWilds } from '../wilds/wild-plan.ts';
 
-/** `region-faults.ts` and `new-code.ts` have the others. */
-type GroupKind = Exclude<Fault['kind'], 'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code'>;
+/** `region-faults.ts`, `growth-plan.ts` and `new-code.ts` have the others. */
+type GroupKind = Exclude<Fault['kind'], 'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code' | 'hunt-changes'>;
 
 const KINDS: readonly GroupKind[] = [
   'kill',
@@ -187,7 +187,7 @@ function drawDrills(
  * Where code changes, drills would take most of the time and show what they show without that. One stays: a
  * folder may go back to before the change.
  */
-function undrilled({ drill: { rejoin, rejoinMs, putsBack } }: Plan): Pick<Plan, 'drill' | 'homeCalmMs'> {
+export function undrilled({ drill: { rejoin, rejoinMs, putsBack } }: Plan): Pick<Plan, 'drill' | 'homeCalmMs'> {
   return { drill: { ...NO_DRILL, rejoin, rejoinMs, putsBack }, homeCalmMs: undefined };
 }
 

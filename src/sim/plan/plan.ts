@@ -54,6 +54,8 @@ export type Fault = { readonly atMs: number; readonly forMs: number } & (
       readonly by: 'power' | CutShape;
       readonly breaks: boolean;
     }
+  /** Soon after each change of the topology, it may strike the node that made the change, or the newest node. */
+  | { readonly kind: 'hunt-changes'; readonly by: 'kill' | 'power' | CutShape }
   /** A member is cut off, and comes back at the moment at which the leader is. */
   | { readonly kind: 'usurp'; readonly group: number; readonly power: boolean }
   | { readonly kind: 'leave'; readonly target: Target }
@@ -109,6 +111,23 @@ export type StoreLoss = 'blank' | 'older' | 'journal' | 'checkpoint';
 /** How all processes of a world end: one after the other what they lead, all at once, or with their machines. */
 export type WorldEnd = 'in-order' | 'killed' | 'power';
 
+export type GrowthKind =
+  | `${'add' | 'drain' | 'replace'}-${'global' | 'region'}`
+  | 'add-gateway'
+  | 'group-members'
+  | 'region-copies'
+  | 'add-shard'
+  | 'add-site'
+  | 'split';
+
+/** One thing that the operator sets out to do. */
+export interface GrowthStep {
+  readonly atMs: number;
+  readonly kind: GrowthKind;
+  /** The operator cancels the change, drains the new node or merges the zone, so long after the log has accepted it. */
+  readonly undoAfterMs?: number;
+}
+
 export interface NetworkPlan {
   readonly latencyUs: number;
   readonly jitterUsMax: number;
@@ -162,7 +181,7 @@ export interface Plan {
   /** The topology says that any member answers queries, so that the route spreads them. */
   readonly readsAnywhere: boolean;
   /** The changes that the operator asks for. Without this list the topology stays in files, as during an upgrade from 0.2.0. */
-  readonly growth?: readonly never[];
+  readonly growth?: readonly GrowthStep[];
   readonly faults: readonly Fault[];
   /** What is demanded afterwards, besides being whole again. */
   readonly drill: Drill;

@@ -8,7 +8,7 @@ import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts'
 import { SeenPlaces } from '../../services/calls/region-calls.ts';
 import { ASK_DEADLINE_MS, type RouteAnswer } from '../../services/calls/route.ts';
 import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
-import { redirectOf } from '../../wire/economy/journeys.ts';
+import { isDeferred, redirectOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -92,7 +92,12 @@ export class Asks {
   /** A query follows its player to the shard where they live, as at any gateway. */
   #askGroup(call: Call, open: Open, host: RegionHost): void {
     const { group, mode, body } = call;
+    // A gateway holds back the calls for a shard that it doesn't know yet.
+    if (host.running?.topology().groups.every(({ number }) => number !== group) === true)
+      return open.settle({ kind: 'unavailable', retryAfterMs: 0 });
     const answer = (answered: RouteAnswer): void => {
+      if (answered.kind === 'answered' && isDeferred(decodeReply(answered.reply)))
+        return open.settle({ kind: 'uncertain' });
       const isRead = mode === 'query' && answered.kind === 'answered';
       const next = isRead ? redirectOf(decodeReply(answered.reply)) : undefined;
       if (next === undefined) return open.settle(answered);
@@ -119,10 +124,10 @@ export class Asks {
     const none = { id: 0, call: name, args: null, commandId: undefined, answeredBelow: 0 };
     const bound = msOld === undefined ? undefined : { msOld };
     const frame = { ...none, region, ack, bound };
-    host.askRegion({ name, body, frame, player: playerId(client), seen }, (answer) => {
+    host.askRegion({ name, body, frame, player: playerId(client), seen }, (answer, log) => {
       if (answer.kind !== 'answered') open.settle(answer);
       else {
-        const regional = { ...asking, epoch: answer.epoch ?? 0 };
+        const regional = { ...asking, ...(log !== call.group && { seen: undefined }), log, epoch: answer.epoch ?? 0 };
         open.settle({ kind: 'answered', reply: answer.reply, regional });
       }
     });

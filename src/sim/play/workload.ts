@@ -6,10 +6,11 @@ import { Random } from '../../base/random.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
+import { namedRegions } from '../../services/topology/growth.ts';
 import { groupRefusals, type Reply, serviceCommand } from '../../wire/calls/command.ts';
 import { ShardCalls } from '../../services/calls/shard-calls.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
-import type { RegionPlan } from '../../services/topology/topology.ts';
+import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { CommandId } from '../../wire/events/events.ts';
 import { decodeWith } from '../../wire/schema.ts';
 import { movePlayers } from '../../wire/economy/shard-calls.ts';
@@ -39,8 +40,8 @@ export class Workload implements Stage {
     things: new Map(),
   };
   readonly answerChecker: AnswerChecker;
-  readonly regions: readonly RegionPlan[];
-  readonly shards: ShardCalls | undefined;
+  regions: readonly RegionPlan[] = [];
+  shards: ShardCalls | undefined;
   readonly thinkMsMax: number;
   readonly links: Links;
   isOver = false;
@@ -48,7 +49,6 @@ export class Workload implements Stage {
   readonly decidedOf: Map<string, number> = new Map();
   readonly #cluster: Cluster;
   readonly #plan: Plan;
-  readonly #gateways: readonly number[];
   readonly #calls: TodaysCalls;
   readonly #asks: Asks;
   readonly #random: Random;
@@ -60,13 +60,24 @@ export class Workload implements Stage {
     this.#plan = o.plan;
     this.#random = new Random(`workload ${o.plan.seed}`);
     this.answerChecker = o.answerChecker;
-    this.regions = o.plan.regions === undefined ? [] : cluster.world.topology.regions;
     this.#calls = new TodaysCalls(cluster.world);
     this.#asks = new Asks(cluster, { calls: this.#calls, answerChecker: o.answerChecker });
-    const { topology } = cluster.world;
-    this.shards = ShardCalls.open({ route: { ask: () => {} }, logger: { log: () => {} }, topology });
     this.thinkMsMax = o.plan.thinkMsMax;
-    this.#gateways = [...cluster.regions.keys()];
+    this.#follow(cluster.world.topology);
+    cluster.watch((topology) => this.#follow(topology));
+  }
+
+  #follow(latest: Topology): void {
+    // A shard gets no players before it has opened.
+    const topology = { ...latest, groups: latest.groups.filter(({ isOpening }) => isOpening !== true) };
+    const hadShards = this.shards !== undefined;
+    this.regions = this.#plan.regions === undefined ? [] : namedRegions(topology);
+    this.shards = ShardCalls.open({ route: { ask: () => {} }, logger: { log: () => {} }, topology });
+    if (!hadShards && this.#clients > 0) keepMoving(this, this.#cluster, new Random(`movers ${this.#plan.seed}`));
+  }
+
+  get #gateways(): readonly number[] {
+    return [...this.#cluster.regions.keys()];
   }
 
   get calls(): ReadonlyMap<string, GroupCall> {
@@ -186,7 +197,8 @@ export class Workload implements Stage {
       this.askHere(node, call, settle);
       return;
     }
-    this.#asks.atGateway(gateway, call, settle);
+    // The players of a gateway that has left the world go to another one.
+    this.#asks.atGateway(this.#cluster.regions.has(gateway) ? gateway : (this.#gateways.at(-1) ?? 0), call, settle);
   }
 
   /** Asks a copy itself, whoever leads. */

@@ -202,6 +202,18 @@ export function beganAs(
   return { ...topology, groups: topology.groups.map(founded), regions: topology.regions.map(founded) };
 }
 
+/** Gives the economy the feature that `simulated` has left out, so that it can get shards. */
+export function readyForShards(world: WorldUnderTest): WorldUnderTest {
+  if (world.topology.groups.some(({ features }) => features.includes(SHARDS))) return world;
+  const asHub = ({ began: _, ...plan }: GroupPlan): GroupPlan => ({ ...plan, features: [...plan.features, SHARDS] });
+  const withHub = ({ topology }: WorldUnderTest): Topology => ({
+    ...topology,
+    groups: topology.groups.map((plan) => (plan.features.includes('holdings') ? asHub(plan) : plan)),
+  });
+  const first = { digest: world.studio?.digest ?? '', world: { ...world, topology: withHub(world) } };
+  return { ...first.world, later: world.later.map((each) => ({ ...each, topology: beganAs(first, withHub(each)) })) };
+}
+
 function isAsked({ commands, queries }: Feature): boolean {
   return [...Object.values(commands), ...Object.values(queries)].some(({ by }) => by === 'player');
 }

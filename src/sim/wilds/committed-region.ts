@@ -19,6 +19,7 @@ import type { RegionHistory } from '../checks/region-history.ts';
 
 /** A row as an entry left it. */
 export interface RowVersion {
+  readonly log: number;
   readonly index: number;
   /** When it was found to be committed. */
   readonly atUs: number;
@@ -125,7 +126,7 @@ export class CommittedRegion {
 
   #keep(index: number, row: ShownRow): void {
     const id = thingId({ of: row.of, key: JSON.stringify(row.key) });
-    const version = { index, atUs: this.#nowUs(), row };
+    const version = { log: this.number, index, atUs: this.#nowUs(), row };
     const versions = this.#versions.get(id);
     if (versions === undefined) this.#versions.set(id, [version]);
     else versions.push(version);

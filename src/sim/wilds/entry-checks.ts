@@ -35,13 +35,16 @@ export class EntryChecks {
   readonly done = { taken: 0, struck: 0, bitten: 0, turns: 0 };
   readonly #history: RegionHistory;
   readonly #steady: () => readonly SteadyPlayer[];
-  readonly #takers = new Map<number, number>();
+  readonly #takers: Map<number, number>;
   /** Until when beasts pass over players whom they have felled, by the log's time. */
-  readonly #downMs = new Map<number, number>();
+  readonly #downMs: Map<number, number>;
   /** What each player has picked up: `player kind`. */
   readonly taken: string[] = [];
 
-  constructor(history: RegionHistory, steady: () => readonly SteadyPlayer[]) {
+  /** A zone shares its things and players with the checks of its `region`. */
+  constructor(history: RegionHistory, steady: () => readonly SteadyPlayer[], region?: EntryChecks) {
+    this.#takers = region === undefined ? new Map() : region.#takers;
+    this.#downMs = region === undefined ? new Map() : region.#downMs;
     this.#history = history;
     this.#steady = steady;
   }

@@ -101,7 +101,7 @@ export class Foragers {
 
   /** The primary of a region dies while its beasts hunt. */
   async bearPromotion(progress: RunProgress): Promise<void> {
-    const [region] = this.#regions;
+    const region = this.#cluster.logAt({ ...this.#edge, lat: this.#edge.lat - SOUTH_UNITS });
     const primary = this.#cluster.primaryOf(region?.number ?? 0);
     const watched = this.#things.regions.get(region?.number ?? 0);
     if (region === undefined || primary === undefined || watched === undefined || progress.isOver) return;

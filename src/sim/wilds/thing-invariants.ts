@@ -5,6 +5,7 @@
 import { distanceMm } from '../../base/earth.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { CopiedSpace } from '../../services/region-copies.ts';
+import { namedRegions } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt } from '../../wire/spot.ts';
@@ -58,7 +59,7 @@ export class ThingInvariants {
   steady: (region: number) => readonly SteadyPlayer[] = () => [];
   /** When a player last appeared somewhere without a walk. */
   appearedUs: (player: number) => number = () => -Infinity;
-  readonly regions: ReadonlyMap<number, { readonly committed: CommittedRegion; readonly checks: EntryChecks }>;
+  readonly regions: Map<number, { readonly committed: CommittedRegion; readonly checks: EntryChecks }> = new Map();
   readonly #o: ThingSetting;
   readonly #stood = new Map<string, Stood>();
   /** When each space first saw a player. A primary opens a new space in each epoch, and after each restart. */
@@ -70,23 +71,26 @@ export class ThingInvariants {
 
   constructor(o: ThingSetting) {
     this.#o = o;
-    const { topology, features, histories, queue } = o;
-    this.regions = new Map(
-      topology.regions.flatMap((plan) => {
-        const history = histories.get(plan.number);
-        if (history === undefined) return [];
-        const checks = new EntryChecks(history, () => this.steady(plan.number));
-        const committed = new CommittedRegion({
-          plan,
-          topology,
-          features,
-          history,
-          judge: (entry) => checks.judge(entry),
-          nowUs: () => queue.nowUs,
-        });
-        return [[plan.number, { committed, checks }]];
-      }),
-    );
+    this.follow(o.topology);
+  }
+
+  /** Begins to watch the regions and zones that are new in this topology. */
+  follow(topology: Topology): void {
+    const { features, histories, queue } = this.#o;
+    for (const plan of topology.regions) {
+      const history = histories.get(plan.number);
+      if (history === undefined || this.regions.has(plan.number)) continue;
+      const checks = new EntryChecks(history, () => this.steady(plan.number), this.regions.get(history.region)?.checks);
+      const committed = new CommittedRegion({
+        plan,
+        topology,
+        features,
+        history,
+        judge: (entry) => checks.judge(entry),
+        nowUs: () => queue.nowUs,
+      });
+      this.regions.set(plan.number, { committed, checks });
+    }
   }
 
   /** The space of a node. What rules are told by it is checked: of those who are there, since others are seen as their region shows them. */
@@ -121,20 +125,21 @@ export class ThingInvariants {
   shown(link: object, player: number, thing: SeenThing): void {
     this.catchUp();
     const id = idOf(thing);
-    const region = this.#regionOf(thing);
-    if (region === undefined) return;
-    const version = region.versionsOf(id).findLast(({ row }) => isSame(row, thing));
-    const story = `player ${player} is shown ${id} of ${this.#nameOf(region.number)}`;
+    // A thing that moves to a zone and back has versions in both logs.
+    const [version] = this.#logsOf(thing.region)
+      .flatMap((log) => log.versionsOf(id).findLast(({ row }) => isSame(row, thing)) ?? [])
+      .toSorted((a, b) => b.atUs - a.atUs);
+    const story = `player ${player} is shown ${id} of ${thing.region}`;
     if (version === undefined) {
       this.#o.verdicts.broken('LEG', `${story} as no majority has had it: ${JSON.stringify(thing)}`);
       return;
     }
     const known = this.#shown.get(link) ?? new Map<string, number>();
     this.#shown.set(link, known);
-    const before = known.get(`${region.number} ${id}`) ?? 0;
+    const before = known.get(`${version.log} ${id}`) ?? 0;
     if (version.index < before)
       this.#o.verdicts.broken('LEG', `${story} as entry ${version.index} left it, after entry ${before}`);
-    known.set(`${region.number} ${id}`, version.index);
+    known.set(`${version.log} ${id}`, version.index);
   }
 
   /**
@@ -143,13 +148,17 @@ export class ThingInvariants {
    */
   differs(place: Place, seen: readonly SeenThing[]): string | undefined {
     const left = new Map(seen.map((thing) => [`${thing.region} ${idOf(thing)}`, thing]));
-    for (const [number, { committed }] of this.regions) {
-      for (const [id, versions] of committed.since(this.#o.queue.nowUs - LATE_US)) {
-        const key = `${this.#nameOf(number)} ${id}`;
+    for (const { name } of namedRegions(this.#o.topology)) {
+      const ofLogs = this.#logsOf(name).flatMap((log) =>
+        Array.from(log.since(this.#o.queue.nowUs - LATE_US), ([id, rows]) => ({ id, rows, timeMs: log.timeMs })),
+      );
+      for (const [id, found] of Map.groupBy(ofLogs, (each) => each.id)) {
+        const [key, versions] = [`${name} ${id}`, found.flatMap(({ rows }) => rows)];
         const thing = left.get(key);
         left.delete(key);
         if (thing === undefined) {
-          if (versions.every((row) => isWithin(place, row, committed.timeMs))) return `does not see ${key}`;
+          if (found.some(({ rows, timeMs }) => rows.every((row) => isWithin(place, row, timeMs))))
+            return `does not see ${key}`;
         } else if (!versions.some((row) => isSame(row, thing))) {
           return `sees ${key} as ${JSON.stringify([thing.place, thing.row])}, and it is ${JSON.stringify(versions)}`;
         }
@@ -181,9 +190,13 @@ export class ThingInvariants {
     );
   }
 
-  #regionOf({ region }: SeenThing): CommittedRegion | undefined {
-    const plan = this.#o.topology.regions.find(({ name }) => name === region);
-    return this.regions.get(plan?.number ?? 0)?.committed;
+  /** Returns a region's own log and those of its zones. */
+  #logsOf(region: string): readonly CommittedRegion[] {
+    const { topology, histories } = this.#o;
+    const plan = topology.regions.find(({ name }) => name === region);
+    return [...this.regions].flatMap(([log, { committed }]) =>
+      histories.get(log)?.region === plan?.number ? committed : [],
+    );
   }
 
   /** Rules see the player there: who can have walked to it. */
@@ -213,7 +226,7 @@ export class ThingInvariants {
   }
 
   #nameOf(region: number): string {
-    return this.#o.topology.regions.find(({ number }) => number === region)?.name ?? String(region);
+    return this.#o.histories.get(region)?.name ?? String(region);
   }
 }
 

@@ -29,7 +29,7 @@ const reply = (order: number, value: number): Uint8Array =>
 function judge(): { readonly truth: AnswerChecker; readonly verdicts: Verdicts } {
   const verdicts = new Verdicts();
   const group = new LogHistory('economy', verdicts);
-  const region = new RegionHistory({ name: 'eu', copies: [1, 2, 3] }, verdicts);
+  const region = new RegionHistory({ name: 'eu', number: REGION, copies: [1, 2, 3] }, verdicts);
   for (const index of [1, 2]) {
     const entry = { index, term: 1, kind: 'command', timeMs: 1, data: command(index) } as const;
     const applied = { index, timeMs: 1, command: entry.data };
@@ -70,7 +70,7 @@ function callTo(log: number, number: number): Call {
 }
 
 function answer(log: number, bytes: Uint8Array): Answer {
-  return log === REGION ? { reply: bytes, regional: { beganUs: 0, seen: undefined, epoch: 1 } } : { reply: bytes };
+  return log === REGION ? { reply: bytes, regional: { beganUs: 0, seen: undefined, epoch: 1, log } } : { reply: bytes };
 }
 
 for (const [name, log] of [

@@ -16,7 +16,7 @@ const quorum: Quorum = (isSo) => [1, 2, 3].filter(isSo).length > 1;
 /** Copies 1 to 3: all have an entry of epoch 2, and 1 and 2 one of epoch 4 behind it; both are committed. */
 function region(): { readonly history: RegionHistory; readonly verdicts: Verdicts } {
   const verdicts = new Verdicts();
-  const history = new RegionHistory({ name: 'eu', copies: [1, 2, 3] }, verdicts);
+  const history = new RegionHistory({ name: 'eu', number: 101, copies: [1, 2, 3] }, verdicts);
   for (const node of [1, 2, 3]) history.writes(node, written(1, 2));
   history.leads(1, 2);
   history.commits(1, { epoch: 2, sequence: 1 }, { leading: 2, quorum });

@@ -1,0 +1,73 @@
+// Draws how the operator of a simulated world changes its topology, and the faults that aim at those changes.
+//
+// `bluemarble sim` adds it to every plan. A step names only its kind, because its nodes and logs may not exist yet.
+// `nemesis/growth.ts` chooses them when the step is due.
+import { Random } from '../../base/random.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { inWilds } from '../wilds/wild-plan.ts';
+import { undrilled } from './faults.ts';
+import { pick } from './pick.ts';
+import { type Fault, type GrowthKind, type GrowthStep, hasNewCode, type Plan } from './plan.ts';
+
+const OF_GROUPS: readonly GrowthKind[] = ['add-global', 'add-gateway', 'drain-global', 'group-members', 'add-shard'];
+const OF_REGIONS: readonly GrowthKind[] = [
+  'add-region',
+  'drain-region',
+  'drain-region',
+  'region-copies',
+  'region-copies',
+  'add-site',
+  'split',
+  'split',
+  'split',
+];
+const DISK_LOSSES: readonly Fault['kind'][] = ['rot', 'misdirected', 'wipe-copy', 'rot-copy', 'lose-store'];
+/** The world starts until then. */
+const QUIET_MS = 800;
+const STEPS_MAX = 4;
+/** Drills and crowds cost most of a run's time, so only some seeds keep them. */
+const FULL_ONE_IN = 4;
+const FEW_CLIENTS = 5;
+const SLOW_THINK_MS = 300;
+
+/** `hasMarkets` marks the stock world, which can get things and creatures for its zones. */
+export function withGrowth(plan: Plan, world: { readonly topology: Topology; readonly hasMarkets: boolean }): Plan {
+  const random = new Random(`growth ${plan.seed}`);
+  const growth = drawSteps(random, plan).toSorted((a, b) => a.atMs - b.atMs);
+  // Members and identities now change only through the topology.
+  const kept = plan.faults.filter(({ kind }) => kind !== 'reconfigure' && kind !== 'replace');
+  const aimed = growth.filter(() => random.chance(1, 2)).map((step) => drawStrike(random, step));
+  const faults = [...kept, ...aimed.filter(({ atMs }) => atMs < plan.chaosMs)].toSorted((a, b) => a.atMs - b.atMs);
+  const grown = { ...(random.chance(1, FULL_ONE_IN) ? plan : lightened(plan)), isMobile: false, growth, faults };
+  const isPlain =
+    world.hasMarkets && !hasNewCode(plan) && (plan.hasStore ?? plan.hasMarket ?? plan.shards) === undefined;
+  return isPlain && growth.some(({ kind }) => kind === 'split') ? inWilds(grown, world.topology) : grown;
+}
+
+function lightened(plan: Plan): Plan {
+  return {
+    ...plan,
+    ...undrilled({ ...plan, drill: { ...plan.drill, putsBack: false } }),
+    clients: Math.min(plan.clients, FEW_CLIENTS),
+    thinkMsMax: Math.max(plan.thinkMsMax, SLOW_THINK_MS),
+  };
+}
+
+function drawSteps(random: Random, { chaosMs, faults, regions }: Plan): readonly GrowthStep[] {
+  const drawStep = (kinds: readonly GrowthKind[]): GrowthStep => ({
+    kind: pick(random, kinds),
+    atMs: random.integer(QUIET_MS, Math.max(QUIET_MS, chaosMs - 1_500)),
+    ...(random.chance(1, 3) && { undoAfterMs: random.integer(0, pick(random, [300, 3_000])) }),
+  });
+  const kinds = regions === undefined ? OF_GROUPS : [...OF_GROUPS, ...OF_REGIONS];
+  const steps = Array.from({ length: random.integer(1, STEPS_MAX) }, () => drawStep(kinds));
+  // A log survives one lost disk at a time.
+  if (faults.some(({ kind }) => DISK_LOSSES.includes(kind)) || random.chance(2, 3)) return steps;
+  const lost: readonly GrowthKind[] = regions === undefined ? [] : ['replace-region', 'replace-region'];
+  return [...steps, drawStep(['replace-global', ...lost])];
+}
+
+function drawStrike(random: Random, { atMs }: GrowthStep): Fault {
+  const by = pick(random, ['kill', 'kill', 'power', 'isolated', 'deaf', 'mute'] as const);
+  return { kind: 'hunt-changes', atMs, forMs: random.integer(500, 4_000), by };
+}
