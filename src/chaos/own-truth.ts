@@ -154,14 +154,19 @@ function* carriedIn(entries: readonly TapRecord[], late: ReadonlyMap<string, Rep
   for (const { index, applied } of entries) {
     const command = applied && readable(applied.command, decodeCommand);
     if (applied === undefined || command === undefined || command.player === 0) continue;
-    const first = decodeReply(applied.reply);
-    if (first.order !== index || (command.call !== CARRY && !isDeferred(first))) continue;
+    const isLate = awaitsShard(applied.reply);
+    if (decodeReply(applied.reply).order !== index || (command.call !== CARRY && !isLate)) continue;
     const key = `${command.session}.${command.number}`;
-    const reply = isDeferred(first) ? unclaimed.get(key)?.reply : applied.reply;
-    if (isDeferred(first)) unclaimed.delete(key);
+    const reply = isLate ? unclaimed.get(key)?.reply : applied.reply;
+    if (isLate) unclaimed.delete(key);
     const { call, args } = command.call === CARRY ? decodeWith(carry.args, command.args) : command;
     if (reply !== undefined) yield { player: command.player, call, args, reply };
   }
+}
+
+/** A region's request is deferred too, but its answer names a log position. */
+function awaitsShard(reply: Uint8Array): boolean {
+  return isDeferred(decodeReply(reply)) && !awaitsReply(reply);
 }
 
 function commandsIn({ entries }: FinalLog): readonly AppliedEntry[] {
@@ -262,7 +267,7 @@ class LogTruth {
     const described = this.#ownCallAt(index, call);
     const reply = decodeReply(applied.reply);
     if (described === undefined || player === 0 || reply.order !== index) return [];
-    if (isSessionRefusal(reply) || isDeferred(reply)) return [];
+    if (isSessionRefusal(reply) || awaitsShard(applied.reply)) return [];
     // A command that asked another log is answered at the place of its reply.
     const final = awaitsReply(applied.reply) ? replies.get(`${session}.${number}`) : { reply: applied.reply, index };
     if (final === undefined) return [];
