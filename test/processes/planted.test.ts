@@ -30,6 +30,8 @@ const SCRIPTED = [
   'claim-not-repeated',
   'deposed-shows-things',
 ];
+/** A stored plan finds each of these, so none depends on the generator. */
+const PLANNED = ['distant-player-starves', 'shared-answer-dropped', 'claim-ignored', 'quitter-escapes'];
 
 test('what is recorded of planted faults is of faults that there are', () => {
   const names = new Set(plantedFaults.map(({ name }) => name));
@@ -96,10 +98,10 @@ test("a failed run counts only if it passes without the fault's own change", asy
   );
 });
 
-for (const name of sampleOf(SCRIPTED)) {
+for (const name of sampleOf([...SCRIPTED, ...PLANNED])) {
   test(`the simulator finds the planted fault ${name}`, async () => {
-    const faults = plantedFaults.filter((fault) => fault.name === name && fault.worlds === 'steps');
-    const [found] = await seekPlanted(faults, { seedsMax: 0, recorded: recordedSeeds() }, () => undefined);
+    const faults = plantedFaults.filter((fault) => fault.name === name);
+    const [found] = await seekPlanted(faults, { seedsMax: 50, recorded: recordedSeeds() }, () => undefined);
     assert.notEqual(found?.by, undefined);
   });
 }

@@ -4,7 +4,7 @@
 // that is taken twice; a late answer that confirms a later term's read (seed 3235); entries that are never
 // committed and hold the journal back (seed 4668); a copy's checkpoint that forgets the epochs of its log; a
 // deposed primary that calls its proposals not done; a second snapshot during the first; a player who leaves their shard
-// while another one decides a command of theirs (`transfers.ts`).
+// while another one decides a command of theirs (`transfers.ts`); a quitter whom rules see for ever.
 import { inAnswers } from './answers.ts';
 import { inCharacters } from './characters.ts';
 import { inClaims, inConnections, inQuitters, inRelays } from './claims.ts';

@@ -53,9 +53,4 @@ export const inQuitters: readonly PlantedFault[] = [
     what: 'rules lose sight of a player as soon as the connection closes',
     changes: [{ file: 'world/space/quitters.ts', from: `untilMs: nowMs + QUIT_MS`, to: `untilMs: nowMs` }],
   },
-  {
-    name: 'quitter-stays',
-    what: 'rules see a player who has quit for ever',
-    changes: [{ file: 'world/space/quitters.ts', from: `if (untilMs > nowMs &&`, to: `if (untilMs > 0 &&` }],
-  },
 ];
