@@ -11,8 +11,9 @@ import {
   type TopologyWrite,
   writeTopology,
 } from '../../src/wire/topology/topology-calls.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { createGroupMachine } from '../../src/world/group-machine.ts';
+import { createGroupMachine, createVersionedMachine } from '../../src/world/group-machine.ts';
 import { topologyFeature } from '../../src/world/topology-feature.ts';
 
 const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
@@ -36,4 +37,25 @@ test("two nodes that write their maps back at once don't mix or lose pages, also
     { key: 'a', json: '7' },
     { key: 'c', json: '7' },
   ]);
+});
+
+test('a change that 0.2.0 wrote replays without a line in the audit log', () => {
+  const linesAt = (foundingRevision: number): number => {
+    let lines = 0;
+    const rules = { ...onlyThese([topologyFeature as Feature]), foundingRevision };
+    const { machine } = createVersionedMachine(
+      rules,
+      surroundingsOf(seedTopology({ world: 'seed' }), 4),
+      undefined,
+      () => (lines += 1),
+    );
+    const write = { from: 0, to: 1, isWhole: true, isLast: true, parts: [{ key: 'a', json: '1' }] };
+    machine.apply({
+      index: 1,
+      timeMs: 1,
+      command: serviceCommand({ name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology }, write),
+    });
+    return lines;
+  };
+  assert.deepEqual([0, 1].map(linesAt), [0, 1]);
 });

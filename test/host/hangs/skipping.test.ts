@@ -105,3 +105,8 @@ test('a skip that one machine alone has stored spreads only after a new check of
   assert.equal(await skipWith(MEMBERS, false, undefined, more), 'check,stop,store: 1 skipped');
   assert.match(await skipWith(MEMBERS, false, 'check', more), /^check,give-up: .*stays cut off/);
 });
+
+test('no node stops for a skip while a machine runs 0.2.0', async () => {
+  const machines = { reports: new Map([['mars', { apiLevel: 2 }]]) } as never;
+  assert.match(await skipWith(MEMBERS, true, undefined, { machines }), /^: .*mars runs 0\.2\.0/);
+});
