@@ -8,6 +8,7 @@ import { formerFeatures } from '../src/system/frozen/released-features.ts';
 const ROOT = join(import.meta.dirname, '..');
 const PAGE = 'docs/internals/compatibility.md';
 const NAMES_A_RELEASE = /(?<![\d.])0\.2\.0\b|before 0\.3\.0|first release\b/i;
+const VAGUE = /\b(earlier|older|former|previous) releases?\b/i;
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const pathsIn = (cell: string): readonly string[] => cell.match(/(?<=\]\(\.\.\/\.\.\/)[^)]+/g) ?? [];
@@ -60,4 +61,9 @@ test('the table names each former version of a stock feature', () => {
       rows.some(({ behaviour }) => behaviour.includes(`\`${name}\``)),
       name,
     );
+});
+
+test('comments say which release they mean', () => {
+  const vague = sources().filter((path) => VAGUE.test(commentsIn(read(path))));
+  assert.equal(vague.length, 0, `Name the release, such as "before 0.2.0", in ${vague.join(', ')}`);
 });

@@ -429,8 +429,8 @@ function parseWorld(folder: string, value: unknown): World {
 }
 
 /**
- * Earlier releases wrote none down: there, all code that is kept counts. A machine that was away while code was in force knows it by
- * what was published since.
+ * Releases before 0.2.0 wrote none down: there, all code that is kept counts. A machine that was away while code was in
+ * force knows it by what was published since.
  */
 function codeInForce(folder: string, { inForce, own, published }: Record<string, unknown>): readonly string[] {
   const here = namesOf(inForce, 'inForce') ?? (own === undefined ? [] : keptDigests(folder));

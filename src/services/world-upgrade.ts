@@ -59,7 +59,7 @@ export class WorldUpgrade {
     return announced.replace(SUFFIX, '');
   }
 
-  /** The node's link has changed, and the node may come back with an older release. */
+  /** The node's link has changed, and the node may come back with a release before 0.3.0. */
   forget(node: NodeId): void {
     if (this.#isNew.delete(node)) this.review();
   }

@@ -8,6 +8,7 @@ import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
 import type { WorldView } from '../../src/host/status/view.ts';
+import { findWorld } from '../../src/host/world-folder.ts';
 import { packageOf } from '../released/archive.ts';
 import { type Computer, loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -24,6 +25,8 @@ const GOLD = 1_000;
 const isWell = (view: WorldView): boolean => isWhole(view) && view.troubles.length === 0;
 const onlyWaits = (view: WorldView): boolean =>
   isWhole(view) && view.troubles.every(({ text }) => text.includes('upgrade in progress'));
+
+const hasTopologyInLog = ({ data }: Computer): boolean => findWorld(data)?.topology.revision !== undefined;
 
 interface Tipping {
   /** How many tips each player has given. */
@@ -78,7 +81,14 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
 
   await change(first, TODAY, onlyWaits);
   await change(second, TODAY, onlyWaits);
+  assert.ok(!machines.some(hasTopologyInLog));
   await change(third, TODAY, isWell);
+  await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
+  // The way back is closed now, and trying it does no harm.
+  await first.stop();
+  first.install(former);
+  assert.match(await start(first).err, /format 5/);
+  await change(first, TODAY, isWell);
   tipping.isOver = true;
   await tipped;
   for (const each of [ann, bob]) {

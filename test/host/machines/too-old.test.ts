@@ -9,7 +9,9 @@ async function besideMars(name: string) {
   const small = smallTopology({ basePort: 7_400, gateways: 1 });
   const topology = {
     ...small,
-    nodes: small.nodes.map((node) => (node.name === name ? { ...node, host: 'mars', ...(name === 'gate-1' && { isGateway: true as const }) } : node)),
+    nodes: small.nodes.map((node) =>
+      node.name === name ? { ...node, host: 'mars', ...(name === 'gate-1' && { isGateway: true as const }) } : node,
+    ),
   };
   const mars: { apiLevel?: number } = {};
   const ask = async (_to: unknown, question: unknown) => {
