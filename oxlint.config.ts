@@ -35,8 +35,26 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 };
 const ROOMS = Object.keys(MAY_IMPORT);
 
-/** Lists the folders of `src/host`. Each may import only those before it, and its own subfolders. */
-export const HOST_FOLDERS: readonly string[] = [
+const SERVICE_FOLDERS = [
+  'topology',
+  'cache',
+  'calls',
+  'changes',
+  'links',
+  'events',
+  'sagas',
+  'erasures',
+  'groups',
+  'placement',
+  'store',
+  'history',
+  'space',
+  'zones',
+  'gateway',
+  'outside',
+  'maelstrom',
+];
+const HOST_FOLDERS = [
   'status',
   'faults',
   'archive',
@@ -56,6 +74,12 @@ export const HOST_FOLDERS: readonly string[] = [
   'page',
 ];
 
+/** Lists the folders of two rooms. Each may import only those before it, and its own subfolders. */
+export const FOLDER_ORDER: Readonly<Record<string, readonly string[]>> = {
+  services: SERVICE_FOLDERS,
+  host: HOST_FOLDERS,
+};
+
 /** All copies compute the same here. */
 const DETERMINISTIC = [...ENGINE, 'authoring', ...FEATURES];
 /** Time and chance reach these through ports, so that tests bring their own. */
@@ -72,12 +96,14 @@ function filesOf(rooms: readonly string[]): string[] {
   return rooms.map((room) => `src/${room}/**`);
 }
 
-/** Lets `files` import the folders of `src/host` up to `last`. */
-function restrictHostImports(last: string): OxlintOverride {
-  const later = HOST_FOLDERS.slice(HOST_FOLDERS.indexOf(last) + 1).map((folder) => folder.replace(/.*\//, ''));
-  const message = 'A folder of host imports only those before it in HOST_FOLDERS: move what is shared down.';
-  const more = later.map((folder) => ({ regex: `^(?:\\.\\./)+${folder}/`, message }));
-  return restrictImports('host', { files: [`src/host/${last}/**`], more });
+/** Keeps each of a room's folders from importing the later ones. */
+function orderFolders(room: string, folders: readonly string[]): OxlintOverride[] {
+  const message = `A folder of ${room} imports only those before it in FOLDER_ORDER: move what is shared down.`;
+  return folders.map((folder, at) => {
+    const later = folders.slice(at + 1).map((each) => each.replace(/.*\//, ''));
+    const more = later.map((each) => ({ regex: `^(?:\\.\\./)+${each}/`, message }));
+    return restrictImports(room, { files: [`src/${room}/${folder}/**`], more });
+  });
 }
 
 /** `more` has further patterns that `files` may not import. */
@@ -158,7 +184,7 @@ const config: OxlintConfig = {
       rules: { 'eslint/no-console': 'error' },
     },
     ...ROOMS.map((room) => restrictImports(room)),
-    ...HOST_FOLDERS.map((folder) => restrictHostImports(folder)),
+    ...Object.entries(FOLDER_ORDER).flatMap(([room, folders]) => orderFolders(room, folders)),
     {
       files: filesOf(THROUGH_PORTS),
       rules: {

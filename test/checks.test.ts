@@ -7,7 +7,7 @@ import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import test from 'node:test';
-import { HOST_FOLDERS, MAY_IMPORT } from '../oxlint.config.ts';
+import { FOLDER_ORDER, MAY_IMPORT } from '../oxlint.config.ts';
 import { stockFeatures } from '../src/presets/registry.ts';
 import { checkDocs } from '../tools/check-docs.ts';
 import { changedCodeFiles, NO_HISTORY, runFormatter } from '../tools/format.ts';
@@ -68,12 +68,14 @@ test('every folder of src is a room of the linter, and imports only rooms that c
   assert.deepEqual(upwards, []);
 });
 
-test("every folder of src/host has a place in the linter's order", () => {
-  const host = join(root, 'src/host');
-  const folders = readdirSync(host, { recursive: true, withFileTypes: true }).filter((each) => each.isDirectory());
-  const paths = folders.map(({ parentPath, name }) => relative(host, join(parentPath, name)));
-  assert.deepEqual(paths.sort(), HOST_FOLDERS.toSorted());
-});
+for (const [room, order] of Object.entries(FOLDER_ORDER)) {
+  test(`every folder of src/${room} has a place in the linter's order`, () => {
+    const top = join(root, 'src', room);
+    const folders = readdirSync(top, { recursive: true, withFileTypes: true }).filter((each) => each.isDirectory());
+    const paths = folders.map(({ parentPath, name }) => relative(top, join(parentPath, name)));
+    assert.deepEqual(paths.sort(), order.toSorted());
+  });
+}
 
 /** Returns the code lines of a room, each with its file in front. */
 function codeIn(room: string): readonly string[] {
@@ -115,6 +117,8 @@ const faults: readonly (readonly [path: string, code: string, rule: string])[] =
   ['src/demo/s.ts', "import '../services/node.ts';", 'no-restricted-imports'],
   ['src/services/t.ts', "import '../demo/wilds.ts';", 'no-restricted-imports'],
   ['src/services/u.ts', "import '../presets/registry.ts';", 'no-restricted-imports'],
+  ['src/services/links/a.ts', "export type * from '../gateway/profiles.ts';", 'no-restricted-imports'],
+  ['src/services/gateway/b.ts', "import '../../demo/wilds.ts';", 'no-restricted-imports'],
   ['src/presets/v.ts', "export type * from '../client/client.ts';", 'no-restricted-imports'],
   ['src/client/w.ts', "import { a } from '../presets/stock-offer.ts';\na();", 'no-restricted-imports'],
   ['src/client/x.ts', "export type * from '../stock/chat.ts';", 'no-restricted-imports'],

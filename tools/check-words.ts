@@ -13,12 +13,12 @@ interface RetiredWord {
 
 const RETIRED: readonly RetiredWord[] = [
   {
-    word: /\b(world's map|world with(out)? a map|hasMap|WorldMap|setting\.map)\b/,
+    word: /\b(world's map|world with(out)? a map|WorldMap|setting\.map)\b/,
     files: /^src\//,
     instead: 'topology',
   },
   {
-    word: /\b(a|the|its|no|new|old|older|later|latest) map\b/i,
+    word: /\b([Aa]|[Tt]he|its|no|new|old|older|later|latest) map\b/,
     files:
       /^src\/(services\/(changes|groups|history|links|placement|store|topology)|host\/(growth|joining|machines|repair)|wire\/(peers|topology))\/(?!zone-|maps-)/,
     allowed: /map\.json/g,
@@ -39,7 +39,7 @@ const RETIRED: readonly RetiredWord[] = [
   {
     word: /slot/i,
     files: /^src\/\w+\/zones\//,
-    allowed: /\bslots?: [a-z]|`slots`|"slot"|(names|has) no slot/g,
+    allowed: /\bslots?: [a-z]|`slots`|"slot"|(names|has) no slot|tables\/slots\.ts/g,
     instead: 'partition',
   },
   {

@@ -11,7 +11,7 @@ import { GOLD, heldKey, type HeldTable, isAmount, STACKS } from '../world/held-r
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger, Stake } from '../world/ledger/ledger.ts';
 import { type Claim, claimedBy, stockClaims } from '../world/ledger/locks.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
 import { lockedAmount, noteFreed } from './held-record.ts';
@@ -95,7 +95,7 @@ function wantedIn(ledger: Ledger, player: number, { gold, items, stacks = NO_STA
 function recordedClaims({ ledger, call, held }: Unlocking, wanted: Wanted): readonly RecordedClaim[] {
   const { author } = call;
   if (author === undefined || !supports(author, 'own-locks')) return [];
-  const parts = partsOf(call);
+  const parts = runningFeaturesOf(call);
   const listed = parts.find(({ feature }) => feature.name === author.feature)?.feature.needs ?? [];
   return parts.flatMap(({ feature, state }) => {
     const rows = feature.goods?.rowsOf(state);

@@ -24,10 +24,10 @@ import {
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { ANSWERED_EVENTS_MAX } from '../world/outboxes.ts';
-import type { RunningFeature } from '../world/parts.ts';
+import type { RunningFeature } from '../world/running-features.ts';
 import { type Answer, answered } from '../world/shards/events.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
@@ -257,7 +257,7 @@ function replyTo(open: OpenRequest, outcome: Decision<unknown>, context: EventCo
 
 /** A publish may have renamed or removed the feature since it asked. */
 function partNamed(feature: string, context: Pick<EventContext, 'here'>): RunningFeature | undefined {
-  const parts = partsOf(context);
+  const parts = runningFeaturesOf(context);
   return parts.find((part) => part.feature.name === feature) ?? parts.find((part) => part.feature.formerly === feature);
 }
 

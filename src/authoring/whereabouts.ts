@@ -6,7 +6,7 @@ import { boolean, integer, list, object, type Infer } from '../wire/schema.ts';
 import { visitsChanged, WHEREABOUTS, zoneVisitsChanged } from '../wire/accounts/region-visits.ts';
 import { type Feature, type Surroundings, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
@@ -74,7 +74,9 @@ function withStay(stays: readonly Stay[], next: Stay): Stay[] {
 
 /** Returns the state of this feature, or `undefined` in a log that lacks it. */
 export function whereaboutsIn(here: Surroundings): Whereabouts | undefined {
-  return partsOf({ here }).find(({ feature }) => feature.name === WHEREABOUTS)?.state as Whereabouts | undefined;
+  return runningFeaturesOf({ here }).find(({ feature }) => feature.name === WHEREABOUTS)?.state as
+    | Whereabouts
+    | undefined;
 }
 
 /** Returns the number of the region that has the player, or had them last. */

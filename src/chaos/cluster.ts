@@ -50,7 +50,7 @@ export interface ClusterOptions {
   readonly isWan: boolean;
   /** Links are broken by the kernel, not by the gates of the nodes. */
   readonly isKernel: boolean;
-  readonly doors: Pick<RunPorts, 'clock' | 'entropy' | 'script'>;
+  readonly ports: Pick<RunPorts, 'clock' | 'entropy' | 'script'>;
   notify(event: ProcessEvent): void;
   /** How a replacement goes on, in words. */
   happened(text: string): void;
@@ -77,14 +77,14 @@ export class Cluster {
   /** Makes the folder and starts nothing. Throws `StartError` for one that can't be used. */
   static async open(options: ClusterOptions): Promise<Cluster> {
     const basePort = options.basePort ?? (await freeBasePort());
-    const { folder, file, doors, shards } = options;
-    const world = openWorld({ folder, file, basePort, shards, entropy: doors.entropy });
+    const { folder, file, ports, shards } = options;
+    const world = openWorld({ folder, file, basePort, shards, entropy: ports.entropy });
     const topology = options.isKernel ? apart(world.topology) : world.topology;
     return new Cluster({ ...world, topology }, options);
   }
 
   private constructor(world: World, options: ClusterOptions) {
-    const { clock } = options.doors;
+    const { clock } = options.ports;
     const { topology } = world;
     const now = (): Topology => this.world.topology;
     this.#local = new LocalWorld(world, {
@@ -183,7 +183,7 @@ export class Cluster {
 
   /** Starts every node; resolves when all are ready, rejects with `StartError` when one can't be. */
   async start(): Promise<void> {
-    const { clock } = this.#options.doors;
+    const { clock } = this.#options.ports;
     this.#claim = await claimWorld(this.world, { clock, answer: (question) => this.#answer(question) });
     await this.supervisor.start();
   }
@@ -274,7 +274,7 @@ export class Cluster {
 
   /** Resolves when no node is being replaced any more. */
   async endReplacement(): Promise<void> {
-    const { clock } = this.#options.doors;
+    const { clock } = this.#options.ports;
     await pauseUntil(clock, Infinity, () => this.#inHand.work === undefined);
   }
 
@@ -339,7 +339,7 @@ export class Cluster {
   #answer(question: unknown): Promise<unknown> {
     if (isChangeQuestion(question)) return answerChange(this.#changeable(), question);
     const nodeControl = (name: string): ReturnType<Supervisor['nodeControl']> => this.supervisor.nodeControl(name);
-    const { clock } = this.#options.doors;
+    const { clock } = this.#options.ports;
     const counted = (): ReturnType<Watch['count']> => this.watch.count();
     const operated = { clock, view: () => this.look(), counted, nodeControl, network: this.network };
     if (typeof question !== 'object' || question === null || !('kind' in question) || question.kind !== 'publish') {
@@ -352,7 +352,7 @@ export class Cluster {
 
   #changeable(): FinishableWorld & GrowingWorld {
     return {
-      clock: this.#options.doors.clock,
+      clock: this.#options.ports.clock,
       topology: () => this.world.topology,
       view: async () => {
         const view = await this.look();
@@ -364,7 +364,7 @@ export class Cluster {
       nodeControl: (name) => this.supervisor.nodeControl(name),
       adopt: (topology) => this.#local.home.publish(topology),
       learn: (topology) => this.#local.learner.learn(topology),
-      wish: (change, by) => askOwnNode(this.#changeable(), change, this.watch.view, { by }),
+      changeTopology: (change, by) => askOwnNode(this.#changeable(), change, this.watch.view, { by }),
       home: this.#local.home,
       event: (text) => this.#options.happened(text),
       inHand: this.#inHand,
@@ -373,11 +373,11 @@ export class Cluster {
   }
 
   #startProcess(name: string, listener: ChildListener): Child {
-    const { doors, tapFolder } = this.#options;
+    const { ports, tapFolder } = this.#options;
     const tap = tapFolder === undefined ? [] : ['--tap', tapFolder];
     const child = startChild(
       {
-        script: doors.script,
+        script: ports.script,
         args: [...nodeCommand(this.world, name), ...tap],
         stderrFile: `${this.world.folder}/${name}.stderr`,
         environment: this.shims.environmentOf(name),

@@ -25,9 +25,9 @@ export interface Row {
 }
 
 /** Runs all drills, one after the other; the worst of their exit codes. */
-export async function runEach(options: ChaosOptions, doors: RunPorts): Promise<number> {
+export async function runEach(options: ChaosOptions, ports: RunPorts): Promise<number> {
   const { nemeses, seed, out, isJson } = options;
-  const { terminal } = doors;
+  const { terminal } = ports;
   const rows: Row[] = [];
   const alone = nemeses.map((nemesis) => [nemesis]);
   const drills = nemeses.length > 1 ? [...alone, nemeses] : alone;
@@ -35,7 +35,7 @@ export async function runEach(options: ChaosOptions, doors: RunPorts): Promise<n
     const name = nameOf(chosen);
     const folder = folderOf(options, name);
     const own = { ...options, folder, nemeses: chosen, seed: seed + place, out: `${out}/${name}` };
-    const row = await drillOnce(name, own, doors);
+    const row = await drillOnce(name, own, ports);
     rows.push(row);
     if (typeof row.came === 'string') terminal.note(`${name}: ${row.came}\n`);
     // The operator has seen enough.
@@ -81,10 +81,10 @@ export function worstOf(rows: readonly Row[]): number {
   return worst ?? EXIT_UNUSABLE;
 }
 
-async function drillOnce(name: string, options: ChaosOptions, doors: RunPorts): Promise<Row> {
+async function drillOnce(name: string, options: ChaosOptions, ports: RunPorts): Promise<Row> {
   let came: Drilled | string | undefined;
   try {
-    const code = await runDrill(options, doors, (drilled) => {
+    const code = await runDrill(options, ports, (drilled) => {
       came = drilled;
     });
     return { name, seed: options.seed, code, came };

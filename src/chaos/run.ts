@@ -91,9 +91,9 @@ interface DrillRecord extends Pick<Traces, 'schedule' | 'struck' | 'publishes' |
 }
 
 /** Runs a drill; the exit code. Throws `StartError` when the world can't start, or no fault can come. */
-export function runChaos(options: ChaosOptions, doors: RunPorts): Promise<number> {
-  return runDrill(options, doors, (drilled) => {
-    if (options.isJson) doors.terminal.print(`${JSON.stringify(reportOf(drilled))}\n`);
+export function runChaos(options: ChaosOptions, ports: RunPorts): Promise<number> {
+  return runDrill(options, ports, (drilled) => {
+    if (options.isJson) ports.terminal.print(`${JSON.stringify(reportOf(drilled))}\n`);
   });
 }
 
@@ -105,7 +105,7 @@ export function reportOf({ seed, verdict, story, faults, isStopped, traces }: Dr
 /** As `runChaos`, but prints nothing for scripts: `judged` is told what it came to, unless it never began. */
 export async function runDrill(
   options: ChaosOptions,
-  doors: RunPorts,
+  ports: RunPorts,
   judged: (drilled: Drilled) => void,
 ): Promise<number> {
   mustTakeFiles(options.out);
@@ -116,7 +116,7 @@ export async function runDrill(
   if (options.isGrowing === true) mustBeNew(options.folder, '--grow plans its changes');
   if (options.isKernel) enterOwnNetwork();
   const folder = options.folder ?? makeTempFolder('bluemarble-chaos-');
-  const drill = new Drill(options, doors, folder);
+  const drill = new Drill(options, ports, folder);
   let verdict: Verdict | undefined;
   try {
     return await drill.run((drilled) => {
@@ -131,7 +131,7 @@ export async function runDrill(
 
 class Drill {
   readonly #options: ChaosOptions;
-  readonly #doors: RunPorts;
+  readonly #ports: RunPorts;
   readonly #folder: string;
   readonly #ending = new AbortController();
   /** The operator wants no verdict any more. */
@@ -142,9 +142,9 @@ class Drill {
   #growth: GrowthPlan | undefined;
   #tale: ReportedStory | undefined;
 
-  constructor(options: ChaosOptions, doors: RunPorts, folder: string) {
+  constructor(options: ChaosOptions, ports: RunPorts, folder: string) {
     this.#options = options;
-    this.#doors = doors;
+    this.#ports = ports;
     this.#folder = folder;
   }
 
@@ -154,7 +154,7 @@ class Drill {
   }
 
   readonly note = (text: string): void => {
-    const { terminal } = this.#doors;
+    const { terminal } = this.#ports;
     if (this.#options.isJson) terminal.note(`${text}\n`);
     else terminal.print(`${text}\n`);
   };
@@ -165,7 +165,7 @@ class Drill {
   }
 
   async run(judged: (drilled: Drilled) => void): Promise<number> {
-    const { terminal, clock } = this.#doors;
+    const { terminal, clock } = this.#ports;
     const stops = new Stops(terminal, clock);
     void stops.first.then(() => this.#ending.abort());
     const shimsFolder = makeTempFolder('bluemarble-shims-');
@@ -217,7 +217,7 @@ class Drill {
       basePort,
       isWan,
       isKernel,
-      doors: this.#doors,
+      ports: this.#ports,
       notify: (event) => this.#notify(event),
       happened: (text) => this.#say(text),
     });
@@ -238,7 +238,7 @@ class Drill {
       () => cluster.world.topology,
       (node) => cluster.nameOf(node),
     );
-    const where = { topology, folder, tapFolder: this.#tapFolder, clock: this.#doors.clock, note: this.note };
+    const where = { topology, folder, tapFolder: this.#tapFolder, clock: this.#ports.clock, note: this.note };
     const planned = { later: publish?.files ?? [], growth: this.#growth };
     const players = new DrillPlayers({ ...this.#options, ...where, ...planned, recorder, timeline });
     this.note(players.describe());
@@ -272,7 +272,7 @@ class Drill {
   async #judge(cluster: Cluster, record: DrillRecord): Promise<Omit<Drilled, 'isStopped'>> {
     const { seed, publish } = this.#options;
     const { players, timeline, promotions, struck, publishes } = record;
-    const [{ clock }, note] = [this.#doors, this.note];
+    const [{ clock }, note] = [this.#ports, this.note];
     const faults = struck.filter(({ nodes }) => nodes.length > 0).length;
     const losses = lossesAmong(struck, { nodes: cluster.allNodes }, this.#beganMs);
     const misread = players.own?.misread ?? [];
@@ -295,7 +295,7 @@ class Drill {
 
   /** Until the last fault is over, the last file is published, and the last change is made. */
   async #attack(cluster: Cluster, schedule: readonly Strike[], own: OwnDrill | undefined): Promise<typeof NO_ATTACK> {
-    const [{ clock, script }, { publish, seed, forMs }] = [this.#doors, this.#options];
+    const [{ clock, script }, { publish, seed, forMs }] = [this.#ports, this.#options];
     const about = {
       cluster,
       clock,
@@ -313,7 +313,7 @@ class Drill {
   /** Heals again and again: a node that was to be killed may have been brought up by nobody. */
   async #settle(cluster: Cluster): Promise<number | undefined> {
     const beganMs = performance.now();
-    const hasSettled = await pauseUntil(this.#doors.clock, PATIENCE_MS, async () => {
+    const hasSettled = await pauseUntil(this.#ports.clock, PATIENCE_MS, async () => {
       if (this.#leaving.signal.aborted) return true;
       cluster.heal();
       this.#noteLeaders(await cluster.look());
@@ -328,7 +328,7 @@ class Drill {
     recorder: Recorder,
     [promotions, merchants]: readonly [Promotions, Merchants],
   ): { readonly tale: string; stop(): Promise<void> } {
-    const tale = writeStory(cluster, { ...this.#options, clock: this.#doors.clock });
+    const tale = writeStory(cluster, { ...this.#options, clock: this.#ports.clock });
     this.#tale = tale;
     let before = 0;
     const looks = lookEverySecond(async () => {

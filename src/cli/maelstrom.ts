@@ -5,7 +5,7 @@
 // on SIGINT.
 import { join } from 'node:path';
 
-import { MaelstromHarness, openTemporaryFolder } from '../adapters/maelstrom/door.ts';
+import { MaelstromHarness, openTemporaryFolder } from '../adapters/maelstrom/harness.ts';
 import { systemClock } from '../adapters/node/clock.ts';
 import { claimDataFolder } from '../adapters/node/files/data-folder.ts';
 import { openDisk } from '../adapters/node/files/disk.ts';

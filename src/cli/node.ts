@@ -163,7 +163,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const worldFolder = dirname(resolve(options.topologyFile));
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
-  const doors: NodePorts = {
+  const nodePorts: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,
     logger,
@@ -180,7 +180,13 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     fail,
     tap: openTap(options.tap, plan.name),
   };
-  const setting = { topology, ...code, node: plan.id, doors, isApart: parent === undefined || options.isApart };
+  const setting = {
+    topology,
+    ...code,
+    node: plan.id,
+    ports: nodePorts,
+    isApart: parent === undefined || options.isApart,
+  };
   const node = startWorldNode(setting, version());
   const ports = portsOf(node, { options, plan, proofs, logger }, () => ({ code: live.taken, ...loader.status }));
   const published = { folder: worldFolder, live, node };
@@ -442,7 +448,10 @@ async function changeTopology(
 ): Promise<void> {
   const { wish: change, running, mayReturn, renewal, by = 'operator' } = asked;
   const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
-  const answer = await node.changeMap((now) => withChange(now, change, facts), { by: String(by), change: change.kind });
+  const answer = await node.changeTopology((now) => withChange(now, change, facts), {
+    by: String(by),
+    change: change.kind,
+  });
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

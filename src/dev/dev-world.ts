@@ -162,7 +162,7 @@ export class DevWorld {
     };
     const features = this.#code.featuresOf(file.digest);
     for (const plan of topology.nodes) {
-      const given = { topology, features, studio, node: plan.id, doors: this.#portsOf(plan, topology) };
+      const given = { topology, features, studio, node: plan.id, ports: this.#portsOf(plan, topology) };
       this.#nodes.set(plan.id, startWorldNode(given, this.#o.version));
     }
   }

@@ -88,7 +88,7 @@ export interface RunPorts extends CommandPorts {
 export class Run {
   readonly #local: LocalWorld;
   readonly #options: RunOptions;
-  readonly #doors: RunPorts;
+  readonly #ports: RunPorts;
   readonly #show: Show;
   readonly #stops: Stops;
   readonly #supervisor: Supervisor;
@@ -112,7 +112,7 @@ export class Run {
   #isEnding = false;
   #isChanging: boolean;
 
-  constructor(world: World, options: RunOptions, doors: RunPorts) {
+  constructor(world: World, options: RunOptions, ports: RunPorts) {
     this.#local = new LocalWorld(world, {
       supervisor: () => this.#supervisor,
       event: (text) => this.#show.event(text),
@@ -121,10 +121,10 @@ export class Run {
     });
     this.#options = options;
     this.#isChanging = options.isChanging === true;
-    this.#doors = doors;
-    this.#show = new Show(doors.terminal, options);
-    this.#stops = new Stops(doors.terminal, doors.clock);
-    this.#startedAtMs = doors.clock.monotonicMs();
+    this.#ports = ports;
+    this.#show = new Show(ports.terminal, options);
+    this.#stops = new Stops(ports.terminal, ports.clock);
+    this.#startedAtMs = ports.clock.monotonicMs();
     const now = (): Topology => this.#world.topology;
     this.#network = new Network({
       get topology() {
@@ -140,7 +140,7 @@ export class Run {
         return withoutLost(now());
       },
       here,
-      clock: doors.clock,
+      clock: ports.clock,
       start: ({ name }, listener) => this.#startNode(name, listener),
       notify: (event) => this.#notify(event),
       // Nobody watches a run that ends by the clock.
@@ -150,7 +150,7 @@ export class Run {
     const facts = (): readonly NodeFacts[] => this.#supervisor.facts;
     this.#hangs = new HangWatch({
       folder,
-      clock: doors.clock,
+      clock: ports.clock,
       facts,
       found: (node, hang) => this.#hung(node, hang),
       lasts: (node, hang) => this.#stillHangs(node, hang, options.forMs !== undefined),
@@ -162,7 +162,7 @@ export class Run {
       nodeControl: (name) => this.#supervisor.nodeControl(name),
       isEnding: () => this.#isEnding || this.isStopping,
     });
-    this.#backup = new BackupPart({ folder, clock: doors.clock, facts: () => this.#supervisor.facts });
+    this.#backup = new BackupPart({ folder, clock: ports.clock, facts: () => this.#supervisor.facts });
   }
 
   get #world(): World {
@@ -212,7 +212,7 @@ export class Run {
     if (part !== undefined) return part;
     const said = this.#apart && (await answerMachine(this.#asked(this.#apart), question));
     if (said !== undefined) return said;
-    const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#doors.clock));
+    const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#ports.clock));
     if (relayed !== undefined) return relayed;
     const skipped = await this.#skipDesk?.answer(question);
     if (skipped !== undefined) return skipped;
@@ -224,7 +224,7 @@ export class Run {
     if (isChangeQuestion(question)) return answerChange(this.#changeable(watch), question);
     const answer = await answerOperator(
       {
-        clock: this.#doors.clock,
+        clock: this.#ports.clock,
         view: (options) => (options ? this.#look(watch, false, options) : this.#lookAfresh(watch)),
         counted: () => watch.count(),
         copies: openCopies(() => this.#world),
@@ -253,7 +253,7 @@ export class Run {
 
   #changeable(watch: Watch): FinishableWorld & GrowingWorld {
     return {
-      clock: this.#doors.clock,
+      clock: this.#ports.clock,
       topology: () => this.#world.topology,
       view: (options) => this.#look(watch, false, options),
       latest: () => watch,
@@ -265,7 +265,7 @@ export class Run {
         return this.#announceReplaced(topology, retired);
       },
       learn: (topology) => this.#local.learner.learn(topology),
-      wish: (change, by) => askAnyNode(this.#changeable(watch), change, watch.view, by),
+      changeTopology: (change, by) => askAnyNode(this.#changeable(watch), change, watch.view, by),
       home: this.#local.home,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,
@@ -284,7 +284,7 @@ export class Run {
       withLost(
         this.#world.topology,
         lost.map(({ id }) => id),
-        this.#doors.clock.wallMs(),
+        this.#ports.clock.wallMs(),
       ),
     );
     this.#show.event(`the world continues without ${names.join(' and ')}. Data that only they had is lost`);
@@ -369,7 +369,7 @@ export class Run {
 
   /** From the first process to the last; no report when it was stopped before it was ready. */
   async #live(): Promise<Report | undefined> {
-    const { clock } = this.#doors;
+    const { clock } = this.#ports;
     const { topology, folder } = this.#world;
     this.#show.progress(`starting ${topology.world}: ${topology.nodes.length} nodes in ${folder}`);
     const starting = this.#supervisor.start();
@@ -395,7 +395,7 @@ export class Run {
       },
     );
     this.#crowd = crowd;
-    this.#stopBots = startBots(this.#options, { folder, script: this.#doors.script, show: this.#show });
+    this.#stopBots = startBots(this.#options, { folder, script: this.#ports.script, show: this.#show });
     // Or a short run would show log-ins and little else.
     if (this.#options.forMs !== undefined) await Promise.race([crowd?.gathered, this.#stops.first]);
     const end = waitFor(clock, this.#options.forMs);
@@ -422,7 +422,7 @@ export class Run {
       get topology() {
         return now();
       },
-      clock: this.#doors.clock,
+      clock: this.#ports.clock,
       facts: () => this.#facts(),
       lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
       linkFaults: () => this.#network.faults,
@@ -439,7 +439,7 @@ export class Run {
       event: (text) => this.#show.event(text),
     });
     const near = new NearWatch({ watch, skips: this.#skips, local: this.#local, machines: this.#apart?.machines });
-    this.#looks = repeat(this.#doors.clock, LOOK_EVERY_MS, async () => {
+    this.#looks = repeat(this.#ports.clock, LOOK_EVERY_MS, async () => {
       const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
       if (!isWatched && (await near.isEnough())) this.#show.ownNodes(this.#supervisor.facts, watch.upMs);
       else this.#show.view(await this.#look(watch));
@@ -463,7 +463,7 @@ export class Run {
   async #lookAfresh(watch: Watch): Promise<WorldView> {
     if (watch.upMs - watch.view.upMs > STALE_MS) {
       await this.#look(watch);
-      await waitFor(this.#doors.clock, RATE_MS_MIN).over;
+      await waitFor(this.#ports.clock, RATE_MS_MIN).over;
     }
     return this.#look(watch);
   }
@@ -486,7 +486,7 @@ export class Run {
     return reportOf({
       ...rest,
       world: this.#world.topology.world,
-      durationMs: this.#doors.clock.monotonicMs() - readyAtMs,
+      durationMs: this.#ports.clock.monotonicMs() - readyAtMs,
       players: this.#options.players,
       leaderChanges: watch.leaderChanges,
       promotions: watch.promotions,
@@ -530,7 +530,7 @@ export class Run {
     try {
       this.#page = await openPage({
         world: () => this.#world,
-        clock: this.#doors.clock,
+        clock: this.#ports.clock,
         answer: (question) => this.answer(question),
       });
       this.#show.page(this.#page);
@@ -550,7 +550,7 @@ export class Run {
 
   #startChild(name: string, args: readonly string[], listener: ChildListener): Child {
     const stderrFile = `${this.#world.folder}/${name}.stderr`;
-    return startChild({ script: this.#doors.script, args, stderrFile }, listener);
+    return startChild({ script: this.#ports.script, args, stderrFile }, listener);
   }
 
   #abort(): void {

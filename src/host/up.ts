@@ -64,11 +64,11 @@ export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpPlanOption
  * Runs a world to its end; the exit code. Throws `StartError` when it can't start: nothing runs
  * then, and a new folder holds nothing that would hinder another try.
  */
-export async function runUp(options: UpOptions, doors: RunPorts): Promise<number> {
-  const booting = { clock: doors.clock, note: doors.terminal.note };
-  const joined = options.join && (await onceBooted(() => joinWorld(options, doors), booting));
-  if (joined === undefined && findWorld(options.folder, options.only)?.here?.length === 0) return sayDrained(doors);
-  return runPlanned({ ...options, joined }, doors);
+export async function runUp(options: UpOptions, ports: RunPorts): Promise<number> {
+  const booting = { clock: ports.clock, note: ports.terminal.note };
+  const joined = options.join && (await onceBooted(() => joinWorld(options, ports), booting));
+  if (joined === undefined && findWorld(options.folder, options.only)?.here?.length === 0) return sayDrained(ports);
+  return runPlanned({ ...options, joined }, ports);
 }
 
 function sayDrained({ terminal }: RunPorts): number {
@@ -77,14 +77,14 @@ function sayDrained({ terminal }: RunPorts): number {
 }
 
 /** The machine was away while its nodes were drained. It records that, and sets their folders aside. */
-async function endDrained(world: World, doors: RunPorts): Promise<number> {
+async function endDrained(world: World, ports: RunPorts): Promise<number> {
   const answer = async (): Promise<object> => ({ kind: 'refused', sentence: ALL_DRAINED });
-  await (await claimWorld(world, { clock: doors.clock, answer })).release();
-  return sayDrained(doors);
+  await (await claimWorld(world, { clock: ports.clock, answer })).release();
+  return sayDrained(ports);
 }
 
-async function runPlanned(options: UpOptions, doors: RunPorts): Promise<number> {
-  const { clock, entropy, terminal } = doors;
+async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> {
+  const { clock, entropy, terminal } = ports;
   const booting = { clock, note: terminal.note };
   const {
     changes,
@@ -99,7 +99,7 @@ async function runPlanned(options: UpOptions, doors: RunPorts): Promise<number> 
     if (here !== undefined) await requireHosts(topology.nodes.filter(({ name }) => here.includes(name)));
     return plan;
   }, booting);
-  if (planned.here?.length === 0) return endDrained(planned, doors);
+  if (planned.here?.length === 0) return endDrained(planned, ports);
   refuseLoss(planned, options.acceptsLossOf);
   const gameAddress = await options.servePage?.(planned.here === undefined ? planned.basePort : undefined);
   const world = withFolder(planned);
@@ -111,7 +111,7 @@ async function runPlanned(options: UpOptions, doors: RunPorts): Promise<number> 
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
     );
   }
-  const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, doors);
+  const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, ports);
   const tryIt = async (): Promise<void> => {
     if (toTry === undefined) return;
     const { logs, refusal } = await tryChange(toTry, { clock, limitMs: options.trialMs, stopped: run.stopped });
@@ -150,10 +150,10 @@ export interface DryRunOptions extends UpPlanOptions {
 }
 
 /** `bluemarble up --dry-run`: what a start would change, tried on the world's state, and nothing done. 2 for what a start refuses. */
-export async function dryRun(options: DryRunOptions, doors: Omit<RunPorts, 'script'>): Promise<number> {
+export async function dryRun(options: DryRunOptions, ports: Omit<RunPorts, 'script'>): Promise<number> {
   const { folder, isJson, trialMs: limitMs } = options;
-  const { terminal, clock } = doors;
-  const plan = await planUp(options, doors.entropy, askOthers(folder));
+  const { terminal, clock } = ports;
+  const plan = await planUp(options, ports.entropy, askOthers(folder));
   const isRunning = plan.former !== undefined && livingNodes(plan.former).length > 0;
   if (isRunning || (await supervisorOf(folder)) !== undefined) {
     throw new StartError(

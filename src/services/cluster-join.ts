@@ -24,7 +24,7 @@ export class ClusterJoin {
   /** The nodes that this one has shared a group with, as of the last topology. */
   #others: readonly NodeId[];
   #isAsking = false;
-  readonly #doors: NodePorts;
+  readonly #ports: NodePorts;
   readonly #sender: BatchedSender;
   /** For the operator who reads why this node must not go on. */
   readonly #name: string;
@@ -32,24 +32,24 @@ export class ClusterJoin {
   #isOver = false;
 
   constructor(setting: NodeSetting, sender: BatchedSender, groups: AwaitedGroups) {
-    const { topology, node, doors } = setting;
+    const { topology, node, ports } = setting;
     this.#groups = groups;
-    this.#others = doors.incarnations.others;
-    this.#doors = doors;
+    this.#others = ports.incarnations.others;
+    this.#ports = ports;
     this.#sender = sender;
     this.#name = nodePlan(topology, node).name;
   }
 
   /** Calls `speak` once, as soon as this node may take part: at once unless it is new. */
   start(speak: () => void): void {
-    if (this.#doors.incarnations.own.isSettled) speak();
+    if (this.#ports.incarnations.own.isSettled) speak();
     else this.#whenSettled = speak;
     this.#ask();
   }
 
   /** The node has a later topology. It swaps what it knows with each new fellow member. */
   adopt(): void {
-    const { others } = this.#doors.incarnations;
+    const { others } = this.#ports.incarnations;
     for (const other of others) if (!this.#others.includes(other)) this.#notify(other, true);
     this.#others = others;
     if (!this.#isAsking) this.#ask();
@@ -65,15 +65,15 @@ export class ClusterJoin {
   }
 
   up(node: NodeId): void {
-    if (this.#doors.incarnations.others.includes(node)) this.#notify(node, this.#isWaiting);
+    if (this.#ports.incarnations.others.includes(node)) this.#notify(node, this.#isWaiting);
   }
 
   received(from: NodeId, { asks, known }: Extract<PeerMessage, { kind: 'incarnations' }>): void {
-    const { incarnations } = this.#doors;
+    const { incarnations } = this.#ports;
     const heard = incarnations.hear(from, known);
     if (heard === 'stranger') {
       this.stop();
-      this.#doors.fail(new CorruptionError(strangerSentence(this.#name)));
+      this.#ports.fail(new CorruptionError(strangerSentence(this.#name)));
       return;
     }
     if (asks) this.#notify(from, false);
@@ -87,13 +87,13 @@ export class ClusterJoin {
   #ask(): void {
     this.#isAsking = !this.#isOver && this.#isWaiting;
     if (!this.#isAsking) return;
-    const { clock, incarnations } = this.#doors;
+    const { clock, incarnations } = this.#ports;
     for (const other of new Set([...incarnations.others, ...incarnations.tieBreakers])) this.#notify(other, true);
     clock.wakeAt(clock.monotonicMs() + ASK_EVERY_MS, () => this.#ask());
   }
 
   #notify(to: NodeId, asks: boolean): void {
-    const { incarnations } = this.#doors;
+    const { incarnations } = this.#ports;
     if (this.#isOver) return;
     const known = incarnations.describe();
     this.#sender.send(to, encodePeerMessage({ kind: 'incarnations', asks, known }));
@@ -102,13 +102,13 @@ export class ClusterJoin {
 
 /** A region node needs no join. But it stops if its folder is older than the backup from which the world was restored. */
 export function hearRefusal(
-  { topology, node, doors }: NodeSetting,
+  { topology, node, ports }: NodeSetting,
   from: NodeId,
   { known }: Extract<PeerMessage, { kind: 'incarnations' }>,
 ): void {
-  if (!doors.incarnations.isRefused(from, known)) return;
+  if (!ports.incarnations.isRefused(from, known)) return;
   const { name } = nodePlan(topology, node);
-  doors.fail(
+  ports.fail(
     new CorruptionError(
       `The world began again from a backup, and this data folder of ${name} is older: begin on this machine from the same ` +
         'backup, or remove the folder, and the others fill a new one.',

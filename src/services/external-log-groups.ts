@@ -30,9 +30,9 @@ export class ExternalLogGroups {
     auditLog: AppliedStateOptions['auditLog'],
   ): ExternalLogGroup {
     const setting = this.#setting;
-    const { node: self, doors, troubles } = setting;
-    const { clock, logger, peers, tap } = doors;
-    const log = doors.openLog?.(name);
+    const { node: self, ports, troubles } = setting;
+    const { clock, logger, peers, tap } = ports;
+    const log = ports.openLog?.(name);
     invariant(log !== undefined, 'a topology says where the logs are that others keep');
     const group = new ExternalLogGroup({
       self,
@@ -57,7 +57,7 @@ export class ExternalLogGroups {
         logger.log('info', 'elected', { group: name, term: epoch });
         this.#requestServer().elected(group, epoch);
       },
-      fail: (cause) => doors.fail(cause),
+      fail: (cause) => ports.fail(cause),
       troubles,
       tap,
     });

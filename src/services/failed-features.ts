@@ -12,8 +12,8 @@ const LOG_EVERY_MS = 10_000;
 const CAUSE_MAX = 500;
 const OF_STUDIO = 'your feature code failed in';
 
-export function failedFeatures({ doors, troubles, threw }: NodeSetting): (fault: Fault) => void {
-  const { clock, logger } = doors;
+export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault: Fault) => void {
+  const { clock, logger } = ports;
   /** As many as there are calls in the logs of this node. */
   const silentUntilMs = new Map<string, number>();
   return (fault) => {

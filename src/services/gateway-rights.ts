@@ -55,8 +55,8 @@ const OWN_COMMANDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Releases before 0.3.0 can't read a key with a staff half, so all nodes of such a world keep to these limits. */
-export function isLimitedGateway({ topology, doors }: NodeSetting, node: NodeId): boolean {
-  return doors.secrets.staff !== undefined && findNode(topology, node)?.isGateway === true;
+export function isLimitedGateway({ topology, ports }: NodeSetting, node: NodeId): boolean {
+  return ports.secrets.staff !== undefined && findNode(topology, node)?.isGateway === true;
 }
 
 /** Names the message if its sender may not send it. Throws `InvalidInputError` for an unreadable command. */

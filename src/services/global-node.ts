@@ -38,7 +38,7 @@ const NO_REGIONS = {
 } as const;
 
 export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): NodeRole {
-  const storage = setting.doors.openStorage();
+  const storage = setting.ports.openStorage();
   const parts = openParts(setting, storage, probe);
   const { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness } = parts;
   const { groups } = held;
@@ -100,7 +100,7 @@ interface GlobalParts {
 }
 
 function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): GlobalParts {
-  const { clock, peers } = setting.doors;
+  const { clock, peers } = setting.ports;
   const groupLoop = openGroupLoop(setting, storage, {
     requestServer: () => requestServer,
     turned: (): void => dispatcher.turned(),
@@ -159,9 +159,9 @@ function openGlobal(
   setting: NodeSetting,
   o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'changed'>,
 ): GroupRequestServer {
-  const { clock, peers } = setting.doors;
+  const { clock, peers } = setting.ports;
   let [readHere, late] = [readAnywhere(setting.topology), LateAnswers.open(clock, setting.topology)];
-  setting.map?.watch(() => {
+  setting.topologyLog?.watch(() => {
     readHere = readAnywhere(setting.topology);
     late ??= LateAnswers.open(clock, setting.topology);
     late?.adopt(shardsOf(setting.topology));
@@ -198,8 +198,8 @@ function openGroupLoop(
     readonly tuning: GlobalProbe['tuning'];
   },
 ): GroupLoop {
-  const { node: self, doors, troubles } = setting;
-  const { clock, peers, logger } = doors;
+  const { node: self, ports, troubles } = setting;
+  const { clock, peers, logger } = ports;
   return new GroupLoop({
     self,
     clock,
@@ -207,15 +207,15 @@ function openGroupLoop(
     ...storage,
     ...tuning,
     logger,
-    random: new Random(doors.entropy.bytes(SEED_BYTES).join('.')),
+    random: new Random(ports.entropy.bytes(SEED_BYTES).join('.')),
     onNotices: (notices) => requestServer().notify(notices),
     onElected(group, term) {
       requestServer().elected(group, term);
       elected();
     },
     onTurned: turned,
-    fail: (cause) => doors.fail(cause),
-    tap: doors.tap,
+    fail: (cause) => ports.fail(cause),
+    tap: ports.tap,
     troubles,
   });
 }

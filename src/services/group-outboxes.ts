@@ -52,10 +52,10 @@ export class GroupOutboxes {
   constructor(setting: NodeSetting, options: GroupOutboxesOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#outside = options.outside ?? openOutside(setting.doors.clock);
+    this.#outside = options.outside ?? openOutside(setting.ports.clock);
     this.#events = openEvents(setting, options.route).events;
     this.#to = destinationsIn(setting.topology);
-    this.dispatcher = new Dispatcher(setting.doors.clock, []);
+    this.dispatcher = new Dispatcher(setting.ports.clock, []);
     this.adopt();
   }
 
@@ -80,8 +80,8 @@ export class GroupOutboxes {
   }
 
   #open(log: LedLog): void {
-    const { doors, troubles, topology } = this.#setting;
-    const { clock } = doors;
+    const { ports, troubles, topology } = this.#setting;
+    const { clock } = ports;
     const { route } = this.#o;
     const to = (): Destinations => this.#to;
     const sanctions = new SanctionsOutbox(log, {
@@ -113,7 +113,7 @@ export class GroupOutboxes {
     const setting = this.#setting;
     const to = (): Destinations => this.#to;
     return new ErasureOutbox(log, {
-      clock: setting.doors.clock,
+      clock: setting.ports.clock,
       route: this.#o.route,
       get groups() {
         return to().groups;

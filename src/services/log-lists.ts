@@ -38,7 +38,7 @@ export function openOutsideCalls(
   setting: NodeSetting,
   options: Omit<OutsideCallsOptions, 'regions' | 'rows' | 'secrets' | 'logger'>,
 ): OutsideCalls {
-  const { secrets, logger } = setting.doors;
+  const { secrets, logger } = setting.ports;
   const rows = new RowCalls({
     get topology() {
       return setting.topology;

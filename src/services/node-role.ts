@@ -164,12 +164,18 @@ export interface GivenSetting extends WorldCode {
   /** The ID of the node to start. It must be in the topology. */
   readonly node: NodeId;
   /** The ports through which the node reaches its machine. */
-  readonly doors: NodePorts;
+  readonly ports: NodePorts;
   /** Whether the world's nodes are started separately, so that other nodes may run another release. */
   readonly isApart?: boolean;
 }
 
-/** What a node is started with. */
+/** The same as `WorldNodeOptions`, with the older name `doors` for `ports`. */
+export interface SettingWithDoors extends Omit<GivenSetting, 'ports'> {
+  /** The ports through which the node reaches its machine. */
+  readonly doors: NodePorts;
+}
+
+/** The settings and shared parts that every part of a node gets. */
 export interface NodeSetting extends GivenSetting {
   /** As it is at each moment, since nodes are replaced: what names nodes by their ids is asked of it when it is needed. */
   readonly topology: Topology;
@@ -182,7 +188,7 @@ export interface NodeSetting extends GivenSetting {
   /** Says when the world has no room for new players. It's absent only in tests of single parts. */
   readonly playerRoom?: PlayerRoom | undefined;
   /** Changes the topology, and says when it has changed. It's absent only in tests of single parts. */
-  readonly map?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
+  readonly topologyLog?: Pick<TopologyLog, 'change' | 'watch'> | undefined;
   /** Finishes changes of the topology. It's absent only in tests of single parts. */
   readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */

@@ -11,13 +11,13 @@ import type { NodeSizes } from './player-room.ts';
 const { name: call, shape } = callOf<null, { readonly players: number }>(accounts as Feature, 'count');
 const COUNT: Uint8Array = encodeQuery({ player: 0, call, args: encodeWith(shape.args, null) });
 
-export function nodeSizes({ doors, topology }: NodeSetting, role: NodeRole): NodeSizes {
+export function nodeSizes({ ports, topology }: NodeSetting, role: NodeRole): NodeSizes {
   const log = topology.groups.find(({ features }) => features.includes(accounts.name));
   const bytes = log && role.read?.(log.name, COUNT);
   const reply = bytes && decodeReply(bytes);
   const count = reply?.kind === 'done' ? decodeWith(shape.value, reply.value).players : undefined;
   return {
-    heap: doors.machine.heap?.(),
+    heap: ports.machine.heap?.(),
     states: role.groups().map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
     // The economy's first log opens the holdings of every player, so it sets the limit whatever the shards.
     players: count === undefined ? undefined : { count, max: HOLDERS_MAX },

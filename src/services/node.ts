@@ -23,7 +23,7 @@ import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
 import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
-import type { GivenSetting, NodeRole, NodeSetting } from './node-role.ts';
+import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
 import { NodeLinks } from './links/node-links.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
@@ -77,6 +77,8 @@ export interface WorldNode {
   /** Returns the topology that the node uses now. */
   topology(): Topology;
   /** Changes the topology through its log, for all nodes. */
+  changeTopology(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
+  /** The older name of `changeTopology`. */
   changeMap(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult>;
   /** Announces that the whole world is stopping, so that nodes which leave don't count as failed. Call `stop` next. */
   worldEnds(): void;
@@ -119,15 +121,23 @@ export interface WorldNode {
  * Starts one node of a world inside your own program. Check the topology with `validateTopology` first, because it must
  * have no faults. `version` is the release that the node reports. Only BlueMarble's simulator passes `probe`.
  */
-export function startWorldNode(given: GivenSetting, version: string, probe: NodeProbe = {}): WorldNode {
+export function startWorldNode(
+  options: GivenSetting | SettingWithDoors,
+  version: string,
+  probe: NodeProbe = {},
+): WorldNode {
+  return startNode('doors' in options ? { ...options, ports: options.doors } : options, version, probe);
+}
+
+function startNode(given: GivenSetting, version: string, probe: NodeProbe): WorldNode {
   const parts: SharedParts = sharedParts(given, version, probe, {
     route: () => role.route,
     groups: () => role.groups(),
     adopt: (later) => adoptIn(parts, role, later),
   });
-  const { setting, known, common, preparations, outcomeChecks, playerRoom, map, links, reconciler } = parts;
-  const { node, doors, troubles } = setting;
-  const { clock } = doors;
+  const { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, links, reconciler } = parts;
+  const { node, ports, troubles } = setting;
+  const { clock } = ports;
   const { name, kind } = nodePlan(known.now, node);
   const role: NodeRole =
     kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
@@ -135,20 +145,21 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
   const archive = watchArchive(setting, role);
-  const audit = doors.machine.disk && new AuditRoom({ clock, troubles, look: doors.machine.disk });
-  const take = doors.machine.reachedLimits;
-  const limits = take && new LimitReports({ ...doors, troubles, take });
+  const audit = ports.machine.disk && new AuditRoom({ clock, troubles, look: ports.machine.disk });
+  const take = ports.machine.reachedLimits;
+  const limits = take && new LimitReports({ ...ports, troubles, take });
   listenToPeers(parts, role, probe);
   common.start();
   role.start();
-  map.start();
+  topologyLog.start();
   reconciler.add(new DrainFinisher(setting, role));
   reconciler.wake();
-  const history = doors.history && new HistoryKeeper(setting, role, doors.history, links.requests);
+  const history = ports.history && new HistoryKeeper(setting, role, ports.history, links.requests);
   outcomeChecks.start();
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
   const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });
+  const changeTopology: WorldNode['changeTopology'] = (edit, author) => topologyLog.change(edit, author);
   return {
     players: role.players,
     isReady: () => role.isReady(),
@@ -164,43 +175,44 @@ export function startWorldNode(given: GivenSetting, version: string, probe: Node
     worldEnds: () => role.worldEnds?.(),
     adopt: (later) => adoptGiven(parts, role, later),
     topology: () => known.now,
-    changeMap: (edit, author) => map.change(edit, author),
+    changeTopology,
+    changeMap: changeTopology,
     audit: async (fresh) => ({ name, world: given.topology.world, groups: await role.audit(fresh) }),
     async stop() {
-      for (const part of [reconciler, history, map, lateness, archive, audit, playerRoom, preparations, common])
+      for (const part of [reconciler, history, topologyLog, lateness, archive, audit, playerRoom, preparations, common])
         part?.stop();
       await role.stop();
       for (const part of [outcomeChecks, limits, links, setting.releases]) part?.stop();
-      await doors.peers.close();
+      await ports.peers.close();
     },
   };
 }
 
 function adoptGiven(parts: SharedParts, role: NodeRole, later: unknown): Topology | undefined {
   const adopted = adoptIn(parts, role, later);
-  if (adopted !== undefined) parts.map.given(adopted);
+  if (adopted !== undefined) parts.topologyLog.given(adopted);
   return adopted;
 }
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
 function adoptIn(
-  { setting, known, outcomeChecks, map, links }: SharedParts,
+  { setting, known, outcomeChecks, topologyLog, links }: SharedParts,
   role: NodeRole,
   later: unknown,
 ): Topology | undefined {
-  const { node, doors, troubles, releases } = setting;
+  const { node, ports, troubles, releases } = setting;
   const gone = known.learn(later);
   if (gone === undefined) return undefined;
   for (const id of [...gone, ...(known.now.lost ?? [])]) troubles.end(`link ${id}`);
   for (const id of gone) outcomeChecks.forget(id);
   const lost = lostIn(known.now).find(({ id }) => id === node);
-  if (lost !== undefined) doors.fail(new CorruptionError(lostSentence(lost.name)));
-  doors.incarnations.adopt(known.now);
-  doors.adopted?.(known.now);
+  if (lost !== undefined) ports.fail(new CorruptionError(lostSentence(lost.name)));
+  ports.incarnations.adopt(known.now);
+  ports.adopted?.(known.now);
   links.adopt();
   role.adopt();
   releases?.adopt();
-  map.adopted();
+  topologyLog.adopted();
   return known.now;
 }
 
@@ -212,7 +224,7 @@ interface LaterParts {
 }
 
 interface SharedParts {
-  readonly map: TopologyLog;
+  readonly topologyLog: TopologyLog;
   readonly reconciler: Reconciler;
   readonly links: NodeLinks;
   readonly setting: NodeSetting;
@@ -231,7 +243,7 @@ function sharedParts(
   later: LaterParts,
 ): SharedParts {
   const { node } = given;
-  const own = given.doors.clock;
+  const own = given.ports.clock;
   const live = given.studio?.live;
   // Nodes that start together are all new. Revision 0 means that the log decides, but hasn't answered yet.
   const first = given.isApart || keepsTopologyFile ? given.topology : { revision: 0, ...given.topology };
@@ -243,18 +255,18 @@ function sharedParts(
     troubles.end(`link ${other}`);
     releases?.lost(other);
   };
-  const links = new NodeLinks({ ...given.doors, self: node, known, closed, adopt: (next) => later.adopt(next) });
+  const links = new NodeLinks({ ...given.ports, self: node, known, closed, adopt: (next) => later.adopt(next) });
   const { peers } = links;
   const common = commonClock({ own, peers, troubles }, links);
-  const doors = { ...given.doors, peers, clock: trustsOwnClock === true ? own : common.clock };
+  const ports = { ...given.ports, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, troubles, release: version });
-  const preparations = preparationsFor(doors, { self: node, known, releases });
-  const outcomeChecks = outcomeChecksFor(doors, { self: node, known, troubles });
+  const preparations = preparationsFor(ports, { self: node, known, releases });
+  const outcomeChecks = outcomeChecksFor(ports, { self: node, known, troubles });
   // Only global nodes hold what every new player adds to.
   const toGateways = nodePlan(known.now, node).kind === 'global' ? links.toGateways.bind(links) : undefined;
-  const playerRoom = new PlayerRoom({ ...doors, troubles, toGateways });
-  const map = new TopologyLog({
-    ...doors,
+  const playerRoom = new PlayerRoom({ ...ports, troubles, toGateways });
+  const topologyLog = new TopologyLog({
+    ...ports,
     self: node,
     route: () => later.route(),
     topology: () => known.now,
@@ -264,11 +276,22 @@ function sharedParts(
     mayFound: () => (isWorldRevised({ releases }) && !keepsTopologyFile) || isSparse(known.now),
     leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),
   });
-  const reconciler = new Reconciler({ ...doors, troubles, isActive: () => isInLog(known.now) });
-  map.watch(() => reconciler.wake());
-  const parts = { map, reconciler, links, doors, troubles, releases, preparations, outcomeChecks, playerRoom, threw };
+  const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
+  topologyLog.watch(() => reconciler.wake());
+  const parts = {
+    topologyLog,
+    reconciler,
+    links,
+    ports,
+    troubles,
+    releases,
+    preparations,
+    outcomeChecks,
+    playerRoom,
+    threw,
+  };
   const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, preparations, outcomeChecks, playerRoom, map, reconciler, links };
+  return { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, reconciler, links };
 }
 
 /** What players call now, and what is known of its code. */
@@ -292,8 +315,8 @@ function statusOf(
     readonly startedAtMs: number;
   },
 ): NodeStatus {
-  const { doors, node, troubles } = setting;
-  const { clock, machine } = doors;
+  const { ports, node, troubles } = setting;
+  const { clock, machine } = ports;
   const heap = machine.heap?.();
   const { name, kind } = nodePlan(now, node);
   return {
@@ -360,13 +383,13 @@ function releasesFor(
       return known.now;
     },
     self: given.node,
-    clock: given.doors.clock,
+    clock: given.ports.clock,
     ...parts,
   });
 }
 
 function preparationsFor(
-  { clock, fail, peers }: NodeSetting['doors'],
+  { clock, fail, peers }: NodeSetting['ports'],
   {
     self,
     known,
@@ -377,7 +400,7 @@ function preparationsFor(
 }
 
 function outcomeChecksFor(
-  { clock, fail, logger, openOutcomes: openDisk, peers }: NodeSetting['doors'],
+  { clock, fail, logger, openOutcomes: openDisk, peers }: NodeSetting['ports'],
   { self, known, troubles }: Pick<NodeSetting, 'troubles'> & { readonly self: NodeId; readonly known: KnownTopology },
 ): OutcomeChecks {
   const holders = (log: number): readonly NodeId[] => holdersIn(known.now, log);
@@ -390,12 +413,12 @@ function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[
   return plan === undefined ? [] : holdersOf(plan);
 }
 
-function troublesOf({ trouble }: NodeSetting['doors']['machine']): NodeStatus['troubles'] {
+function troublesOf({ trouble }: NodeSetting['ports']['machine']): NodeStatus['troubles'] {
   const text = trouble?.();
   return text === undefined ? [] : [{ about: 'machine', text, times: 1, lastsMs: 0 }];
 }
 
-function pollUntilReady({ doors: { clock } }: NodeSetting, role: NodeRole): Promise<void> {
+function pollUntilReady({ ports: { clock } }: NodeSetting, role: NodeRole): Promise<void> {
   return new Promise((resolve) => {
     const poll = (): void => {
       if (role.isReady()) resolve();
@@ -406,7 +429,7 @@ function pollUntilReady({ doors: { clock } }: NodeSetting, role: NodeRole): Prom
 }
 
 /** How late a timer comes is how long whatever ran before it has held everyone up. */
-function watchLateness({ doors: { clock } }: NodeSetting): { read(): number; stop(): void } {
+function watchLateness({ ports: { clock } }: NodeSetting): { read(): number; stop(): void } {
   const late = new RecentMax();
   let cancel = (): void => {};
   const wait = (): void => {
@@ -432,8 +455,8 @@ interface ArchiveWatch {
  * Tells the archiving which logs this node leads, and the operator how far the archive is behind.
  * `node.ts` runs it where the world has an archive. Nothing here waits for the archive, and nobody for this.
  */
-function watchArchive({ doors, troubles }: NodeSetting, role: NodeRole): ArchiveWatch | undefined {
-  const { archiving, clock } = doors;
+function watchArchive({ ports, troubles }: NodeSetting, role: NodeRole): ArchiveWatch | undefined {
+  const { archiving, clock } = ports;
   if (archiving === undefined) return undefined;
   const led = (): readonly string[] => [
     ...role.groups().flatMap((group) => (group.role === 'leader' ? [group.group] : [])),

@@ -33,7 +33,7 @@ export function openRules(
   plan: GroupPlan | RegionPlan,
   opening: Opening = new Opening(),
 ): FeatureRegistry {
-  const { doors, troubles, releases } = setting;
+  const { ports, troubles, releases } = setting;
   const preparation = setting.preparations?.of(plan.number);
   const { name } = plan;
   const about = RULES_OF + name;
@@ -66,7 +66,7 @@ export function openRules(
     mayRevise: () => isWorldRevised(setting),
     revised: () => releases?.upgrade.finish(),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
-    entropy: (count) => doors.entropy.bytes(count),
+    entropy: (count) => ports.entropy.bytes(count),
     settled(isSettled) {
       preparation?.settled(isSettled);
       isWaiting = !isSettled;
@@ -75,14 +75,14 @@ export function openRules(
     },
     crowded: toldOfRoom(setting, name, opening),
     changed(since) {
-      doors.logger.log('info', 'rules-changed', { log: name, since });
+      ports.logger.log('info', 'rules-changed', { log: name, since });
       // A replay reports old failures again, and then passes this entry again too.
       forgetFailures(troubles, name);
     },
     refused(why) {
       isWaiting = false;
       // Each next leader offers them again.
-      if (why !== reported) doors.logger.log('error', 'rules-refused', { log: name, why });
+      if (why !== reported) ports.logger.log('error', 'rules-refused', { log: name, why });
       reported = why;
       troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`);
     },

@@ -15,14 +15,14 @@ import { forbiddenIn, isLimitedGateway } from './gateway-rights.ts';
 interface ListeningParts {
   readonly setting: NodeSetting;
   readonly common: CommonClock;
-  readonly map: TopologyLog;
+  readonly topologyLog: TopologyLog;
   readonly links: NodeLinks;
 }
 
 export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: NodeProbe): void {
-  const { setting, common, map, links } = parts;
-  const { doors, troubles } = setting;
-  const { peers, logger } = doors;
+  const { setting, common, topologyLog, links } = parts;
+  const { ports, troubles } = setting;
+  const { peers, logger } = ports;
   peers.listen({
     received(from, frame) {
       try {
@@ -37,7 +37,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         else if (message.kind === 'full') setting.playerRoom?.heardFull();
         else if (message.kind === 'link') for (const part of [links, setting.releases]) part?.heard(from, message.news);
         else if (message.kind === 'map') {
-          map.hinted(message.revision);
+          topologyLog.hinted(message.revision);
           if (!isLimitedGateway(setting, from)) links.topologyCopies.hinted(from, message.revision);
         } else if (message.kind !== 'ask' || setting.releases?.refuses(from, message) !== true)
           role.received(from, message);
@@ -53,7 +53,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
       setting.outcomeChecks?.forget(node);
       links.up(node);
       role.up(node);
-      map.up(node);
+      topologyLog.up(node);
     },
     lost(node) {
       setting.releases?.lost(node);

@@ -103,20 +103,20 @@ export class RegionCopies {
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
     this.#setting = setting;
     this.#tuning = tuning;
-    this.#clock = setting.doors.clock;
+    this.#clock = setting.ports.clock;
     this.#space = space;
-    this.#turns = space && new Turns(setting.doors.clock, space);
-    this.#tasks = space && new RegionTasks(setting.doors, space);
+    this.#turns = space && new Turns(setting.ports.clock, space);
+    this.#tasks = space && new RegionTasks(setting.ports, space);
     this.#failed = failedFeatures(setting);
-    const { topology, doors } = setting;
-    const { clock, entropy, peers } = doors;
+    const { topology, ports } = setting;
+    const { clock, entropy, peers } = ports;
     const sender = new BatchedSender(clock, peers, setting.links?.pushes);
     this.auditor = new Auditor(clock);
     this.#way = toLogs(events);
     this.#dispatcher = new Dispatcher(clock, []);
     // A copy may have left while the node was down. Erasures miss its folder, so backups must leave it out.
     for (const plan of wasChanged(topology) ? topology.regions : [])
-      if (!holdersOf(plan).includes(setting.node)) doors.setCopyAside(plan.name);
+      if (!holdersOf(plan).includes(setting.node)) ports.setCopyAside(plan.name);
     this.#holdCopies();
     const firstNumber = new ByteReader(entropy.bytes(4)).u32() * 2 ** 20;
     this.#forwarding = new Forwarding({ clock, sender, firstNumber });
@@ -239,21 +239,21 @@ export class RegionCopies {
   }
 
   #open(plan: RegionPlan): void {
-    const { doors } = this.#setting;
+    const { ports } = this.#setting;
     const { name, number } = plan;
-    const setAside = (): void => doors.setCopyAside(name);
-    const set = openWhole({ logger: doors.logger, name, setAside }, () => this.#openFolder(this.#setting, plan));
+    const setAside = (): void => ports.setCopyAside(name);
+    const set = openWhole({ logger: ports.logger, name, setAside }, () => this.#openFolder(this.#setting, plan));
     this.#sets.set(number, set);
     if (holdersOf(plan) !== plan.copies) this.#adoptCopies(plan);
     this.#dispatcher.add([new EventOutbox(ledRegion(set), this.#way)]);
     if (this.#stage !== 'started') return;
-    doors.logger.log('info', 'copy-opened', { region: name });
+    ports.logger.log('info', 'copy-opened', { region: name });
     set.start();
     this.#arrivals.get(number)?.start();
   }
 
   #close(set: ReplicaSet): void {
-    const { doors, outcomeChecks, preparations, troubles } = this.#setting;
+    const { ports, outcomeChecks, preparations, troubles } = this.#setting;
     const { name, number } = set;
     this.#arrivals.get(number)?.stop();
     this.#openings.get(number)?.close();
@@ -266,8 +266,8 @@ export class RegionCopies {
     set.close(() => {
       if (this.#stage === 'stopped') return;
       this.#auditLogs.get(name)?.close?.();
-      doors.setCopyAside(name);
-      doors.logger.log('info', 'copy-closed', { region: name });
+      ports.setCopyAside(name);
+      ports.logger.log('info', 'copy-closed', { region: name });
       this.#closing.delete(number);
       // The topology may want this copy again by now.
       this.#holdCopies();
@@ -286,14 +286,14 @@ export class RegionCopies {
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
-    const { topology, node: self, doors } = setting;
-    const { clock, entropy, logger, peers } = doors;
+    const { topology, node: self, ports } = setting;
+    const { clock, entropy, logger, peers } = ports;
     const { number, name, copies } = plan;
     const { limits, watched } = this.#tuning;
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
     const rules = openRules(setting, plan, opening);
-    const write = this.#auditLogs.get(name) ?? doors.openBooks?.(name);
+    const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name);
     this.#auditLogs.set(name, write);
     const held = write === undefined ? undefined : new HeldLines(write);
     let isOpen = false;
@@ -311,7 +311,7 @@ export class RegionCopies {
       machine: watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(limits === undefined ? {} : { limits }),
-      storage: doors.openCopy(name),
+      storage: ports.openCopy(name),
       clock,
       peers,
       logger,
@@ -331,8 +331,8 @@ export class RegionCopies {
         this.#dispatcher.changed(number);
         this.#arrivals.get(number)?.progressed();
       },
-      fail: (cause) => doors.fail(cause),
-      tap: doors.tap,
+      fail: (cause) => ports.fail(cause),
+      tap: ports.tap,
       troubles: setting.troubles,
     });
     isOpen = true;

@@ -55,10 +55,10 @@ import { withForwardedCalls } from './outside/forwarded-calls.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
 
-type IsLand = ReturnType<NodeSetting['doors']['loadLand']>;
+type IsLand = ReturnType<NodeSetting['ports']['loadLand']>;
 
 export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): NodeRole {
-  const { clock } = setting.doors;
+  const { clock } = setting.ports;
   const parts = openParts(setting, probe);
   const { route, events, copies, store, spaces, gateway, fromOutside, identities, appointments } = parts;
   setting.reconciler?.add(openTileMover(setting, spaces, { route, sets: copies.sets }, probe.whereabouts));
@@ -120,8 +120,8 @@ interface RegionParts extends ReturnType<typeof openGateway>, ProbedRegionParts 
 }
 
 function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
-  const { topology, features, doors } = setting;
-  const { clock, logger, peers } = doors;
+  const { topology, features, ports } = setting;
+  const { clock, logger, peers } = ports;
   const sender = new BatchedSender(clock, peers, setting.links?.pushes);
   const route = openRoute(setting, sender, (node) => appointments.isDoubted(node));
   const events = openEvents(setting, route);
@@ -133,7 +133,7 @@ function openParts(setting: NodeSetting, probe: RegionProbe): RegionParts {
   const store = new Store(setting, { sender, route, sanctions: () => gateway.parts.sanctions.list }, probe.store);
   const asked = overheard({ ask: (ask) => (ask.group === STORE ? store : route).ask(ask) }, probe);
   const calls = new GroupCalls({ route: asked, logger, topology, features, releases: setting.releases });
-  const isLand = groundOf(topology, doors.loadLand());
+  const isLand = groundOf(topology, ports.loadLand());
   const spaces = openSpaces(setting, { sender, isLand, copies }, probe);
   const { gateway, fromOutside, identities } = openGateway(setting, { asked, calls, spaces, store, isLand }, probe);
   const appointments = openAppointments(setting, {
@@ -225,8 +225,8 @@ function openSpaces(
   }: { readonly sender: BatchedSender; readonly isLand: IsLand; readonly copies: RegionCopies },
   probe: RegionProbe,
 ): Spaces {
-  const { topology, node: self, doors } = setting;
-  const { clock, logger } = doors;
+  const { topology, node: self, ports } = setting;
+  const { clock, logger } = ports;
   const options: SpacesOptions = {
     self,
     clock,
@@ -245,7 +245,7 @@ function openSpaces(
     },
     hasMaps: () => hasMaps(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
-    workTimes: doors.machine.workTimes,
+    workTimes: ports.machine.workTimes,
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],
     // A single region settles by itself which connection has a player.
     gateways: () => (setting.topology.regions.length > 1 ? regionNodesOf(setting.topology) : []),
@@ -275,13 +275,13 @@ function openGateway(
     spaces: { presences, sights },
     store,
   } = o;
-  const { topology, node: self, doors } = setting;
-  const { logger } = doors;
-  const clock = probe.gatewayClock ?? doors.clock;
+  const { topology, node: self, ports } = setting;
+  const { logger } = ports;
+  const clock = probe.gatewayClock ?? ports.clock;
   const regions = namedRegions(topology);
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
   const shards = knownShards(setting, asked);
-  const cache = doors.cache ?? new MemoryCache(clock);
+  const cache = ports.cache ?? new MemoryCache(clock);
   const profiles = new Profiles({ cache, clock, calls, presences });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
@@ -289,7 +289,7 @@ function openGateway(
   const zones = openZoneRouting(setting, o.spaces, asked, probe.whereabouts);
   const regional = openRegionCalls(setting, { calls, self, home, zones, standsIn: probe.standsIn ?? standsIn });
   const arrive: Store['arrive'] = (session, welcome) => store.arrive(session, welcome);
-  const survey = openSurvey({ cellOf: doors.parcelOf, isLand });
+  const survey = openSurvey({ cellOf: ports.parcelOf, isLand });
   const visits = new Visits({ clock, node: self, calls });
   const live = openLiveQueries(setting, { calls, regional, presences, survey }, zones);
   const sanctions = openSanctions(setting, { clock, calls });
@@ -321,7 +321,7 @@ function openGateway(
 function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
   return new KnownShards({
     route,
-    logger: setting.doors.logger,
+    logger: setting.ports.logger,
     get topology() {
       return setting.topology;
     },
@@ -329,7 +329,7 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
 }
 
 function openLiveQueries(
-  { topology, doors: { clock }, releases }: NodeSetting,
+  { topology, ports: { clock }, releases }: NodeSetting,
   { calls, regional, presences, survey }: Pick<Gateway['parts'], 'calls' | 'regional' | 'presences' | 'survey'>,
   zones: ZoneRouting,
 ): LiveQueries {
@@ -348,8 +348,8 @@ function openAccounts(
   setting: NodeSetting,
   parts: Omit<AccountsOptions, 'clock' | 'secrets' | 'rewind' | 'room'>,
 ): Accounts {
-  const { clock } = setting.doors;
-  const secrets = logInSecrets(setting.doors.secrets, () => setting.topology.salts);
+  const { clock } = setting.ports;
+  const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
   return new Accounts({
     ...parts,
     clock,
@@ -368,8 +368,8 @@ function openIdentities(
   setting: NodeSetting,
   cache: Cache,
 ): { readonly identities: Identities; readonly browser: BrowserLogIns } {
-  const { clock, entropy, issuers, logger } = setting.doors;
-  const secrets = logInSecrets(setting.doors.secrets, () => setting.topology.salts);
+  const { clock, entropy, issuers, logger } = setting.ports;
+  const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
   const logIns = openLogIns(setting);
   const browser = new BrowserLogIns({ clock, entropy, secrets, cache, logIns, issuers });
   return {
@@ -385,17 +385,17 @@ function openIdentities(
   };
 }
 
-function watchCache({ doors: { cache, clock }, troubles }: NodeSetting): EngineWatch {
+function watchCache({ ports: { cache, clock }, troubles }: NodeSetting): EngineWatch {
   const trouble = (): string | undefined =>
     cache?.trouble && `can't use the cache: ${cache.trouble}. Players are not affected`;
   return watchEngine({ clock, troubles, about: 'cache', trouble });
 }
 
-function watchLogIns({ doors: { clock }, troubles }: NodeSetting, { parts }: Gateway): EngineWatch {
+function watchLogIns({ ports: { clock }, troubles }: NodeSetting, { parts }: Gateway): EngineWatch {
   return watchEngine({ clock, troubles, about: 'log-ins', trouble: () => parts.accounts.trouble() });
 }
 
-function watchIdentities({ doors: { clock }, troubles }: NodeSetting, identities: Identities): EngineWatch {
+function watchIdentities({ ports: { clock }, troubles }: NodeSetting, identities: Identities): EngineWatch {
   return watchEngine({
     clock,
     troubles,
@@ -416,7 +416,7 @@ function openAppointments(
   const {
     topology,
     node: self,
-    doors: { clock, logger, peers },
+    ports: { clock, logger, peers },
   } = setting;
   return new Appointments({
     ...o,

@@ -7,7 +7,7 @@ import { reject } from '../authoring/index.ts';
 import { CHARACTERS } from '../wire/accounts/character-calls.ts';
 import type { Rejection } from '../wire/calls/offer.ts';
 import type { Surroundings } from '../world/feature.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 
 /** The context of a stock command or query. */
 export interface InLog {
@@ -62,6 +62,6 @@ export function refusalOfCharacter(context: InLog & { readonly player: number })
 }
 
 function membersIn(context: InLog): Members | undefined {
-  const part = partsOf(context).find(({ feature }) => feature.name === CHARACTERS);
+  const part = runningFeaturesOf(context).find(({ feature }) => feature.name === CHARACTERS);
   return (part?.state as FeatureState | undefined)?.reading['members'] as Members | undefined;
 }

@@ -22,7 +22,7 @@ import {
 import { shape } from '../wire/calls/call-shape.ts';
 import { characterCalls, CHARACTERS, CHARACTERS_EVER_MAX, CHARACTERS_MAX } from '../wire/accounts/character-calls.ts';
 import { nothing } from '../wire/schema.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';
 import type { StockTraits } from '../world/stock-traits.ts';
 import { setupOf } from '../world/world-setup.ts';
@@ -191,7 +191,7 @@ function countsAgainstLimit({ deletedAtMs }: { readonly deletedAtMs: number | nu
 
 /** Reads the option from the rules in force, so old entries replay with their own limit. */
 function characterLimitIn(context: InLog): number {
-  return setupOf(partsOf(context).map((part) => part.feature))?.characters ?? 1;
+  return setupOf(runningFeaturesOf(context).map((part) => part.feature))?.characters ?? 1;
 }
 
 const stockTraits: StockTraits = {

@@ -30,7 +30,7 @@ import {
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { Shards } from '../world/shards/state.ts';
 import { openAtHome } from '../world/shards/transfers.ts';
 import { setupOf } from '../world/world-setup.ts';
@@ -160,7 +160,7 @@ export function applyOpen(
   if (ledger.full) return rejected('world-full');
   const holder = ledger.open(player);
   // The first shard decides this call for players of all shards, so its setup holds for all of them.
-  const { gold, items } = startingGoodsOf(partsOf(context).map(({ feature }) => feature));
+  const { gold, items } = startingGoodsOf(runningFeaturesOf(context).map(({ feature }) => feature));
   ledger.move(ledger.mint, holder.gold, gold);
   for (const kind of items) {
     if (ledger instanceof ItemLedger && ledger.catalogue.isStack(kind))

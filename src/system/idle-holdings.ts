@@ -13,7 +13,7 @@ import { SHARDS } from '../wire/economy/journeys.ts';
 import { guestNumbers } from '../wire/accounts/played.ts';
 import type { Shards } from '../world/shards/state.ts';
 import type { Surroundings } from '../world/feature.ts';
-import { partsOf } from '../world/log-parts.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import { type StartingGoods, startingGoodsOf } from './holdings.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
@@ -89,7 +89,7 @@ function useOf(seen: Seen, player: number): 'none' | 'untouched' | 'in-use' {
       held.every(({ kind, lockedIn }, at) => kind === items[at] && lockedIn === 0)
     );
   };
-  const features = partsOf(seen).map(({ feature: each }) => each);
+  const features = runningFeaturesOf(seen).map(({ feature: each }) => each);
   return holdsOnly(startingGoodsOf(features)) || holdsOnly(startingGoodsOf([])) ? 'untouched' : 'in-use';
 }
 
@@ -104,7 +104,7 @@ function numberedAmong(kinds: readonly string[], ledger: ItemLedger, player: num
 
 /** A world may lack the stock `mail`. */
 function hasLetters(seen: Seen, player: number): boolean {
-  const mail = partsOf(seen).find((part) => part.feature.name === 'mail' && !isOwnFeature(part.feature));
+  const mail = runningFeaturesOf(seen).find((part) => part.feature.name === 'mail' && !isOwnFeature(part.feature));
   if (mail === undefined) return false;
   const letters = (mail.state as FeatureState).reading['letters'] as Letters;
   return letters.countBy('from', player) + letters.countBy('to', player) > 0;

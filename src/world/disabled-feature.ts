@@ -1,8 +1,8 @@
 // A disabled feature: it was removed from its log. Its calls do not work, and its state is kept until it is added again.
 //
-// `parts.ts` keeps them beside the enabled features. A state in tables is saved by the next checkpoint, slice by slice, so
-// that the entry that takes the feature out need not do it. All others are saved at once, as ever. Before the feature returns, its
-// state is loaded in the same way.
+// `running-features.ts` keeps them beside the enabled features. A state in tables is saved by the next checkpoint,
+// slice by slice, so that the entry that takes the feature out need not do it. All others are saved at once, as ever.
+// Before the feature returns, its state is loaded in the same way.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import type { GoodsCount } from '../wire/economy/held-goods.ts';

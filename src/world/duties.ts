@@ -6,7 +6,7 @@ import { isOwnFeature } from './stock-mark.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, promisesIdle } from './idle-promise.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
 /** The `wakeMs` of a feature or scope that the next entry must visit. */

@@ -29,7 +29,7 @@ import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { editRow, holderOf } from './personal/edit-rows.ts';
 import { argsOf, mayCommand, refusal, replyOf, sendable } from './replies.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { type Attempt, barredBy, hasEnded, mutedBy, type SanctionList, todaysName } from './sanctions.ts';
 import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';

@@ -18,7 +18,7 @@ import { Faults } from './faults.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
 import type { LogScopes } from './log-scopes.ts';
-import type { RunningFeature, RunningFeatures } from './parts.ts';
+import type { RunningFeature, RunningFeatures } from './running-features.ts';
 import { playedReply } from './personal/find-played.ts';
 import { personalReply } from './personal/find-rows.ts';
 import { holdersIn } from './personal/retired-rows.ts';

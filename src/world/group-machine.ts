@@ -50,10 +50,10 @@ import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
 import { loadSecret, type LogSecret, NEW_SECRET, newSecret, saveSecret, SecretOffer } from './chance.ts';
 import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
-import { withParts } from './log-parts.ts';
+import { withRunningFeatures } from './log-features.ts';
 import { LogScopes } from './log-scopes.ts';
 import { checkMapEdits } from './maps/map-edits.ts';
-import { type Chore, type RunningFeature, RunningFeatures, RulesRefused, savedWhole } from './parts.ts';
+import { type Chore, type RunningFeature, RunningFeatures, RulesRefused, savedWhole } from './running-features.ts';
 import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
@@ -74,7 +74,7 @@ import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-
 import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 import { SkippedRules } from './skipped-rules.ts';
 
-/** Before the formats of parts: the log's secret comes first, then what has thrown of late. */
+/** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
 const WITH_FAULTS = 255;
 
@@ -221,7 +221,7 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const revised = withRevision({ ...here, homeOf }, () => this.#revision);
-    const decided = withParts(withGuard(revised, this.#zones), () => this.#parts.all);
+    const decided = withRunningFeatures(withGuard(revised, this.#zones), () => this.#parts.all);
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,

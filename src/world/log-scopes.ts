@@ -9,7 +9,7 @@ import { AWAKE, type Duties } from './duties.ts';
 import type { EntryWork } from './entry-work.ts';
 import { EVENTS } from './events.ts';
 import type { Feature } from './feature.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { holderOf } from './personal/edit-rows.ts';
 import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
 import { isOwnFeature } from './stock-mark.ts';

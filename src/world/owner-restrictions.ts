@@ -11,12 +11,12 @@ import {
 } from '../wire/economy/restriction-calls.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import type { CommandContext } from './feature.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { inForce, type SanctionList } from './sanctions.ts';
 
 export class OwnerRestrictions {
   readonly #sanctions: () => SanctionList | undefined;
-  /** The feature among the parts of each rollback scope, or `null`. Each scope is searched once. */
+  /** The feature among the features of each rollback scope, or `null`. Each scope is searched once. */
   readonly #found = new WeakMap<readonly RunningFeature[], RunningFeature | null>();
 
   constructor(sanctions: () => SanctionList | undefined) {

@@ -9,7 +9,7 @@ import { isDeferred } from '../wire/economy/journeys.ts';
 import { type Preview, previewCall } from '../wire/calls/preview.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { EntryWork } from './entry-work.ts';
-import type { RunningFeatures } from './parts.ts';
+import type { RunningFeatures } from './running-features.ts';
 import { argsOf, readable, refusal } from './replies.ts';
 import type { RollbackScope } from './rollback-scope.ts';
 

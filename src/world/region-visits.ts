@@ -23,9 +23,9 @@ import { integer, list, nullable, text } from '../wire/schema.ts';
 import { JOINED, LEFT } from '../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
-import { partsOf } from './log-parts.ts';
+import { runningFeaturesOf } from './log-features.ts';
 import { nestedContextOf } from './nested-context.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { hasSpareRoom, NO_ROOM_MS } from './spare-room.ts';
 import { createTable, ofTables } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
@@ -87,7 +87,7 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
   zoning: new TableZoning([playersPlan, unsentPlan].map((plan) => playerTable(`${REGION_VISITS}.${plan.name}`, plan))),
   commands: {
     report: command('service', reportVisits.shape, (state: Visitors, changes, context) => {
-      const hearers = hearersIn(partsOf(context));
+      const hearers = hearersIn(runningFeaturesOf(context));
       // The primary reports the rest again.
       let [room, absent] = [playersPerEntry(hearers), 0];
       for (const { player, isHere } of changes) {
@@ -140,7 +140,7 @@ export interface Standing {
   readonly isComplete: boolean;
 }
 
-/** Returns the next report for the log with these parts. It's empty if the log knows all there is. */
+/** Returns the next report for the log with these features. It's empty if the log knows all there is. */
 export function changesToReport(parts: readonly RunningFeature[], standing: Standing): VisitChanges {
   const known = visitorsIn(parts)?.players;
   if (known === undefined) return [];
@@ -222,7 +222,7 @@ function miss({ players, unsent }: Visitors, player: number, context: EntryConte
 /** Calls `left` for as many overdue players as one entry allows. */
 function letGo({ players, unsent }: Visitors, context: EntryContext): void {
   const { nowMs } = context;
-  const hearers = hearersIn(partsOf(context));
+  const hearers = hearersIn(runningFeaturesOf(context));
   for (let room = playersPerEntry(hearers); room > 0; room--) {
     const row = players.first('leavesAtMs');
     if (row === undefined || (row.leavesAtMs ?? Infinity) > nowMs) return;

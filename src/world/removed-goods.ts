@@ -13,7 +13,7 @@ import { type Command, command, type Feature, type Surroundings } from './featur
 import { END_OF_PASS, GOLD, type GoodsRecord, heldKey, type HeldRow, type HeldTable, isAmount } from './held-rows.ts';
 import { Ledger } from './ledger/ledger.ts';
 import { claimedBy, stockClaims } from './ledger/locks.ts';
-import type { RunningFeature, RunningFeatures } from './parts.ts';
+import type { RunningFeature, RunningFeatures } from './running-features.ts';
 import { argsOf } from './replies.ts';
 import { isRevised } from './revision.ts';
 
@@ -25,7 +25,7 @@ type Rules = Pick<FeatureRegistry, 'find'>;
 export interface Release {
   readonly part: RunningFeature;
   readonly call: Command;
-  /** Returns the parts of the log once the call is done. */
+  /** Returns the features of the log once the call is done. */
   readonly after: () => RunningFeatures;
 }
 

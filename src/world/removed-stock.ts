@@ -11,7 +11,7 @@ import {
   STOCK_IS_CHECKED,
   versionOfFeature,
 } from './feature-versions.ts';
-import { type RunningFeatures, RulesRefused } from './parts.ts';
+import { type RunningFeatures, RulesRefused } from './running-features.ts';
 import { isOwnFeature, traitsOf } from './stock-mark.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;

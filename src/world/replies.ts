@@ -16,7 +16,7 @@ import { FRAME_BYTES_MAX } from '../wire/peers/frame.ts';
 import { decodeWith, encodeExactly, type Schema } from '../wire/schema.ts';
 import type { Caller, Surroundings } from './feature.ts';
 import { isOwnFeature } from './stock-mark.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { isRevised } from './revision.ts';
 
 /** Leaves room in a frame for its head, and for the reply of `shards.carry` around a command's own. */

@@ -13,7 +13,7 @@ import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
 import type { Command, Feature } from './feature.ts';
-import { neededBy, type RunningFeature, savedWhole } from './parts.ts';
+import { neededBy, type RunningFeature, savedWhole } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
 /** Beyond it the states are saved anew after an exception, so that the next one finds less to do again. */
@@ -62,7 +62,7 @@ export type SavedStates = ReadonlyMap<RunningFeature, readonly Uint8Array[]>;
 
 export class RollbackScope {
   readonly parts: readonly RunningFeature[];
-  /** Whether a studio's feature is among the parts. Pushes and events are then checked before they leave. */
+  /** Whether a studio's feature is among the features. Pushes and events are then checked before they leave. */
   readonly hasStudioCode: boolean;
   /** Whether an exception may be undone by reloading the states: a feature can change some without an undo log. */
   readonly isReloaded: boolean;
@@ -88,7 +88,7 @@ export class RollbackScope {
   #saved: SavedStates = new Map();
   readonly #since: Step[] = [];
 
-  /** The scope has the `members` among the parts of its log. */
+  /** The scope has the `members` among the features of its log. */
   constructor(ofLog: readonly RunningFeature[], members: ReadonlySet<RunningFeature>, owner: ScopeOwner) {
     const parts = ofLog.filter((part) => members.has(part));
     this.parts = parts;

@@ -17,7 +17,7 @@ import {
 } from './feature-versions.ts';
 import { joinedFeatures } from './joined-features.ts';
 import { markFeature } from './mark-feature.ts';
-import type { RunningFeature } from './parts.ts';
+import type { RunningFeature } from './running-features.ts';
 import { isSagaFeature } from './sagas/feature.ts';
 
 /** Rules without calls or state. */

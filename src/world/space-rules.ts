@@ -8,7 +8,7 @@ import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
-import type { RunningFeatures } from './parts.ts';
+import type { RunningFeatures } from './running-features.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GuardHolder } from './zones/zone-guard.ts';

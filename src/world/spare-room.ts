@@ -3,7 +3,7 @@
 // The features that `world()` adds ask here. Their events then never fill the queue that players' calls need.
 import { EVENTS, type EventState } from './events.ts';
 import type { EntryContext } from './feature.ts';
-import { partsOf } from './log-parts.ts';
+import { runningFeaturesOf } from './log-features.ts';
 import { ALWAYS_EVENTS_MAX } from './outboxes.ts';
 
 const SPARE_EVENTS_MAX: number = ALWAYS_EVENTS_MAX / 4;
@@ -11,6 +11,8 @@ const SPARE_EVENTS_MAX: number = ALWAYS_EVENTS_MAX / 4;
 export const NO_ROOM_MS = 1_000;
 
 export function hasSpareRoom(context: Pick<EntryContext, 'here'>, to: number): boolean {
-  const events = partsOf(context).findLast(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;
+  const events = runningFeaturesOf(context).findLast(({ feature }) => feature.name === EVENTS)?.state as
+    | EventState
+    | undefined;
   return events?.outboxes.hasRoom(to, SPARE_EVENTS_MAX) === true;
 }

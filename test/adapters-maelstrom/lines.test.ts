@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'node:test';
-import { Lines } from '../../src/adapters/maelstrom/door.ts';
+import { Lines } from '../../src/adapters/maelstrom/harness.ts';
 
 const LINE_LENGTH_MAX: number = 4 * 1_024 * 1_024;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { MaelstromPeers } from '../../src/adapters/maelstrom/door.ts';
+import { MaelstromPeers } from '../../src/adapters/maelstrom/harness.ts';
 import { nodeId } from '../../src/base/id.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
@@ -34,7 +34,10 @@ test('a frame leaves at the flush and arrives as it was', () => {
   peers.flush();
   assert.deepEqual(carried, [{ to: 'n2', frame: 'AP8H' }]);
   peers.heard('n2', 'AP8H');
-  assert.deepEqual(heard, [['up', OTHER], [OTHER, [0, 255, 7]]]);
+  assert.deepEqual(heard, [
+    ['up', OTHER],
+    [OTHER, [0, 255, 7]],
+  ]);
 });
 
 test('a link stands while the other end was heard a moment ago', () => {

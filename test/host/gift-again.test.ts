@@ -24,7 +24,7 @@ test('a waiting gift keeps its players, also if the record of its call is cut of
     text: '"'.repeat(400),
     items: Array.from({ length: 8 }, () => 'torch'.repeat(6)),
   };
-  const send = () => world.run((options, doors) => sendGift(long, options, doors));
+  const send = () => world.run((options, ports) => sendGift(long, options, ports));
   const first = sentIn(await send());
   await world.enter();
   assert.deepEqual(sentIn(await send()), first);
@@ -34,9 +34,9 @@ test('a waiting gift keeps its players, also if the record of its call is cut of
 test('a declined gift is gone, and can be sent again', async (t) => {
   const world = await StaffedWorld.open(t);
   await world.enter();
-  const send = () => world.run((options, doors) => sendGift(request, options, doors));
+  const send = () => world.run((options, ports) => sendGift(request, options, ports));
   const { staffCall } = sentIn(await send());
-  await world.run((options, doors) => declineCall({ staffCall, why: 'too early' }, options, doors));
+  await world.run((options, ports) => declineCall({ staffCall, why: 'too early' }, options, ports));
   assert.deepEqual(await world.valueOf('gifts.sent', null), []);
   assert.equal((await world.confirm(sentIn(await send()).staffCall)).kind, 'done');
 });
@@ -44,7 +44,7 @@ test('a declined gift is gone, and can be sent again', async (t) => {
 test('declining a second call for the same gift leaves the gift open', async (t) => {
   const world = await StaffedWorld.open(t);
   await world.enter();
-  const { gift, staffCall } = sentIn(await world.run((options, doors) => sendGift(request, options, doors)));
+  const { gift, staffCall } = sentIn(await world.run((options, ports) => sendGift(request, options, ports)));
   const second = await world.ask('gifts.open', { gift, players: 1, text: '', gold: 1, items: [], days: 1 });
   assert.ok(second.kind === 'waiting');
   await world.confirm(staffCall);
@@ -57,7 +57,7 @@ test("a person without the world's files can give stacks, and hears of a wrong k
   const world = await StaffedWorld.open(t, studioWorld({ smith: feature('linearizable', { goods }) }, { stock: [] }));
   await world.enter();
   const send = (kind: string) =>
-    world.run((options, doors) => sendGift({ ...request, stacks: [{ kind, count: 5 }] }, options, doors));
+    world.run((options, ports) => sendGift({ ...request, stacks: [{ kind, count: 5 }] }, options, ports));
   assert.match((await send('jems')).err, /the catalogue has no stack or currency "jems"/);
   assert.deepEqual(await world.valueOf('gifts.sent', null), []);
   assert.equal((await world.confirm(sentIn(await send('gems')).staffCall)).kind, 'done');
@@ -67,7 +67,7 @@ test('a gift with stacks is refused at once in a world without a catalogue', asy
   const world = await StaffedWorld.open(t);
   await world.enter();
   const stacks = [{ kind: 'gems', count: 5 }];
-  const { code, err } = await world.run((options, doors) => sendGift({ ...request, stacks }, options, doors));
+  const { code, err } = await world.run((options, ports) => sendGift({ ...request, stacks }, options, ports));
   assert.deepEqual([code, await world.valueOf('gifts.sent', null)], [2, []]);
   assert.match(err, /only a world with a catalogue has stacks/);
 });

@@ -69,7 +69,7 @@ test('the client says that it keeps the key of a guest, so the days hold for a k
 
 /** Runs a command as a person does, and returns its exit code with all that it said. */
 async function said(world: StaffedWorld, command: StaffCommand): Promise<string> {
-  const { code, out, err } = await world.run((options, doors) => command({ ...options, isJson: false }, doors));
+  const { code, out, err } = await world.run((options, ports) => command({ ...options, isJson: false }, ports));
   return `${code} ${out}${err}`;
 }
 

@@ -14,7 +14,7 @@ import { HASTY } from '../support/hasty-clock.ts';
 
 const OPTIONS = { folder: '', isJson: false };
 
-type Command = (doors: CommandPorts) => Promise<unknown>;
+type Command = (ports: CommandPorts) => Promise<unknown>;
 
 /** Returns the command's complaints, while a server gives this answer to each call. */
 async function notesOf(t: TestContext, command: Command, status: number, body: object): Promise<string> {
@@ -33,8 +33,8 @@ async function notesOf(t: TestContext, command: Command, status: number, body: o
   return notes;
 }
 
-const who: Command = (doors) => playerMeant(worldIn('', doors.terminal) ?? assert.fail(), 'ann', doors);
-const confirm: Command = (doors) => confirmCall(7, OPTIONS, doors);
+const who: Command = (ports) => playerMeant(worldIn('', ports.terminal) ?? assert.fail(), 'ann', ports);
+const confirm: Command = (ports) => confirmCall(7, OPTIONS, ports);
 
 test('a look-up shows why the world refuses the key', async (t) => {
   const refusal = { kind: 'rejected', reason: 'wrong-key', detail: 'a restore has paused it' };
@@ -53,7 +53,7 @@ test('the second person learns that a plan was overtaken', async (t) => {
 
 test('keeping an unknown key names the command for the other kind of key', async (t) => {
   for (const programs of [true, false]) {
-    const keep: Command = (doors) => keepKeys({ names: ['lea'], programs }, OPTIONS, doors);
+    const keep: Command = (ports) => keepKeys({ names: ['lea'], programs }, OPTIONS, ports);
     const notes = await notesOf(t, keep, 200, { kind: 'done', value: [] });
     assert.match(notes, programs ? /bluemarble staff keep lea/ : /bluemarble keys keep lea/);
   }

@@ -97,8 +97,8 @@ test('`gift` names 20 players before it sends, and 10,000 in a preview', { skip:
     asked.call === 'accounts.ranges' ? Promise.resolve(done([{ first: 1, count: 10_005 }])) : call(asked);
   Object.assign(node, { call: pretend });
   const shown = (isPreview: boolean) =>
-    world.run((options, doors) =>
-      sendGift({ ...content, to: 'all', why: 'an outage', isPreview }, { ...options, isJson: false }, doors),
+    world.run((options, ports) =>
+      sendGift({ ...content, to: 'all', why: 'an outage', isPreview }, { ...options, isJson: false }, ports),
     );
   assert.match((await shown(false)).err, /:\n(?: {2}.*\n){20} {2}and 9,985 more\n$/);
   const lines = (await shown(true)).out.trimEnd().split('\n');
@@ -112,8 +112,8 @@ test('a person with a key of their own', { skip: untilNight }, async (t) => {
 
   await t.test('is named by `audit staff` for each reset code that they print', async () => {
     const { out: code } = await asMara((...rest) => resetPlayer({ name: ann.name, why: 'ticket 5' }, ...rest));
-    const { out } = await world.run((options, doors) =>
-      showAudit({ kind: 'staff', of: undefined }, { ...options, isJson: false }, doors),
+    const { out } = await world.run((options, ports) =>
+      showAudit({ kind: 'staff', of: undefined }, { ...options, isJson: false }, ports),
     );
     assert.match(out, /proofs\.addCode.*by mara.*ticket 5/);
     assert.ok(code.length > 8 && !out.includes(code.trim()));

@@ -128,6 +128,6 @@ test("a start without --port serves the game's page beside the port that the wor
     forMs: undefined,
     trialMs: undefined,
   };
-  const doors = { terminal: openTerminal(), clock: systemClock, entropy: systemEntropy, script: '' };
-  await assert.rejects(runUp(options, doors), /beside 8400/);
+  const ports = { terminal: openTerminal(), clock: systemClock, entropy: systemEntropy, script: '' };
+  await assert.rejects(runUp(options, ports), /beside 8400/);
 });

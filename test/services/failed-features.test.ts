@@ -12,7 +12,7 @@ test('status has the sentence by which a call failed, whatever was thrown', () =
   const troubles = new Troubles(clock);
   const logged: unknown[] = [];
   const logger = { log: (...words: unknown[]) => void logged.push(words) };
-  const failed = failedFeatures({ doors: { clock, logger }, troubles } as unknown as NodeSetting);
+  const failed = failedFeatures({ ports: { clock, logger }, troubles } as unknown as NodeSetting);
   const causes = [
     new Error('the shop is empty'),
     'no error',
@@ -37,8 +37,8 @@ test('status has the sentence by which a call failed, whatever was thrown', () =
 test("new rules end the troubles of a studio's code in their log, and no others", () => {
   const clock = new VirtualClock();
   const troubles = new Troubles(clock);
-  const doors = { clock, logger: { log: () => {} } };
-  const setting = { doors, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
+  const ports = { clock, logger: { log: () => {} } };
+  const setting = { ports, troubles, features: [], topology: { groups: [], regions: [] } } as unknown as NodeSetting;
   const failed = failedFeatures(setting);
   failed({ log: 'economy', at: 'shop.buy', cause: 'empty' });
   failed({ log: 'economy', at: 'trade.give', cause: 'a bug', isStock: true });

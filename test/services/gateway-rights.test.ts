@@ -20,13 +20,13 @@ import { gatewayPlans } from '../support/growing-world.ts';
 import { plainSecrets } from '../support/tiny-world.ts';
 
 const GATE = nodeId(10);
-const doors = { secrets: { ...plainSecrets(), staff: plainSecrets() } };
+const ports = { secrets: { ...plainSecrets(), staff: plainSecrets() } };
 const seed = seedTopology({ world: 'seed' });
 const nodes = [...seed.nodes, ...gatewayPlans(GATE, 1).map((plan) => ({ ...plan, isGateway: true }))];
 const topology: Topology = { ...seed, nodes, highest: { node: GATE, log: 104 } };
 
 test("a gateway serves players and passes staff calls on, but can't change the topology", async () => {
-  const world = new ChangingWorld({}, [], undefined, () => doors);
+  const world = new ChangingWorld({}, [], undefined, () => ports);
   const refused = () => world.lines.filter(({ event }) => event === 'gateway-refused').map(({ facts }) => facts);
   await world.ready();
   await world.change((now) => ({ ...now, nodes }));
@@ -38,18 +38,18 @@ test("a gateway serves players and passes staff calls on, but can't change the t
   await world.clock.live(10_000);
   assert.deepEqual(refused(), []);
 
-  const before = world.map;
-  void world.node(GATE).changeMap((now) => ({
+  const before = world.latestTopology;
+  void world.node(GATE).changeTopology((now) => ({
     ...now,
     nodes: now.nodes.map((node) => (node.id === 8 ? { ...node, url: 'wss://other.example' } : node)),
   }));
   await world.until('the change is refused', () => refused().length > 0);
   await world.clock.live(1_000);
-  assert.deepEqual([refused()[0], world.map], [{ from: GATE, sent: '$map.write' }, before]);
+  assert.deepEqual([refused()[0], world.latestTopology], [{ from: GATE, sent: '$map.write' }, before]);
 });
 
 test("a gateway may make the services' commands that its sources name, and no command of staff", () => {
-  const setting = { topology, doors, node: 1 } as unknown as NodeSetting;
+  const setting = { topology, ports, node: 1 } as unknown as NodeSetting;
   const mayMake = (call: string): boolean => {
     const body = encodeCommand({ ...OF_A_SERVICE, call, args: new Uint8Array(0) });
     return forbiddenIn(setting, GATE, { kind: 'ask', number: 1, group: 1, mode: 'command', body }) === undefined;

@@ -12,8 +12,8 @@ test('rules that a log refuses again and again are one line and one trouble', ()
   assert.ok(group !== undefined);
   const lines: string[] = [];
   const troubles = new Troubles({ monotonicMs: () => 0 });
-  const doors = { logger: { log: (_level: string, event: string) => void lines.push(event) } };
-  const rules = openRules({ topology, features: stockFeatures, doors, troubles } as unknown as NodeSetting, group);
+  const ports = { logger: { log: (_level: string, event: string) => void lines.push(event) } };
+  const rules = openRules({ topology, features: stockFeatures, ports, troubles } as unknown as NodeSetting, group);
   for (let leaders = 0; leaders < 3; leaders++) rules.refused?.('add migrate[1]');
   assert.deepEqual(lines, ['rules-refused']);
   assert.match(
@@ -36,9 +36,9 @@ test('while an upgrade is not over, an operator is told of a log that runs out o
     areAlike: false,
     watch: (changed: () => void) => void watchers.push(changed),
   };
-  const doors = { logger: { log() {} } };
+  const ports = { logger: { log() {} } };
   const rules = openRules(
-    { topology, features: stockFeatures, doors, troubles, releases } as unknown as NodeSetting,
+    { topology, features: stockFeatures, ports, troubles, releases } as unknown as NodeSetting,
     group,
   );
   const said = (): string =>
@@ -65,7 +65,7 @@ test('an operator is told that a log waits for new indexes, as long as it does',
   const setting = {
     topology,
     features: stockFeatures,
-    doors: { logger: { log() {} } },
+    ports: { logger: { log() {} } },
     troubles,
     preparations: { of: () => preparation },
   };

@@ -82,9 +82,9 @@ test('who loses his gateway with the primary is told when he resumes, sooner or 
     const said = link.frames.find((frame) => 'atOne' in frame) ?? assert.fail('it has no place');
     const { order } = said['outcome'] as { order: number };
     const { token } = (link.frames[0]?.['outcome'] as { value: { token: string } }).value;
-    const doors = world.node(GATEWAY).players ?? assert.fail();
-    const next = new TestLink(2, { clock: world.clock, players: doors });
-    doors.opened(next);
+    const listener = world.node(GATEWAY).players ?? assert.fail();
+    const next = new TestLink(2, { clock: world.clock, players: listener });
+    listener.opened(next);
     const atOne = [
       { ...(said['atOne'] as Json), order },
       { region: 'atlantis', epoch: 1, order: 9 },

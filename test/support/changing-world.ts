@@ -18,12 +18,12 @@ const PATIENCE_MS = 60_000;
 export class ChangingWorld extends SeedWorld {
   #calls = 0;
 
-  get map(): Topology {
+  get latestTopology(): Topology {
     return this.node(KEEPER).topology();
   }
 
   planOf(name: string): RegionPlan | undefined {
-    return this.map.regions.find((plan) => plan.name === name);
+    return this.latestTopology.regions.find((plan) => plan.name === name);
   }
 
   /** Returns the running copies of a region, by node. */
@@ -47,7 +47,7 @@ export class ChangingWorld extends SeedWorld {
   async change(edit: TopologyEdit): Promise<void> {
     let kind: string | undefined;
     void this.node(KEEPER)
-      .changeMap(edit)
+      .changeTopology(edit)
       .then((result) => (kind = result.kind === 'refused' ? result.sentence : result.kind));
     await this.until('the topology has answered', () => kind !== undefined, 5);
     assert.equal(kind, 'done');
@@ -71,7 +71,7 @@ export class ChangingWorld extends SeedWorld {
 
   /** Adds nodes to the topology, and starts none of them. */
   async addNodes(count: number, kind: NodePlan['kind'] = 'region'): Promise<readonly NodeId[]> {
-    const first = nextNodeId(this.map);
+    const first = nextNodeId(this.latestTopology);
     const ids = Array.from({ length: count }, (_, at) => nodeId(first + at));
     const plans = ids.map((id) => {
       return { id, name: `new-${id}`, kind, host: 'new', peerPort: 2 * id, httpPort: 2 * id + 1 } as const;
@@ -89,7 +89,7 @@ export class ChangingWorld extends SeedWorld {
   }
 
   /** Starts a node, or starts it again, with links to all that run. */
-  join(id: NodeId, topology: Topology = this.map): void {
+  join(id: NodeId, topology: Topology = this.latestTopology): void {
     this.start(id, topology);
     for (const other of this.nodes.keys()) if (other !== id) this.network.mend(id, other);
   }

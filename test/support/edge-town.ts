@@ -38,7 +38,7 @@ export class EdgeTown extends EdgeWorld {
   }
 
   async carryOut(change: TopologyChange): Promise<void> {
-    assert.equal(await this.wish(change), 'done');
+    assert.equal(await this.change(change), 'done');
     await this.finished();
   }
 

@@ -54,26 +54,26 @@ export class EdgeWorld {
   }
 
   finished(): Promise<void> {
-    return this.until('the move is finished', () => unfinishedChanges(this.world.map).length === 0);
+    return this.until('the move is finished', () => unfinishedChanges(this.world.latestTopology).length === 0);
   }
 
   /** Resolves with the refusal, or with `done`. The caller lets the time pass. */
   async send(change: TopologyChange): Promise<string> {
     const { world } = this;
-    const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
+    const running = world.latestTopology.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features } };
-    const found = await world.node(GATEWAY).changeMap((now) => withChange(now, change, facts));
+    const found = await world.node(GATEWAY).changeTopology((now) => withChange(now, change, facts));
     return found.kind === 'refused' ? found.sentence : found.kind;
   }
 
   /** Like `send`, and lets the time pass until the topology has answered. */
-  async wish(change: TopologyChange): Promise<string> {
+  async change(change: TopologyChange): Promise<string> {
     const { world } = this;
     let result: string | undefined;
     void this.send(change).then((found) => (result = found));
     await this.until(
       'the topology has answered',
-      () => result !== undefined && world.map.revision === world.node(GATEWAY).topology().revision,
+      () => result !== undefined && world.latestTopology.revision === world.node(GATEWAY).topology().revision,
     );
     return result ?? '';
   }

@@ -23,7 +23,7 @@ export async function changeTopology(world: SeedWorld, edit: TopologyEdit, at: N
   const results: unknown[] = [];
   void world
     .node(at)
-    .changeMap(edit)
+    .changeTopology(edit)
     .then((result) => results.push(result.kind === 'done' ? 'done' : result));
   await liveUntil(world, 'the topology has changed', () => results.length > 0);
   assert.deepEqual(results, ['done']);

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { TestContext } from 'node:test';
-import { Lines } from '../../src/adapters/maelstrom/door.ts';
+import { Lines } from '../../src/adapters/maelstrom/harness.ts';
 import { systemClock } from '../../src/adapters/node/clock.ts';
 import { type Body, MaelstromWires, type Message, type WireOptions } from './maelstrom-wires.ts';
 import { PROGRAM } from './program.ts';

@@ -1,6 +1,6 @@
 // Nodes of a Maelstrom run in the memory of a test, in virtual time.
 import assert from 'node:assert/strict';
-import { MaelstromPeers } from '../../src/adapters/maelstrom/door.ts';
+import { MaelstromPeers } from '../../src/adapters/maelstrom/harness.ts';
 import { Random } from '../../src/base/random.ts';
 import { MaelstromNode } from '../../src/services/maelstrom/maelstrom-node.ts';
 import type { Members } from '../../src/services/maelstrom/workload.ts';

@@ -162,28 +162,28 @@ export class MapZones {
   }
 
   /** Resolves with the refusal, or with `done`. */
-  async wish(change: TopologyChange): Promise<string> {
+  async change(change: TopologyChange): Promise<string> {
     const { world } = this;
-    const running = world.map.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
+    const running = world.latestTopology.nodes.filter(({ id }) => world.nodes.has(id)).map(({ name }) => name);
     const facts = { running, code: { features: world.features, digest: '' } };
     let result: string | undefined;
     const gateway = world.node(GATEWAY);
     void gateway
-      .changeMap((now) => withChange(now, change, facts))
+      .changeTopology((now) => withChange(now, change, facts))
       .then((found) => (result = found.kind === 'refused' ? found.sentence : found.kind));
     await this.until(
       'the map has answered',
-      () => result !== undefined && world.map.revision === gateway.topology().revision,
+      () => result !== undefined && world.latestTopology.revision === gateway.topology().revision,
     );
     return result ?? '';
   }
 
   split(map: string | null, from = 'eu'): Promise<string> {
-    return this.wish({ kind: 'split-zone', from, on: null, around: null, map, nonce: ++this.#nonce });
+    return this.change({ kind: 'split-zone', from, on: null, around: null, map, nonce: ++this.#nonce });
   }
 
   finished(): Promise<void> {
-    return this.until('the move is finished', () => unfinishedChanges(this.world.map).length === 0);
+    return this.until('the move is finished', () => unfinishedChanges(this.world.latestTopology).length === 0);
   }
 
   spaceOf(log: string): { readonly players: number; readonly instances: number } {

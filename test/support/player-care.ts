@@ -30,7 +30,7 @@ async function listsBothPlayers(world: StaffedWorld): Promise<void> {
 async function previewsDays(world: StaffedWorld): Promise<void> {
   const dateOf = (daysAgo: number) => new Date(world.seed.clock.wallMs() - daysAgo * DAY_MS).toISOString().slice(0, 10);
   const preview = (to: string) =>
-    world.run((options, doors) => sendGift({ ...PREVIEW, to }, { ...options, isJson: false }, doors));
+    world.run((options, ports) => sendGift({ ...PREVIEW, to }, { ...options, isJson: false }, ports));
   assert.match((await preview('online yesterday')).err, new RegExp(`no such players \\(online on ${dateOf(1)} UTC`));
   assert.match((await preview(`online ${dateOf(3)}`)).err, new RegExp(`online on ${dateOf(3)} UTC`));
   assert.match((await preview('all')).out, /for 2 players[^]*log-in ann[^]*log-in bob/);
@@ -42,7 +42,7 @@ async function showsUseOfKey(world: StaffedWorld): Promise<void> {
   const { key } = JSON.parse((await world.run((...rest) => addKey(request, ...rest))).out) as { readonly key: string };
   const given = await world.ask('holdings.give', { player: ANN, gold: 7, items: ['crown'] }, { key, by: undefined });
   assert.equal(given.kind, 'done', JSON.stringify(given));
-  const { out } = await world.run((options, doors) => listKeys({ ...options, isJson: false }, doors));
+  const { out } = await world.run((options, ports) => listKeys({ ...options, isJson: false }, ports));
   assert.match(out, /^shop .* today 1 calls?, 7 of 100 gold, 1 of 500 items/);
   assert.ok(!out.includes(key));
 }

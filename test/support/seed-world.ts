@@ -83,7 +83,7 @@ export class SeedWorld {
         studio: this.studio,
         isApart: this.isApart,
         node: id,
-        doors: {
+        ports: {
           clock: this.clock,
           entropy: { bytes: (count) => new Uint8Array(count).fill(++this.#seed) },
           logger: {

@@ -20,7 +20,7 @@ export async function hire(
     const { env } = process;
     process.env = { ...env, BLUEMARBLE_STAFF_KEY: key, BLUEMARBLE_STAFF_URL: `http://127.0.0.1:${gateway.httpPort}` };
     try {
-      return await world.run((options, doors) => command({ ...options, isJson: false }, doors));
+      return await world.run((options, ports) => command({ ...options, isJson: false }, ports));
     } finally {
       process.env = env;
     }

@@ -36,7 +36,7 @@ const well = feature('linearizable', { holdings }).commands({
   draw: ({ holdings: held, player }) => void held.earn(player, 100),
 });
 
-export type StaffCommand = (options: AskOptions, doors: CommandPorts) => Promise<number>;
+export type StaffCommand = (options: AskOptions, ports: CommandPorts) => Promise<number>;
 
 export interface Ran {
   readonly code: number;

@@ -289,7 +289,7 @@ export class TinyWorld {
       node: REGION,
       troubles: this.troubles,
       studio: { digest: '', former: () => undefined, logIns: () => this.#logIns },
-      doors: {
+      ports: {
         clock,
         entropy: { bytes: (count) => new Uint8Array(count).fill(9) },
         logger,

@@ -29,13 +29,13 @@ export class TradingWorld extends ChangingWorld {
   readonly traders: Trader[] = [];
 
   /** Tests of groups stop any global node, and never this gateway. */
-  override get map(): Topology {
+  override get latestTopology(): Topology {
     return this.node(REGION).topology();
   }
 
   override async change(edit: TopologyEdit): Promise<void> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-      const result = await this.resolved(this.node(REGION).changeMap(edit));
+      const result = await this.resolved(this.node(REGION).changeTopology(edit));
       assert.notEqual(result.kind, 'refused', JSON.stringify(result));
       if (result.kind === 'done') return;
     }
@@ -50,7 +50,7 @@ export class TradingWorld extends ChangingWorld {
   }
 
   groupPlan(name: string): GroupPlan {
-    const plan = this.map.groups.find((each) => each.name === name);
+    const plan = this.latestTopology.groups.find((each) => each.name === name);
     assert.ok(plan !== undefined);
     return plan;
   }

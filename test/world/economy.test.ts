@@ -58,7 +58,7 @@ const anyStep = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('ask' as const),
       player: anyPlayer,
-      wish: anyIntent,
+      intent: anyIntent,
       late: fc.constantFrom(true, false, false, false),
     }),
   },
@@ -103,7 +103,7 @@ class Run {
   take(step: Step): void {
     switch (step.kind) {
       case 'ask':
-        this.#send(step.player, step.wish, step.late);
+        this.#send(step.player, step.intent, step.late);
         break;
       case 'deliver':
         for (const sent of this.#onTheWay.splice(step.place, 1)) this.#deliver(sent);

@@ -196,8 +196,8 @@ function economyDeed(group: AskedGroup, random: Random, player: number): void {
   if (dice === 0) group.ask(random.integer(3_001, 9_000), 'holdings.open');
   else if (dice <= 2) group.ask(player, 'trade.give', { to, ...stake });
   else if (dice <= 5) {
-    const wish = { to, give: stake, want: { gold: 1, items: [] } };
-    const made = group.ask(player, 'trade.offer', wish);
+    const offerArgs = { to, give: stake, want: { gold: 1, items: [] } };
+    const made = group.ask(player, 'trade.offer', offerArgs);
     if (made.kind === 'done' && dice <= 4) {
       const [who, call] = dice === 3 ? [to, 'trade.accept'] : [player, 'trade.withdraw'];
       group.ask(who, call, { offer: (made.value as { readonly offer: number }).offer });

@@ -95,15 +95,15 @@ export class TracedWorld {
       },
     });
     life.take('start', () => {
-      const doors = this.#doorsOf(life);
+      const ports = this.#portsOf(life);
       this.nodes.set(
         node,
-        startWorldNode({ topology, features: stockFeatures, studio: undefined, node, doors }, 'traced'),
+        startWorldNode({ topology, features: stockFeatures, studio: undefined, node, ports }, 'traced'),
       );
     });
   }
 
-  #doorsOf(life: VirtualProcess): NodePorts {
+  #portsOf(life: VirtualProcess): NodePorts {
     const { node } = life;
     const random = this.#random.split(`node ${node}`);
     const entropy = { bytes: (count: number) => Uint8Array.from({ length: count }, () => random.integer(0, 255)) };

@@ -9,7 +9,7 @@ import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
-import { partsOf } from '../../world/log-parts.ts';
+import { runningFeaturesOf } from '../../world/log-features.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { PlotZoning } from '../../world/maps/plot-zoning.ts';
@@ -119,7 +119,7 @@ function runOpened(
   map: LaidMap,
   context: EntryContext,
 ): 'done' | 'failed' | 'absent' {
-  const state = partsOf(context).find((part) => part.feature.name === feature)?.state as FeatureState;
+  const state = runningFeaturesOf(context).find((part) => part.feature.name === feature)?.state as FeatureState;
   const within = nestedContextOf(context);
   const takeBack = within.mark();
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;

@@ -2,8 +2,8 @@
 //
 // Each such state has one. In a log without zones it only finds that there is no guard, and tables watch nothing.
 import type { Surroundings } from '../../world/feature.ts';
-import { partsOf } from '../../world/log-parts.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import { runningFeaturesOf } from '../../world/log-features.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
@@ -31,7 +31,7 @@ export class ZonedRules implements Guarded {
   /** The rules also reach the tables of these states. */
   readonly #needed: readonly ZonedRules[];
   #isWatching = false;
-  /** A publish replaces the log's parts, and may change which features are zoned. */
+  /** A publish replaces the log's features, and may change which features are zoned. */
   #parts: readonly RunningFeature[] | undefined;
   #isZoned = false;
 
@@ -62,7 +62,7 @@ export class ZonedRules implements Guarded {
   }
 
   #isZonedIn(context: RuleContext): boolean {
-    const parts = partsOf(context as Parameters<typeof partsOf>[0]);
+    const parts = runningFeaturesOf(context as Parameters<typeof runningFeaturesOf>[0]);
     if (parts !== this.#parts) {
       const { zoned } = zonedFeatures(parts.map(({ feature }) => feature));
       [this.#parts, this.#isZoned] = [parts, zoned.some(({ name }) => name === this.#feature)];

@@ -2,7 +2,7 @@
 //
 // `restoring.ts` calls it before it saves the state. All copies get the result, so no entry records it.
 import { openEvent } from '../../wire/events/events.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 import { eventStateIn } from './later-exchanges.ts';

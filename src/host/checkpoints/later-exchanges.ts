@@ -12,7 +12,7 @@ import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import { deliveryIn } from '../../world/early-events.ts';
 import { EVENTS, type EventState } from '../../world/events.ts';
 import type { Feature } from '../../world/feature.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
 import { answered } from '../../world/shards/events.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
@@ -36,7 +36,7 @@ export interface Exchanges {
 
 export interface WatchedLog {
   readonly number: number;
-  /** Returns the parts of the machine that `steps` advances. */
+  /** Returns the features of the machine that `steps` advances. */
   parts(): readonly RunningFeature[];
   isStockFeature(name: string): boolean;
 }

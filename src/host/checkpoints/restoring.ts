@@ -33,7 +33,7 @@ import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { includesStock, isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
 import { changeOf } from '../../services/changes/unfinished-changes.ts';

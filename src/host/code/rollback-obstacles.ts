@@ -2,7 +2,7 @@
 //
 // `log-trial.ts` calls it once it has taken a change back. That trial only shows that today's rows fit.
 import { match } from '../../world/handed-over.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { columnFaults } from '../../world/tables/changed-columns.ts';
 import type { TablePair } from '../../world/tables/matched-tables.ts';

@@ -21,13 +21,13 @@ export class MapFeed {
   /** Asks nothing unless a page shows maps and keeps up. Without an answer, pages keep their last picture. */
   async feed(pages: Iterable<MapPage>): Promise<void> {
     const waiting = [...pages].flatMap((page) =>
-      page.sceneRequest && page.hasRoom ? [{ page, wish: page.sceneRequest }] : [],
+      page.sceneRequest && page.hasRoom ? [{ page, request: page.sceneRequest }] : [],
     );
     if (waiting.length === 0) return;
-    const groups = [...Map.groupBy(waiting, ({ wish: request }) => sceneRequestText(request)).values()];
+    const groups = [...Map.groupBy(waiting, ({ request }) => sceneRequestText(request)).values()];
     const question: MapsQuestion = {
       wantsList: this.#turn++ % LIST_EVERY === 0,
-      requests: groups.flatMap(([first]) => first?.wish ?? []),
+      requests: groups.flatMap(([first]) => first?.request ?? []),
     };
     const bytes = await this.#ask(`/v1/maps?${mapsQuery(question)}`);
     if (bytes === undefined) return;

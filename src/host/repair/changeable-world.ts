@@ -48,7 +48,7 @@ export interface ChangeableWorld {
    */
   adopt(topology: Topology, retired: NodePlan): void | Promise<void>;
   /** Changes the topology through a local node. Returns `undefined` if none runs. It's absent in a fault test. */
-  wish?(change: TopologyChange, by?: string): Promise<EditResult | undefined>;
+  changeTopology?(change: TopologyChange, by?: string): Promise<EditResult | undefined>;
   /** The other machines. It's absent in a world on one machine, and in a fault test. */
   readonly machines?: Pick<Machines, 'askOne' | 'lacking' | 'reports' | 'notifyAll'> | undefined;
   /** Names the operation in progress on another machine, according to the latest view. */

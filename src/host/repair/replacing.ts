@@ -101,7 +101,7 @@ async function requestSuccessor(
 ): Promise<Replacement | string> {
   const old = world.topology().nodes.find((node) => node.name === name);
   if (old === undefined) return `There is no node ${name}.`;
-  const result = await world.wish?.({ kind: 'replace-node', id: old.id, host: host ?? null }, by);
+  const result = await world.changeTopology?.({ kind: 'replace-node', id: old.id, host: host ?? null }, by);
   // Only unsupervised nodes run. They record the replacement when they start with this machine's topology file.
   if (result === undefined) return adoptSuccessor(world, name, host);
   if (result.kind === 'refused') return result.sentence;

@@ -253,9 +253,9 @@ function nodePieces(node: NodeView, name: string): readonly Piece[] {
 
 /** Lists the addresses that players connect to, ready to copy. It puts as many on a line as fit. */
 function addressLines(nodes: readonly NodeView[], columns: number): readonly Line[] {
-  const doors = nodes.filter(({ playersAt }) => playersAt !== undefined);
-  const nameWidth = Math.max(0, ...doors.map(({ name }) => name.length));
-  const texts = doors.map(({ name, playersAt }) => `${name.padEnd(nameWidth)} ${playersAt}`);
+  const gateways = nodes.filter(({ playersAt }) => playersAt !== undefined);
+  const nameWidth = Math.max(0, ...gateways.map(({ name }) => name.length));
+  const texts = gateways.map(({ name, playersAt }) => `${name.padEnd(nameWidth)} ${playersAt}`);
   const width = Math.max(0, ...texts.map(({ length }) => length)) + 2;
   const perLine = Math.max(1, Math.floor((columns + 2) / width));
   const lines: Line[] = texts.length === 0 ? [] : [[piece('PLAYERS CONNECT TO', 'faint')]];

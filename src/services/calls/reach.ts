@@ -18,7 +18,7 @@ const OTHER_SITES_MS = 5_000;
 interface ReachSetting {
   readonly topology: Pick<Topology, 'groups' | 'nodes'>;
   readonly node: NodeId;
-  readonly doors: { readonly clock: Pick<Clock, 'monotonicMs'> };
+  readonly ports: { readonly clock: Pick<Clock, 'monotonicMs'> };
 }
 
 export class Reach {
@@ -29,7 +29,7 @@ export class Reach {
   readonly #site: number | undefined;
   readonly #patientUntilMs: number;
 
-  constructor(route: AskingRoute, { topology, node, doors: { clock } }: ReachSetting) {
+  constructor(route: AskingRoute, { topology, node, ports: { clock } }: ReachSetting) {
     const home = homeGroupOf(topology, node);
     this.#route = route;
     this.#clock = clock;

@@ -425,11 +425,11 @@ function isHopeless({ target, unsettled, leaderlessSinceMs }: OpenAsk, nowMs: nu
 
 /** The way from a node to every log of the world; both roles of nodes open one. */
 export function openRoute(
-  { topology, doors }: { readonly topology: Topology; readonly doors: RoutePorts },
+  { topology, ports }: { readonly topology: Topology; readonly ports: RoutePorts },
   sender: BatchedSender,
   isDoubted?: (node: NodeId) => boolean,
 ): Route {
-  const { clock, entropy, peers } = doors;
+  const { clock, entropy, peers } = ports;
   return new Route({
     clock,
     peers,

@@ -23,12 +23,12 @@ export class DrainFinisher implements TaskSource {
   }
 
   tasks(): readonly Task[] {
-    const { topology, node: self, doors } = this.#setting;
+    const { topology, node: self, ports } = this.#setting;
     const world = worldGroupOf(topology);
     const drained = world?.members.includes(self) ? topology.nodes.filter((node) => isDrained(topology, node)) : [];
     const isLeader =
       drained.length > 0 && this.#role.groups().some(({ group, role }) => group === world?.name && role === 'leader');
-    const nowMs = doors.clock.monotonicMs();
+    const nowMs = ports.clock.monotonicMs();
     this.#drainedSinceMs = new Map(
       isLeader ? drained.map(({ id }) => [id, this.#drainedSinceMs.get(id) ?? nowMs]) : [],
     );
@@ -38,7 +38,7 @@ export class DrainFinisher implements TaskSource {
   }
 
   async #remove(leaving: readonly NodeId[]): Promise<void> {
-    const salt = newSalt(this.#setting.doors.entropy);
-    await this.#setting.map?.change((now) => withoutDrained(now, leaving, salt));
+    const salt = newSalt(this.#setting.ports.entropy);
+    await this.#setting.topologyLog?.change((now) => withoutDrained(now, leaving, salt));
   }
 }

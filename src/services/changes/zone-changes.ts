@@ -4,8 +4,7 @@
 import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
-import { RETURN_MS_MAX } from '../zones/returning-players.ts';
-import { type ZoneSplit, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
+import { RETURN_MS_MAX, type ZoneSplit, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
 import { plainName } from './log-members.ts';
 import { tileClauses } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';

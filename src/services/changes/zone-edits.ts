@@ -4,13 +4,20 @@
 // after it has been made, and then changes nothing.
 import type { NodeId } from '../../base/id.ts';
 import { isInside, type TileOwner, type ZoneTile } from '../../base/zone-tiles.ts';
+import type { Feature } from '../../world/feature.ts';
+import type { Atlas } from '../../world/maps/atlas.ts';
+import type { PlotsFeature } from '../../world/maps/maps-change.ts';
+import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
+import { within } from '../../world/space/region-map.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
 import { featuresNow, featureVersionsOf, type WorldCode } from '../topology/log-rules.ts';
 import type { TakenArea } from '../topology/tile-plans.ts';
 import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
-import { mapSplitFault } from '../zones/plot-choice.ts';
+
+/** A client notices a silent gateway, reconnects and enters again within this time. */
+export const RETURN_MS_MAX = 20_000;
 
 const ZONE_COPIES = 3;
 
@@ -192,4 +199,25 @@ function copiesFor(now: Topology, region: RegionPlan, home: NodePlan, running: r
 
 function withZone(now: Topology, number: number, changed: (zone: RegionPlan) => RegionPlan): Topology {
   return { ...now, regions: now.regions.map((plan) => (plan.number === number ? changed(plan) : plan)) };
+}
+
+export function atlasIn(features: readonly Feature[]): Atlas | undefined {
+  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
+}
+
+/** Returns a sentence if the change doesn't fit the world's maps, or names a map in a world without any. */
+function mapSplitFault(
+  source: RegionPlan,
+  { around, map = null }: Omit<TakenArea, 'from'>,
+  features: readonly Feature[],
+): string | undefined {
+  const atlas = atlasIn(features);
+  if (atlas === undefined) return map === null ? undefined : 'This world has no maps. Name a place with --at.';
+  if (!within(source, MAPS_ORIGIN.lon))
+    return `${source.name} has none of the world's maps. Split the region that has them.`;
+  if (source.zoneOf !== undefined)
+    return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
+  if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
+  if (map === null || atlas.blueprints.has(map)) return undefined;
+  return `There is no map "${map}": name one of ${[...atlas.blueprints.keys()].slice(0, 16).join(', ')}.`;
 }

@@ -182,9 +182,9 @@ export interface OpenedEvents {
 }
 
 export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): OpenedEvents {
-  const { doors, node, topology } = setting;
+  const { ports, node, topology } = setting;
   const links = new PeerEvents(route);
-  const { clock, streams } = doors;
+  const { clock, streams } = ports;
   if (streams === undefined) return { events: links, start() {}, adopt() {}, stop() {} };
   const events = new StreamEvents({
     clock,

@@ -28,7 +28,7 @@ interface FinderSetting {
   readonly node: NodeId;
   /** As it is at each moment. */
   readonly topology: Topology;
-  readonly doors: { readonly clock: Clock; readonly peers: Peers };
+  readonly ports: { readonly clock: Clock; readonly peers: Peers };
 }
 
 interface GatewayFinderOptions {
@@ -41,7 +41,7 @@ interface GatewayFinderOptions {
 
 /** `links` returns the number of players' connections at this gateway. */
 export function openFinder(setting: FinderSetting, links: () => number): GatewayFinder {
-  const { clock, peers } = setting.doors;
+  const { clock, peers } = setting.ports;
   const sender = new BatchedSender(clock, peers);
   return new GatewayFinder({ self: setting.node, clock, sender, topology: () => setting.topology, links });
 }

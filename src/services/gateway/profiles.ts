@@ -16,6 +16,7 @@ import type { PeerMessage } from '../../wire/peers/peer.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { nameChange, nameOf } from '../../system/names.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
+import { NAME_CHANGED } from '../links/pushes.ts';
 import type { Presences } from '../space/presences.ts';
 
 const TELL_MS = 4_000;
@@ -26,8 +27,6 @@ const NAMED_MS = 3_600_000;
 const LOOK_UPS_MAX = 20;
 /** Calls that give a player another name, or none. */
 export const NAMING_CALLS: ReadonlySet<string> = new Set(['names.claim', 'names.release']);
-/** What a player is told whose name staff have changed. Every gateway hears it. */
-export const NAME_CHANGED = 'names.changed';
 const change = keptSchema(nameChange);
 /** A player without a name. */
 const NAMELESS = '';

@@ -66,9 +66,9 @@ export class GroupChanges implements TaskSource {
   }
 
   #memberStepOf(group: RaftGroup, plan: GroupPlan): MemberStep {
-    const { node: self, doors } = this.#setting;
+    const { node: self, ports } = this.#setting;
     const { membership, members, commit } = group.node.status;
-    const isLinked = (node: NodeId): boolean => doors.peers.connected(node);
+    const isLinked = (node: NodeId): boolean => ports.peers.connected(node);
     return nextMemberStep(plan, {
       self,
       membership,
@@ -80,7 +80,7 @@ export class GroupChanges implements TaskSource {
 
   async #takeStep(group: RaftGroup): Promise<void> {
     const { term } = group.node;
-    const latest = await this.#setting.map?.change((now) => now);
+    const latest = await this.#setting.topologyLog?.change((now) => now);
     const plan = this.#planOf(group);
     if (latest?.kind !== 'done' || plan === undefined || !(await isLeading(group)) || group.node.term !== term) return;
     if (!isSamePlan(plan, this.#planOf(group)) || this.#setting.reconciler?.isStopped === true) return;
@@ -94,13 +94,13 @@ export class GroupChanges implements TaskSource {
   }
 
   async #record(plan: GroupPlan, next: (now: GroupPlan) => GroupPlan): Promise<void> {
-    const { map, doors } = this.#setting;
-    const result = await map?.change((now) => ({
+    const { topologyLog, ports } = this.#setting;
+    const result = await topologyLog?.change((now) => ({
       ...now,
       groups: now.groups.map((each) => (isSamePlan(plan, each) ? next(each) : each)),
     }));
     if (result?.kind === 'refused')
-      doors.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
+      ports.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
   }
 
   /** Tells the hub's rules by an entry that there are other shards. Returns whether that entry is committed. */

@@ -10,7 +10,7 @@ const LOOK_EVERY_MS = 50;
 
 /** Resolves to whether other nodes lead all groups now. */
 export function handOverGroups(groups: ReadonlyMap<number, OperatedGroup>, setting: NodeSetting): Promise<boolean> {
-  const { clock } = setting.doors;
+  const { clock } = setting.ports;
   const untilMs = clock.monotonicMs() + HAND_OVER_MS_MAX;
   const heirs = new Map<OperatedGroup, NodeId | undefined>();
   return new Promise((resolve) => {
@@ -29,9 +29,9 @@ export function handOverGroups(groups: ReadonlyMap<number, OperatedGroup>, setti
   });
 }
 
-function heirOf(group: OperatedGroup, { node: self, doors }: NodeSetting): NodeId | undefined {
+function heirOf(group: OperatedGroup, { node: self, ports }: NodeSetting): NodeId | undefined {
   const { members } = group.status();
   const lagOf = (voter: NodeId): number => members.find(({ node }) => node === voter)?.lag ?? 0;
-  const others = (group.voters?.() ?? []).filter((voter) => voter !== self && doors.peers.connected(voter));
+  const others = (group.voters?.() ?? []).filter((voter) => voter !== self && ports.peers.connected(voter));
   return others.toSorted((a, b) => lagOf(a) - lagOf(b))[0];
 }

@@ -49,7 +49,7 @@ export class HeldGroups {
   #mayHaveLeftovers: boolean;
 
   constructor(setting: NodeSetting, options: HeldGroupsOptions) {
-    const { clock, openLog } = setting.doors;
+    const { clock, openLog } = setting.ports;
     this.#setting = setting;
     this.#o = options;
     this.#timers = new Timers(clock);
@@ -80,7 +80,7 @@ export class HeldGroups {
     if (this.#openNew()) this.#o.changed();
     if (this.#isSweeping || !this.#hasLeftovers) return;
     this.#isSweeping = true;
-    this.#sweep().catch((cause: unknown) => this.#setting.doors.fail(cause));
+    this.#sweep().catch((cause: unknown) => this.#setting.ports.fail(cause));
   }
 
   stop(): void {
@@ -108,15 +108,15 @@ export class HeldGroups {
   }
 
   #mayOpen(plan: GroupPlan): boolean {
-    const { topology, doors, node } = this.#setting;
+    const { topology, ports, node } = this.#setting;
     if (plan.log === 'etcd') return true;
     // A new node says nothing in any group until all of them have confirmed it (`cluster-join.ts`).
-    if (!doors.incarnations.own.isSettled && plan.founders?.includes(node) !== false && !isNewGroup(topology, plan))
+    if (!ports.incarnations.own.isSettled && plan.founders?.includes(node) !== false && !isNewGroup(topology, plan))
       return true;
     // Nobody is left to confirm the last member of a new group, and nobody else can lead it.
     const isLast = plan.members.every((member) => member === node || topology.lost?.includes(member) === true);
     if (isLast && isNewGroup(topology, plan)) return true;
-    return this.#isStored(plan.number) || doors.incarnations.isConfirmedIn(plan);
+    return this.#isStored(plan.number) || ports.incarnations.isConfirmedIn(plan);
   }
 
   #isStored(number: number): boolean {
@@ -138,7 +138,7 @@ export class HeldGroups {
   async #sweep(): Promise<void> {
     await this.#pause(POLL_MS);
     while (this.#hasLeftovers) {
-      const latest = await this.#setting.map?.change((now) => now);
+      const latest = await this.#setting.topologyLog?.change((now) => now);
       if (latest?.kind === 'done' && !this.#timers.isStopped) await this.#deleteLeft();
       else await this.#pause(AGAIN_MS);
     }
@@ -173,7 +173,7 @@ export class HeldGroups {
     await groupLoop.remove(group);
     while (group.isSaving) await this.#pause(POLL_MS);
     this.#opener.close(number);
-    this.#setting.doors.logger.log('info', 'group-closed', { group: group.name });
+    this.#setting.ports.logger.log('info', 'group-closed', { group: group.name });
   }
 
   #pause(ms: number): Promise<void> {

@@ -59,7 +59,7 @@ export class HistoryKeeper {
       this.#whole = new Set();
       this.#wake();
     });
-    setting.map?.watch(() => this.#wake());
+    setting.topologyLog?.watch(() => this.#wake());
     this.#wake();
   }
 
@@ -75,10 +75,10 @@ export class HistoryKeeper {
   }
 
   #workLater(): void {
-    const { doors, topology } = this.#setting;
+    const { ports, topology } = this.#setting;
     this.#cancel();
     if (this.#isStopped) return;
-    this.#cancel = doors.clock.wakeAt(doors.clock.monotonicMs() + this.#pauseMs, () => void this.#work());
+    this.#cancel = ports.clock.wakeAt(ports.clock.monotonicMs() + this.#pauseMs, () => void this.#work());
     const isAwaited = !isWorldRevised(this.#setting) || topology.nodes.some(({ handsOver }) => handsOver !== undefined);
     this.#pauseMs = Math.min(2 * this.#pauseMs, isAwaited ? AWAITED_MS_MAX : PAUSE_MS_MAX);
   }
@@ -106,11 +106,11 @@ export class HistoryKeeper {
 
   /** Like the other steps, it returns whether nothing is left to do. */
   async #recordLosses(): Promise<boolean> {
-    const { topology, map } = this.#setting;
+    const { topology, topologyLog } = this.#setting;
     if (lostIn(topology).every(({ isGivenUp }) => isGivenUp === true)) return true;
     const role = this.#roleInWorldGroup();
     if (role !== 'leader') return role === undefined;
-    return (await map?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';
+    return (await topologyLog?.change(withLossesMarked, { by: 'operator', change: 'accept-loss' }))?.kind === 'done';
   }
 
   async #fillGaps(): Promise<boolean> {
@@ -179,7 +179,7 @@ export class HistoryKeeper {
 
   async #release({ id }: NodePlan): Promise<boolean> {
     const released = ({ handsOver: _, ...plan }: NodePlan): NodePlan => plan;
-    const result = await this.#setting.map?.change((now) => {
+    const result = await this.#setting.topologyLog?.change((now) => {
       if (logsOf(now).some((plan) => holdersOf(plan).includes(id))) return now;
       return { ...now, nodes: now.nodes.map((plan) => (plan.id === id ? released(plan) : plan)) };
     });
@@ -187,9 +187,9 @@ export class HistoryKeeper {
   }
 
   #reports(log: string, nodes: readonly NodeId[]): Promise<readonly HistoryReport[]> {
-    const { topology, doors, node: self } = this.#setting;
+    const { topology, ports, node: self } = this.#setting;
     const isThere = (node: NodeId): boolean =>
-      node === self || (findNode(topology, node) !== undefined && doors.peers.connected(node));
+      node === self || (findNode(topology, node) !== undefined && ports.peers.connected(node));
     return this.#exchange.reports(log, this.#isStopped ? [] : nodes.filter(isThere));
   }
 

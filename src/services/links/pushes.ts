@@ -10,9 +10,11 @@ import { isLinked, type Peers } from '../../runtime/ports.ts';
 import type { NewsOf } from '../../wire/peers/link-news.ts';
 import { linkFrame } from '../../wire/peers/peer.ts';
 import { type BatchedSender, noticeFrame } from '../calls/batched-sender.ts';
-import { NAME_CHANGED } from '../gateway/profiles.ts';
 import type { Neighbours, RelayGroup } from './neighbours.ts';
 import type { Relay } from './relay.ts';
+
+/** The push for a player whose name staff have changed. Every gateway gets it. */
+export const NAME_CHANGED = 'names.changed';
 
 /** This many pushes go to another relay if the dial fails. Further ones are lost then. */
 const UNSENT_MAX = 10_000;

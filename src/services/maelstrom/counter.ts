@@ -48,8 +48,8 @@ function counting(name: string, type: AnyKind<Counter>, deltaMin: number): OpenW
     },
     queries: { read: query('player', value, (counter: Counter) => done(counter.value)) },
   });
-  return (members, doors) => {
-    const store = openSharedStore(feature, members, doors);
+  return (members, ports) => {
+    const store = openSharedStore(feature, members, ports);
     const added = change(store, {
       call: `${name}.add`,
       shape: add,

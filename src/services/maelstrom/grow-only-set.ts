@@ -46,14 +46,14 @@ const growOnlySet: ConvergentFeature<ORSet> = convergentFeature({
   queries: { read: query('player', readElements, (set: ORSet) => done(set.members().map(String))) },
 });
 
-export function openGSet(members: Members, doors: MaelstromPorts): Workload {
-  return openSet({ members, doors }, { add: 'add', element: 'element', elements: 'value' });
+export function openGSet(members: Members, ports: MaelstromPorts): Workload {
+  return openSet({ members, ports }, { add: 'add', element: 'element', elements: 'value' });
 }
 
 /** Whom a node is told to speak to is no matter: each copy tells all others by itself. */
-export function openBroadcast(members: Members, doors: MaelstromPorts): Workload {
+export function openBroadcast(members: Members, ports: MaelstromPorts): Workload {
   const words = { add: 'broadcast', element: 'message', elements: 'messages' };
-  const { requests, stop } = openSet({ members, doors }, words);
+  const { requests, stop } = openSet({ members, ports }, words);
   const topology: Handle = (request, answer) => {
     fieldOf(request, 'topology');
     answer({ type: 'topology_ok' });
@@ -69,10 +69,10 @@ interface Words {
 }
 
 function openSet(
-  { members, doors }: { readonly members: Members; readonly doors: MaelstromPorts },
+  { members, ports }: { readonly members: Members; readonly ports: MaelstromPorts },
   words: Words,
 ): Workload {
-  const store = openSharedStore(growOnlySet, members, doors);
+  const store = openSharedStore(growOnlySet, members, ports);
   const added = change(store, {
     call: 'grow-only-set.add',
     shape: addElement,

@@ -16,16 +16,16 @@ const nodeNames = distinct(list(nodeName, NODES_MAX));
 
 export class MaelstromNode {
   readonly #open: OpenWorkload;
-  readonly #doors: MaelstromPorts;
+  readonly #ports: MaelstromPorts;
   #workload: Workload | undefined;
   /** Requests that wait for their answer. */
   #waiting = 0;
   /** Set once it is to stop: called when all have been answered. */
   #answered: (() => void) | undefined;
 
-  constructor(open: OpenWorkload, doors: MaelstromPorts) {
+  constructor(open: OpenWorkload, ports: MaelstromPorts) {
     this.#open = open;
-    this.#doors = doors;
+    this.#ports = ports;
   }
 
   /** Calls `answer` once, perhaps later. Throws only what opening the node's storage throws. */
@@ -63,8 +63,8 @@ export class MaelstromNode {
     if (this.#workload !== undefined) {
       return errorBody('precondition-failed', 'this node was told before who it is');
     }
-    this.#workload = this.#open(members, this.#doors);
-    this.#doors.named(members.names.get(members.self) ?? '');
+    this.#workload = this.#open(members, this.#ports);
+    this.#ports.named(members.names.get(members.self) ?? '');
     return { type: 'init_ok' };
   }
 

@@ -22,24 +22,24 @@ const NUMBER = 1;
 const DEADLINE_MS = 800;
 const SEED_BYTES = 16;
 
-export function openSharedGroup(feature: Feature, members: Members, doors: MaelstromPorts): SharedState {
-  const random = new Random(doors.entropy.bytes(SEED_BYTES).join('.'));
-  return new SharedState(openGroup({ feature, members, doors, random }), members, doors, random);
+export function openSharedGroup(feature: Feature, members: Members, ports: MaelstromPorts): SharedState {
+  const random = new Random(ports.entropy.bytes(SEED_BYTES).join('.'));
+  return new SharedState(openGroup({ feature, members, ports, random }), members, ports, random);
 }
 
 interface GroupSetting {
   readonly feature: Feature;
   readonly members: Members;
-  readonly doors: MaelstromPorts;
+  readonly ports: MaelstromPorts;
   readonly random: Random;
 }
 
 /** What a member of a group is in a world, and beside it the gateway that asks. */
 function openGroup(setting: GroupSetting): Carrier {
-  const { feature, members, doors, random } = setting;
-  const { clock } = doors;
+  const { feature, members, ports, random } = setting;
+  const { clock } = ports;
   const plan = { number: NUMBER, name: feature.name, members: [...members.names.keys()] };
-  const peers = doors.openPeers(members);
+  const peers = ports.openPeers(members);
   const sender = new BatchedSender(clock, peers);
   const { groupLoop, group, close } = openMember(setting, plan, peers);
   const groups = new Map([[NUMBER, group]]);
@@ -57,7 +57,7 @@ function openGroup(setting: GroupSetting): Carrier {
     else if (message.kind === 'answer') route.answered(from, message);
   };
   peers.listen({
-    received: hearing(doors.logger, hear),
+    received: hearing(ports.logger, hear),
     up: (node) => groupLoop.peerUp(node),
     lost(node) {
       groupLoop.peerLost(node);
@@ -72,12 +72,12 @@ function openGroup(setting: GroupSetting): Carrier {
 }
 
 function openMember(
-  { feature, members, doors, random }: GroupSetting,
+  { feature, members, ports, random }: GroupSetting,
   plan: Pick<GroupPlan, 'number' | 'name' | 'members'>,
   peers: Peers,
 ): { readonly groupLoop: GroupLoop; readonly group: Group; close(): Promise<void> } {
-  const { clock, logger } = doors;
-  const { journal, checkpoints, recovered } = doors.openStorage(members);
+  const { clock, logger } = ports;
+  const { journal, checkpoints, recovered } = ports.openStorage(members);
   const groupLoop = new GroupLoop({
     self: members.self,
     clock,
@@ -89,7 +89,7 @@ function openMember(
     logger,
     onNotices: () => undefined,
     onElected: () => undefined,
-    fail: (cause) => doors.fail(cause),
+    fail: (cause) => ports.fail(cause),
   });
   const group = groupLoop.add({ ...plan, machine: createGroupMachine([feature]) });
   return {

@@ -22,19 +22,19 @@ const OPENING_MS_MAX = 2_500;
 /** Asks that wait so; more are refused. */
 const WAITING_MAX = 1_000;
 
-export function openSharedStore(feature: ConvergentFeature, members: Members, doors: MaelstromPorts): SharedState {
-  const random = new Random(doors.entropy.bytes(SEED_BYTES).join('.'));
-  return new SharedState(openStore(feature, members, doors), members, doors, random);
+export function openSharedStore(feature: ConvergentFeature, members: Members, ports: MaelstromPorts): SharedState {
+  const random = new Random(ports.entropy.bytes(SEED_BYTES).join('.'));
+  return new SharedState(openStore(feature, members, ports), members, ports, random);
 }
 
-function openStore(feature: ConvergentFeature, members: Members, doors: MaelstromPorts): Carrier {
-  const peers = doors.openPeers(members);
-  const storage = doors.openStorage(members);
-  const copy = openCopy({ feature, members, doors }, peers, storage);
+function openStore(feature: ConvergentFeature, members: Members, ports: MaelstromPorts): Carrier {
+  const peers = ports.openPeers(members);
+  const storage = ports.openStorage(members);
+  const copy = openCopy({ feature, members, ports }, peers, storage);
   const others = [...members.names.keys()].filter((node) => node !== members.self);
   const unmet = new Set(others);
   peers.listen({
-    received: hearing(doors.logger, (from, message) => {
+    received: hearing(ports.logger, (from, message) => {
       if (message.kind === 'store') copy.receive(from, message.body);
     }),
     up(node) {
@@ -47,7 +47,7 @@ function openStore(feature: ConvergentFeature, members: Members, doors: Maelstro
   // Whoever is there already answers; whoever starts later says the same to this node.
   for (const node of others) copy.up(node);
   return {
-    ask: patiently(copy, doors.clock),
+    ask: patiently(copy, ports.clock),
     async stop() {
       copy.stop();
       storage.journal.close();
@@ -57,12 +57,12 @@ function openStore(feature: ConvergentFeature, members: Members, doors: Maelstro
 }
 
 function openCopy(
-  o: { readonly feature: ConvergentFeature; readonly members: Members; readonly doors: MaelstromPorts },
+  o: { readonly feature: ConvergentFeature; readonly members: Members; readonly ports: MaelstromPorts },
   peers: Peers,
   storage: CopyStorage,
 ): StoreCopy {
-  const { feature, members, doors } = o;
-  const { clock, entropy, logger } = doors;
+  const { feature, members, ports } = o;
+  const { clock, entropy, logger } = ports;
   const { name } = feature;
   const { self } = members;
   const drawn = (): number => new ByteReader(entropy.bytes(4)).u32();
@@ -83,7 +83,7 @@ function openCopy(
     life: 1 + drawn(),
     drawReplica: () => self * REPLICAS_PER_NODE + (drawn() % REPLICAS_PER_NODE),
     onNotices: () => undefined,
-    fail: (cause) => doors.fail(cause),
+    fail: (cause) => ports.fail(cause),
   });
 }
 

@@ -39,4 +39,4 @@ export interface Workload {
   stop(): Promise<void>;
 }
 
-export type OpenWorkload = (members: Members, doors: MaelstromPorts) => Workload;
+export type OpenWorkload = (members: Members, ports: MaelstromPorts) => Workload;

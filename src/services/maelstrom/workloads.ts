@@ -42,8 +42,8 @@ function alone(type: string, handle: Handle): Workload {
 // The workload `lin-kv`: a linearizable key-value store, kept by one Raft group over all nodes. Keys and values may be
 // any JSON; they are equal when their texts are, and an object's text does not depend on the order of its fields.
 
-export function openLinKv(members: Members, doors: MaelstromPorts): Workload {
-  const group = openSharedGroup(keyValue, members, doors);
+export function openLinKv(members: Members, ports: MaelstromPorts): Workload {
+  const group = openSharedGroup(keyValue, members, ports);
   return {
     requests: new Map([
       [

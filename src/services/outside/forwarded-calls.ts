@@ -33,16 +33,16 @@ export function withForwardedCalls(setting: NodeSetting, askHere: Ask): Ask {
 }
 
 /** `who` asks each gateway with a key from the shared half. That key opens nothing else. */
-function isAboutOwnPlayers({ doors, topology }: NodeSetting, { call, confirms, key }: OutsideCall): boolean {
+function isAboutOwnPlayers({ ports, topology }: NodeSetting, { call, confirms, key }: OutsideCall): boolean {
   return (
     call === WHEREABOUTS &&
     confirms === undefined &&
-    readKey({ ...doors.secrets, staff: null }, key, topology.salts) !== undefined
+    readKey({ ...ports.secrets, staff: null }, key, topology.salts) !== undefined
   );
 }
 
 /** Prefers a node with an open link, and spreads the gateways over those. */
-function checkerOf({ topology, node, doors: { peers } }: NodeSetting): NodeId | undefined {
+function checkerOf({ topology, node, ports: { peers } }: NodeSetting): NodeId | undefined {
   const reachable = [...new Set(topology.regions.flatMap(({ copies }) => copies))].filter((id) => peers.connected(id));
   const linked = reachable.filter((id) => isLinked(peers, id));
   const best = linked.length > 0 ? linked : reachable;

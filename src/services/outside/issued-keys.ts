@@ -42,7 +42,7 @@ export class IssuedKeys {
 
   /** The value is `undefined` unless the log has this key. */
   async find(text: string): Promise<Outcome<ServiceKey | undefined>> {
-    const { secrets } = this.#setting.doors;
+    const { secrets } = this.#setting.ports;
     const [claim, digest] = [claimOfKey(secrets, text), secrets.digest(text)];
     if (claim === undefined || this.#known.has(digest)) return done(claim);
     const found = await askWorldGroup(this.#way, 'query', HAS, digest);

@@ -55,7 +55,7 @@ export class SiteMoves implements TaskSource {
     const handed = await this.#ask(world, 'hand', handRegion, { region: plan.number, to: site.number });
     if (handed.kind !== 'done' || handed.value === null) return;
     if ((await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;
-    await this.#setting.map?.change((now) => withArrived(now, plan.number));
+    await this.#setting.topologyLog?.change((now) => withArrived(now, plan.number));
   }
 
   async #hearsCopies(site: GroupPlan, { copies }: RegionPlan): Promise<boolean> {

@@ -48,11 +48,11 @@ export class Witnesses {
   #isStopped = false;
 
   constructor(setting: NodeSetting, { groups, sender, route }: WitnessParts) {
-    const { topology, features, doors } = setting;
+    const { topology, features, ports } = setting;
     this.#setting = setting;
     this.#groups = groups;
     this.#sender = sender;
-    this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: doors.logger, topology, features });
+    this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: ports.logger, topology, features });
     setting.reconciler?.add(new SiteMoves(setting, { groups, calls: this.#calls }));
     const world = groupOfSite(topology, undefined);
     this.#world = world?.number;
@@ -88,21 +88,21 @@ export class Witnesses {
 
   /** Whether this node has links to most of the nearest witnesses. The groups judge for themselves. */
   get seesMajority(): boolean {
-    const { topology, node, doors } = this.#setting;
+    const { topology, node, ports } = this.#setting;
     const home = homeGroupOf(topology, node);
     const incoming = home === undefined ? [] : witnessesOf(topology, home);
-    return hasQuorum({ incoming, outgoing: [] }, (witness) => doors.peers.connected(witness));
+    return hasQuorum({ incoming, outgoing: [] }, (witness) => ports.peers.connected(witness));
   }
 
   /** Passes on an operator's request for a region's primary. */
   promote({ kind, group: name, nodes: [to] }: Operation): void {
-    const { topology, doors } = this.#setting;
+    const { topology, ports } = this.#setting;
     const plan = topology.regions.find((region) => region.name === name);
     const group = plan && placementGroupOf(topology, plan);
     if (plan === undefined || group === undefined || to === undefined) return;
     const move = { region: plan.number, to, acceptLoss: kind === 'force' };
     callsTo(this.#calls, group.number).serve('placement.move', movePrimary, move, (outcome) => {
-      doors.logger.log('warn', 'operator-moves-primary', { ...move, outcome });
+      ports.logger.log('warn', 'operator-moves-primary', { ...move, outcome });
     });
   }
 
@@ -120,7 +120,7 @@ export class Witnesses {
   }
 
   #openMandate(plan: GroupPlan): Mandate {
-    const { node: self, doors } = this.#setting;
+    const { node: self, ports } = this.#setting;
     const enlistment = (): ReturnType<MandateOptions['enlistment']> => {
       const { topology } = this.#setting;
       const { version, witnesses: living } = foundationOf(topology);
@@ -130,7 +130,7 @@ export class Witnesses {
     const voters = (): readonly NodeId[] => this.#groups.get(plan.number)?.voters?.() ?? [];
     const calls = callsTo(this.#calls, plan.number);
     const wasWitness = this.#witnesses.has(plan.number);
-    return new Mandate({ self, clock: doors.clock, calls, enlistment, voters, changed }, wasWitness);
+    return new Mandate({ self, clock: ports.clock, calls, enlistment, voters, changed }, wasWitness);
   }
 
   #seat(plan: GroupPlan, isWitness: boolean): void {
@@ -153,8 +153,8 @@ export class Witnesses {
 
     return new Witness({
       self: setting.node,
-      clock: setting.doors.clock,
-      logger: setting.doors.logger,
+      clock: setting.ports.clock,
+      logger: setting.ports.logger,
       sender: this.#sender,
       calls: callsTo(this.#calls, plan.number),
       limits: timingOf(plan).detector,

@@ -17,7 +17,7 @@ import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../w
 import { LOOK, look } from '../../wire/clients/live-queries.ts';
 import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
 import { decodeWith } from '../../wire/schema.ts';
-import type { RunningFeature } from '../../world/parts.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
 
 /** A primary compares this often. A newcomer's command doesn't wait for that. */

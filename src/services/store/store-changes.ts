@@ -49,18 +49,18 @@ export class StoreChanges implements TaskSource {
   }
 
   async #take(step: StoreStep): Promise<void> {
-    const { map, node: self } = this.#setting;
+    const { topologyLog, node: self } = this.#setting;
     const due = this.#due;
     const needsExchange = step !== 'undo' && step !== 'finish';
     if (needsExchange && !(await new Promise<boolean>((resolve) => this.#o.exchange(resolve)))) return;
-    await map?.change((now) => (this.#due === due ? after(step, now, self) : now));
+    await topologyLog?.change((now) => (this.#due === due ? after(step, now, self) : now));
   }
 
   /** Every step needs all copies, so one that is unreachable comes first. */
   #awaited(): readonly NodeId[] {
-    const { doors, node: self, topology } = this.#setting;
+    const { ports, node: self, topology } = this.#setting;
     const { store = [], storeWanted = store, storeChange } = topology;
-    const away = store.filter((node) => node !== self && !doors.peers.connected(node));
+    const away = store.filter((node) => node !== self && !ports.peers.connected(node));
     if (away.length > 0) return away;
     const leaving = leavingCopy(topology);
     return (

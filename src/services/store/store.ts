@@ -93,23 +93,23 @@ export class Store {
     },
     tuning: StoreTuning = {},
   ) {
-    const { doors } = setting;
+    const { ports } = setting;
     this.#setting = setting;
     this.#route = route;
     this.#serving = servingCopies(setting.topology);
     this.#sender = sender;
-    this.#playerCalls = new WorkLine(doors.clock, (work) => work());
-    const firstNumber = randomNumber(doors.entropy.bytes(6));
-    this.#forwarding = new Forwarding({ clock: doors.clock, sender, firstNumber });
+    this.#playerCalls = new WorkLine(ports.clock, (work) => work());
+    const firstNumber = randomNumber(ports.entropy.bytes(6));
+    this.#forwarding = new Forwarding({ clock: ports.clock, sender, firstNumber });
     const onChanged = (): void => this.#dispatcher.changed(STORE);
     const targets = new TaskTargets({ topology: () => setting.topology, features: () => featuresNow(setting) });
     this.#options = { sender, tuning, sanctions, targets, onChanged };
-    this.#dispatcher = new Dispatcher(doors.clock, []);
+    this.#dispatcher = new Dispatcher(ports.clock, []);
     this.#changes = new StoreChanges(setting, { exchange: (done) => this.#exchange(done) });
     setting.reconciler?.add(this.#changes);
     const { topology, node } = setting;
     // The node has left the store while it was down. Erasures have missed that folder, so it must never be opened again.
-    if (wasChanged(topology) && !storeHolders(topology).includes(node)) doors.setStoreAside?.();
+    if (wasChanged(topology) && !storeHolders(topology).includes(node)) ports.setStoreAside?.();
     this.#holdCopy();
   }
 
@@ -193,15 +193,15 @@ export class Store {
   }
 
   #holdCopy(): void {
-    const { doors, node: self, topology } = this.#setting;
+    const { ports, node: self, topology } = this.#setting;
     if (this.#stage === 'stopped' || this.#isClosing) return;
     if (!storeHolders(topology).includes(self)) return this.#close();
     const copy = this.copy === undefined ? openCopy(this.#setting, this.#options, this.#opening) : undefined;
     if (copy === undefined) return;
-    const unknown = (call: string): void => doors.logger.log('error', 'errand-dropped', { call });
+    const unknown = (call: string): void => ports.logger.log('error', 'errand-dropped', { call });
     this.copy = copy;
     this.#tasks = new StoreOutbox({
-      clock: doors.clock,
+      clock: ports.clock,
       copy,
       route: this.#route,
       targets: this.#options.targets,
@@ -213,20 +213,20 @@ export class Store {
   }
 
   #adoptCopies(): void {
-    const { doors, topology } = this.#setting;
+    const { ports, topology } = this.#setting;
     if (this.copy === undefined) return;
     const [copies, holders] = [storeCopies(topology), storeHolders(topology)];
     const learners = holders.filter((node) => !copies.includes(node));
     this.copy.adopt(copies, learners);
     // The link to a new copy may stand already, and then nobody reports it.
     const added = this.#stage === 'started' ? holders.filter((node) => !this.#known.includes(node)) : [];
-    for (const node of added) if (doors.peers.connected(node)) this.copy.up(node);
+    for (const node of added) if (ports.peers.connected(node)) this.copy.up(node);
     this.#known = holders;
   }
 
   #close(): void {
     const { copy } = this;
-    const { doors, troubles } = this.#setting;
+    const { ports, troubles } = this.#setting;
     if (copy === undefined) return;
     [this.copy, this.#tasks, this.#known, this.#isClosing] = [undefined, undefined, [], true];
     this.#dispatcher.remove(STORE);
@@ -235,8 +235,8 @@ export class Store {
     troubles.endAll((about) => about === STORE_NAME || about.startsWith(`${STORE_NAME} of node `));
     copy.close(() => {
       if (this.#stage === 'stopped') return;
-      doors.setStoreAside?.();
-      doors.logger.log('info', 'copy-closed', { region: STORE_NAME });
+      ports.setStoreAside?.();
+      ports.logger.log('info', 'copy-closed', { region: STORE_NAME });
       this.#isClosing = false;
       // The topology may want this copy again by now.
       this.#holdCopy();
@@ -265,12 +265,12 @@ function answerHere(
 
 /** `undefined` where the world has no such feature, or the node no place for them. */
 function openCopy(setting: NodeSetting, o: CopyOptions, opening: Opening): StoreCopy | undefined {
-  const { doors } = setting;
+  const { ports } = setting;
   // A running world may get its first one.
   const mayBeAsked = setting.studio?.live !== undefined || hasStore(setting.features);
-  if (!mayBeAsked || doors.openStore === undefined) return undefined;
-  const setAside = doors.setStoreAside?.bind(doors);
-  return openWhole({ logger: doors.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o, opening));
+  if (!mayBeAsked || ports.openStore === undefined) return undefined;
+  const setAside = ports.setStoreAside?.bind(ports);
+  return openWhole({ logger: ports.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o, opening));
 }
 
 function openFolder(
@@ -278,9 +278,9 @@ function openFolder(
   { sender, tuning, sanctions, targets, onChanged }: CopyOptions,
   opening: Opening,
 ): StoreCopy | undefined {
-  const { topology, node: self, doors, studio } = setting;
-  const { clock, entropy, logger, peers } = doors;
-  const storage = doors.openStore?.();
+  const { topology, node: self, ports, studio } = setting;
+  const { clock, entropy, logger, peers } = ports;
+  const storage = ports.openStore?.();
   if (storage === undefined) return undefined;
   const here = {
     number: STORE,
@@ -316,8 +316,8 @@ function openFolder(
     sharesAnswers: () => isWorldRevised(setting),
     onChanged,
     onNotices: (notices) => notifyPlayers(notices, sender, regionNodesOf(setting.topology)),
-    fail: (cause) => doors.fail(cause),
-    tap: doors.tap,
+    fail: (cause) => ports.fail(cause),
+    tap: ports.tap,
     troubles: {
       // A learner is blank because it's new, which is no trouble.
       report: (about, text) =>

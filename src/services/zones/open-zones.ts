@@ -18,7 +18,7 @@ export function openZoneRouting(
   placed?: Whereabouts,
 ): ZoneRouting {
   return new ZoneRouting({
-    clock: setting.doors.clock,
+    clock: setting.ports.clock,
     route,
     topology: () => setting.topology,
     features: () => featuresNow(setting),

@@ -1,17 +1,12 @@
-// Chooses the plots that a region with maps hands to a zone, and refuses splits that maps don't allow.
+// Chooses the plots that a region with maps hands to a zone.
 //
 // `tile-mover.ts` chooses on the primary, and `zone-edits.ts` checks the change. Instances open all over their plots,
 // so a zone gets new instances in proportion to its share of these plots.
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
-import type { Feature } from '../../world/feature.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
-import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
-import { MAPS_ORIGIN, type OpenMap, PLOTS } from '../../world/maps/terrain.ts';
-import { within } from '../../world/space/region-map.ts';
-import type { TakenArea } from '../topology/tile-plans.ts';
-import type { RegionPlan } from '../topology/topology.ts';
+import type { OpenMap } from '../../world/maps/terrain.ts';
 import { type Ground, shareOf } from './tile-choice.ts';
 
 /** Sixteen tiles of this size hold all plots of instances. */
@@ -22,27 +17,6 @@ interface Piece {
   readonly tile: ZoneTile;
   readonly players: number;
   readonly instancePlots: number;
-}
-
-export function atlasIn(features: readonly Feature[]): Atlas | undefined {
-  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
-}
-
-/** Returns a sentence if the change doesn't fit the world's maps, or names a map in a world without any. */
-export function mapSplitFault(
-  source: RegionPlan,
-  { around, map = null }: Omit<TakenArea, 'from'>,
-  features: readonly Feature[],
-): string | undefined {
-  const atlas = atlasIn(features);
-  if (atlas === undefined) return map === null ? undefined : 'This world has no maps. Name a place with --at.';
-  if (!within(source, MAPS_ORIGIN.lon))
-    return `${source.name} has none of the world's maps. Split the region that has them.`;
-  if (source.zoneOf !== undefined)
-    return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
-  if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
-  if (map === null || atlas.blueprints.has(map)) return undefined;
-  return `There is no map "${map}": name one of ${[...atlas.blueprints.keys()].slice(0, 16).join(', ')}.`;
 }
 
 /**

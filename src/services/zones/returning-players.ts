@@ -2,9 +2,8 @@
 //
 // `tile-mover.ts` has one. The players of a node that has died are missing until they have reconnected. A choice in that
 // time would move too few tiles, or none.
+import { RETURN_MS_MAX } from '../changes/zone-edits.ts';
 
-/** A client notices a silent gateway, reconnects and enters again within this time. */
-export const RETURN_MS_MAX = 20_000;
 /** Clients retry at least this often, so no further player is on the way after it. */
 const CALM_MS = 2_500;
 

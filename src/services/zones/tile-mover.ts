@@ -32,10 +32,17 @@ import type { NodeSetting } from '../node-role.ts';
 import { tileOwnersOf, zonesOf } from '../topology/growth.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
-import { atlasIn, choosePlots } from './plot-choice.ts';
+import { choosePlots } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
 import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
-import { movingZones, withChosenTiles, withMoveDivided, withOwners, withZoneEmptied } from '../changes/zone-edits.ts';
+import {
+  atlasIn,
+  movingZones,
+  withChosenTiles,
+  withMoveDivided,
+  withOwners,
+  withZoneEmptied,
+} from '../changes/zone-edits.ts';
 
 /** A refused seal has read all rows of its tile on every copy, so the log rests before it tries again. */
 const REFUSED_REST_MS = 5_000;
@@ -108,7 +115,7 @@ export class TileMover implements TaskSource {
   }
 
   async #run(plan: RegionPlan): Promise<void> {
-    if (this.#setting.doors.clock.monotonicMs() < (this.#restsUntilMs.get(plan.number) ?? 0)) return;
+    if (this.#setting.ports.clock.monotonicMs() < (this.#restsUntilMs.get(plan.number) ?? 0)) return;
     this.#waiting.set(plan.number, await this.#step(plan));
   }
 
@@ -165,7 +172,7 @@ export class TileMover implements TaskSource {
     const tiles = ground && this.#tilesFor(ground, takes);
     const isNamed = (takes?.around ?? takes?.map ?? null) !== null;
     const look = { zone: number, nonce, players: ground?.places.length, hasTiles: (tiles?.length ?? 0) > 0 };
-    const isFinal = isNamed || this.#returning.areBack(look, this.#setting.doors.clock.monotonicMs());
+    const isFinal = isNamed || this.#returning.areBack(look, this.#setting.ports.clock.monotonicMs());
     if (tiles === undefined || !isFinal) return undefined;
     return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
   }
@@ -221,7 +228,7 @@ export class TileMover implements TaskSource {
     if (outcome.kind !== 'rejected') return undefined;
     const isTooLarge = outcome.reason === TOO_LARGE;
     if (isTooLarge ? tile.shift === TILE_SHIFT_MIN : outcome.reason === 'outbox-full')
-      this.#restsUntilMs.set(plan.number, this.#setting.doors.clock.monotonicMs() + REFUSED_REST_MS);
+      this.#restsUntilMs.set(plan.number, this.#setting.ports.clock.monotonicMs() + REFUSED_REST_MS);
     return isTooLarge ? TOO_LARGE : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
   }
 
@@ -249,7 +256,7 @@ export class TileMover implements TaskSource {
   }
 
   async #change(edit: TopologyEdit): Promise<Waiting> {
-    const result = await this.#setting.map?.change(edit);
+    const result = await this.#setting.topologyLog?.change(edit);
     if (result?.kind === 'refused') return result.sentence;
     return result?.kind === 'done'
       ? undefined

@@ -115,7 +115,7 @@ export class RegionHost {
       disks: {
         openCopy: (name) => this.#openCopy(life, name),
         setCopyAside: (name) => this.#setCopyAside(name),
-        ...this.store?.doors(life),
+        ...this.store?.ports(life),
       },
       probe: (peers) => ({
         region: this.#probe(life, peers),

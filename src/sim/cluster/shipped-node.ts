@@ -47,7 +47,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
   const incarnations = new Incarnations({ topology, self: node, store: world.folders.incarnationsOf(node), entropy });
   const { peers, adopted } = joinNetwork(world, life, topology, incarnations);
   const history = world.folders.auditLogsOf(node);
-  const doors: NodePorts = {
+  const ports: NodePorts = {
     clock,
     entropy,
     logger,
@@ -71,7 +71,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
     world.failed?.(fault);
   };
   const trustsOwnClock = plan.hasOneClock === true;
-  return startWorldNode({ topology, features, studio, node, doors }, 'simulated', {
+  return startWorldNode({ topology, features, studio, node, ports }, 'simulated', {
     ...probe(peers),
     threw,
     trustsOwnClock,

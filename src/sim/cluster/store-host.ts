@@ -54,7 +54,7 @@ export class StoreHost {
   }
 
   /** Call this when a process starts. */
-  doors(life: VirtualProcess): Required<Pick<NodePorts, 'openStore' | 'setStoreAside'>> {
+  ports(life: VirtualProcess): Required<Pick<NodePorts, 'openStore' | 'setStoreAside'>> {
     return { openStore: () => this.#openStorage(life), setStoreAside: () => this.#setAside() };
   }
 

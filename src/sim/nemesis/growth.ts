@@ -4,8 +4,8 @@
 // one after a refusal. The steps of a plan don't wait for each other, so their changes overlap.
 import { Random } from '../../base/random.ts';
 import { awaitedBy, type TopologyChange } from '../../services/changes/changes.ts';
+import { atlasIn } from '../../services/changes/zone-edits.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { atlasIn } from '../../services/zones/plot-choice.ts';
 import { unsettledTopology } from '../checks/settled-topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { topologyOfNodes } from '../cluster/shipped-node.ts';

@@ -48,7 +48,7 @@ export class Operator {
       life.take('order', () => {
         const edit: TopologyEdit = (now) => withChange(now, change, facts);
         node
-          .changeMap(edit, { by: 'operator', change: change.kind })
+          .changeTopology(edit, { by: 'operator', change: change.kind })
           .then(resolve, (cause: unknown) => life.end(cause));
       });
     });

@@ -1,7 +1,7 @@
 // Checks a new catalogue against the goods that players hold, and records it in the ledger.
 //
-// `parts.ts` calls it when a log is founded, and in the entry that changes the log's rules. So no command can come
-// between the check and the change.
+// `running-features.ts` calls it when a log is founded, and in the entry that changes the log's rules. So no command
+// can come between the check and the change.
 //
 // Shards must all take a catalogue or all refuse it, so they don't look at their goods. The trial before a publish does.
 // Goods that a player gets after that trial stay theirs, like goods of a kind that no catalogue lists.

@@ -5,7 +5,7 @@
 import { NO_STACKS, summedStacks } from '../../wire/economy/goods.ts';
 import type { Surroundings } from '../feature.ts';
 import { GOLD, STACKS } from '../held-rows.ts';
-import { partsOf } from '../log-parts.ts';
+import { runningFeaturesOf } from '../log-features.ts';
 import { isRevised } from '../revision.ts';
 import { traitsOf } from '../stock-mark.ts';
 import { ItemLedger } from './item-ledger.ts';
@@ -20,7 +20,7 @@ export interface Claim {
 
 /** Returns the claims of stock features. `item` names gold, an item or a stack, as the column of `HeldRow` does. */
 export function stockClaims(ledger: Ledger, here: Surroundings, player: number, item: number): readonly Claim[] {
-  return partsOf({ here }).flatMap(({ feature, state }) => {
+  return runningFeaturesOf({ here }).flatMap(({ feature, state }) => {
     const locks = traitsOf(feature).locks?.(state, player, item) ?? [];
     const amount = locks.reduce((sum, lock) => sum + amountIn(lock, item, ledger), 0);
     return amount === 0 ? [] : [{ feature: feature.name, amount }];
@@ -37,7 +37,7 @@ export function claimedBy(claims: readonly Claim[]): number {
  */
 export function stillLocked(lock: Lock, player: number, here: Surroundings | undefined): Stake {
   if (here === undefined || !isRevised(here)) return lock;
-  const ledger = partsOf({ here }).find(({ state }) => state instanceof Ledger)?.state;
+  const ledger = runningFeaturesOf({ here }).find(({ state }) => state instanceof Ledger)?.state;
   if (!(ledger instanceof Ledger)) return lock;
   const { rows } = ledger;
   const { stacks = NO_STACKS } = lock;

@@ -4,7 +4,7 @@
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
 import { objectLabel } from '../../base/tile-grid.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
-import { type RunningFeatures, RulesRefused } from '../parts.ts';
+import { type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
 import { editKindOf, renumberedObject } from './edit-kinds.ts';
 import { tilesOn } from './laid-map.ts';

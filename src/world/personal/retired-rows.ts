@@ -10,7 +10,7 @@ import type { RowEdit } from '../../wire/personal.ts';
 import type { DisabledFeature } from '../disabled-feature.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
 import type { Feature, NeededStates } from '../feature.ts';
-import type { RunningFeatures } from '../parts.ts';
+import type { RunningFeatures } from '../running-features.ts';
 import { isOwnFeature } from '../stock-mark.ts';
 import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
@@ -34,7 +34,10 @@ export function holdersIn(parts: RunningFeatures, rules: Rules): readonly HeldFe
   return [...parts.all, ...retired];
 }
 
-/** Applies the edits that no running feature has taken. Returns the parts afterwards, and the facts for the audit log. */
+/**
+ * Applies the edits that no running feature has taken. Returns the features afterwards, and the facts for the audit
+ * log.
+ */
 export function finishEdits(
   edits: readonly RowEdit[],
   before: RunningFeatures,

@@ -8,7 +8,7 @@ import { addressedEvent, encodeEvent, type EventShape } from '../../wire/events/
 import { CARRIED_ITEMS_MAX, CARRY, SHARDS } from '../../wire/economy/journeys.ts';
 import { integer, list } from '../../wire/schema.ts';
 import type { EventContext, Travel } from '../feature.ts';
-import { partsOf } from '../log-parts.ts';
+import { runningFeaturesOf } from '../log-features.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import type { Shards } from './state.ts';
 import { wholeIfRevised } from './whole-goods.ts';
@@ -49,6 +49,6 @@ export function waitsForSpending<Value>(
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
   const named = context.here.hub === undefined ? travel : wholeIfRevised(travel, context.here);
-  const shards = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards;
+  const shards = runningFeaturesOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards;
   return shards.fetch({ ...needed, stacks: shards.stacksOf(named) }, addressedEvent, { taker, body }, context.origin);
 }

@@ -13,7 +13,7 @@ import {
   SHARDS,
 } from '../../wire/economy/journeys.ts';
 import type { CommandContext, EntryContext, EventContext, Surroundings } from '../feature.ts';
-import { partsOf } from '../log-parts.ts';
+import { runningFeaturesOf } from '../log-features.ts';
 import { type NestedCommand, nestedContextOf } from '../nested-context.ts';
 import { isRevised } from '../revision.ts';
 import { isOwnFeature } from '../stock-mark.ts';
@@ -57,7 +57,7 @@ export function applyCarry(
 
 /** Carries a region's request like a player's own command. The region is the event's origin, and gets the answer. */
 export function carryRequest(request: NestedCommand, context: EventContext): void {
-  const state = partsOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
+  const state = runningFeaturesOf(context).find(({ feature }) => feature.name === SHARDS)?.state as Shards | undefined;
   invariant(state !== undefined, 'a shard knows where players live');
   const { session, number, player, call, args } = request;
   const travel = wholeIfRevised(nestedContextOf(context).travelOf(request), context.here);
@@ -207,7 +207,7 @@ function namesGoods(state: Shards, carried: CarriedCommand): boolean {
 
 function isStudios({ call }: CarriedCommand, context: EventContext): boolean {
   const name = call.slice(0, call.indexOf('.'));
-  return partsOf(context).some(
+  return runningFeaturesOf(context).some(
     ({ feature }) => (feature.name === name || feature.formerly === name) && isOwnFeature(feature),
   );
 }

@@ -7,7 +7,7 @@ import { SHARDS } from '../../wire/economy/journeys.ts';
 import { changeRules } from '../feature-versions.ts';
 import { type Command, command, type EntryContext } from '../feature.ts';
 import { nestedContextOf } from '../nested-context.ts';
-import type { RunningFeature } from '../parts.ts';
+import type { RunningFeature } from '../running-features.ts';
 import type { LocatedCall } from '../rollback-scope.ts';
 import { returnDue } from './events.ts';
 import { Shards } from './state.ts';

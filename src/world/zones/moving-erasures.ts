@@ -15,7 +15,7 @@ import {
 import { markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
-import type { RunningFeature } from '../parts.ts';
+import type { RunningFeature } from '../running-features.ts';
 import { argsOf } from '../replies.ts';
 import { rowId } from './pointers.ts';
 import type { Pointer, ZoneState } from './zone-state.ts';

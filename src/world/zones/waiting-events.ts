@@ -9,7 +9,7 @@ import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
 import { EVENTS, type EventsFeature } from '../events.ts';
 import { ANSWERED_EVENTS_MAX } from '../outboxes.ts';
-import type { RunningFeature } from '../parts.ts';
+import type { RunningFeature } from '../running-features.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused, post } from './letters.ts';
 import { claim } from './player-moves.ts';

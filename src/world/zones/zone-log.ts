@@ -10,7 +10,7 @@ import { PREVIEW } from '../../wire/calls/preview.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import { type FeatureRegistry, versionOfFeature } from '../feature-versions.ts';
 import type { Command, Feature, Surroundings } from '../feature.ts';
-import type { RunningFeatures } from '../parts.ts';
+import type { RunningFeatures } from '../running-features.ts';
 import type { LocatedCall, RollbackScope, Step } from '../rollback-scope.ts';
 import { type ShownRow, SHOWN_PUSH } from '../shown-rows.ts';
 import { answerLate } from './answers.ts';
@@ -39,7 +39,7 @@ export class ZoneHolder implements GuardHolder {
   guard: RuleWatch | undefined;
   hooks: ZoneLog | undefined;
 
-  /** Other parts decide from now on. */
+  /** Other features decide from now on. */
   settle(here: Surroundings, parts: RunningFeatures, means: EntryMeans): void {
     const own = parts.all.find(({ feature }) => feature.name === ZONES);
     this.guard = own && (this.guard ?? new RuleWatch());

@@ -5,7 +5,7 @@ import type { LatLon } from '../../base/earth.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
 import type { EventState } from '../events.ts';
 import type { CommandContext, Surroundings } from '../feature.ts';
-import type { RunningFeature, RunningFeatures } from '../parts.ts';
+import type { RunningFeature, RunningFeatures } from '../running-features.ts';
 import { type Peer, peerIn, type ZoneHead, type ZoneState } from './zone-state.ts';
 import { zonedFeatures } from './zoned-features.ts';
 
@@ -54,7 +54,7 @@ export class Zone {
     this.#owners = new TileOwners(this.region);
   }
 
-  /** A rollback may replace the states of the parts, so nobody keeps them. */
+  /** A rollback may replace the states of the features, so nobody keeps them. */
   get state(): ZoneState {
     return this.own.state as ZoneState;
   }

@@ -10,7 +10,7 @@ import type { OutdatedVersion } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import { hasMaps } from '../maps/plots.ts';
-import { type RunningFeature, type RunningFeatures, RulesRefused } from '../parts.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { shareAnswers } from './answers.ts';
 import { versionName } from './moving-rows.ts';
 import { tilesOf } from './tile-moves.ts';

@@ -8,8 +8,8 @@ import { Arrivals } from '../../../src/services/space/arrivals.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
-import { withParts } from '../../../src/world/log-parts.ts';
-import type { RunningFeature } from '../../../src/world/parts.ts';
+import { withRunningFeatures } from '../../../src/world/log-features.ts';
+import type { RunningFeature } from '../../../src/world/running-features.ts';
 import { changesToReport } from '../../../src/world/region-visits.ts';
 import { zonesFeature } from '../../../src/world/zones/zones-feature.ts';
 import { TURN, TURNS_WAIT, turnsOf } from '../../../src/wire/space/turns.ts';
@@ -127,7 +127,7 @@ class Split extends LogLinks {
 
   /** What the economy knows of Ann's regions. */
   get stays(): unknown {
-    const known = whereaboutsIn(withParts(NOWHERE, () => this.partsIn(ECONOMY)));
+    const known = whereaboutsIn(withRunningFeatures(NOWHERE, () => this.partsIn(ECONOMY)));
     return known?.players.get(ANN)?.stays.map(({ region, isHere }) => [region, isHere]);
   }
 }

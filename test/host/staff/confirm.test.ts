@@ -14,7 +14,7 @@ test('the second person sees all totals, and confirms or declines as often as th
   const { staffCall: giving = 0 } = await world.ask('gifts.open', content);
   assert.ok(giving > 0);
   const { staffCall: erasing = 0 } = await world.ask('erasures.erase', { player });
-  const { out } = await world.run((options, doors) => listWaiting({ ...options, isJson: false }, doors));
+  const { out } = await world.run((options, ports) => listWaiting({ ...options, isJson: false }, ports));
   assert.match(
     out,
     /In all: 2,700,000 gold, 24 items, 3 players\n.*"gold":900000[^]*In all: 0 gold, 0 items, 1 player/,
@@ -22,9 +22,9 @@ test('the second person sees all totals, and confirms or declines as often as th
   const [{ shownArgs }] = JSON.parse((await world.run(listWaiting)).out) as [{ readonly shownArgs: string }];
   assert.match(shownArgs, /"gold":900000/, 'the audit log cuts long fields, and not amounts');
 
-  const confirm = (staffCall: number) => world.run((options, doors) => confirmCall(staffCall, options, doors));
+  const confirm = (staffCall: number) => world.run((options, ports) => confirmCall(staffCall, options, ports));
   const decline = (staffCall: number) =>
-    world.run((options, doors) => declineCall({ staffCall, why: 'no ticket' }, options, doors));
+    world.run((options, ports) => declineCall({ staffCall, why: 'no ticket' }, options, ports));
   assert.deepEqual([(await decline(giving)).code, (await decline(giving)).code], [0, 0]);
   assert.match((await confirm(giving)).out, /not-waiting/);
   assert.deepEqual([(await confirm(erasing)).code, (await confirm(erasing)).code], [0, 0]);

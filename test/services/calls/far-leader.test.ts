@@ -32,7 +32,7 @@ test('the first call ever is answered, whoever of the members leads', () => {
 test('whoever leads, a gateway comes to reach the group with its first question', () => {
   for (const leader of MEMBERS) {
     const world = widen(new RouteWorld(), leader);
-    const reach = new Reach(world.route, { topology: { groups: [GROUP], nodes: [] }, node: ONE, doors: world });
+    const reach = new Reach(world.route, { topology: { groups: [GROUP], nodes: [] }, node: ONE, ports: world });
     reach.start();
     world.clock.advance(1_500);
     assert.ok(reach.isDone, `${leader} leads`);

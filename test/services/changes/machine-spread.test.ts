@@ -90,8 +90,11 @@ test('a world that was placed by hand names its weak machine, and survives it af
   assert.equal(plannedRisks(world.topology)[0], "Losing c would stop auth, na-west, eu, the store's quorum calls.");
   await world.ready();
   await world.change((now) => changed(now, SPREAD));
-  await world.until('the copies have moved', () => awaitedBy(world.map, SPREAD, { running: [] }).length === 0);
-  assert.deepEqual(changed(world.map, SPREAD), world.map);
+  await world.until(
+    'the copies have moved',
+    () => awaitedBy(world.latestTopology, SPREAD, { running: [] }).length === 0,
+  );
+  assert.deepEqual(changed(world.latestTopology, SPREAD), world.latestTopology);
   await playWithout(world, 'c');
 });
 

@@ -29,7 +29,7 @@ test('a new member replays entries from before a publish by the code of their ti
   const { link, session } = await world.player('ada');
   assert.equal((await link.call('far.up', null, `${session}.1`))['kind'], 'done');
   code.want('next');
-  const home = world.map.groups.find(({ features }) => features.includes('far')) ?? assert.fail();
+  const home = world.latestTopology.groups.find(({ features }) => features.includes('far')) ?? assert.fail();
   const hasChanged = ({ facts }: (typeof world.lines)[number]): boolean => facts?.['log'] === home.name;
   const before = world.lines.length;
   await world.until('the group has the new rules', () => world.lines.slice(before).some(hasChanged));
@@ -39,7 +39,9 @@ test('a new member replays entries from before a publish by the code of their ti
     ...now,
     groups: now.groups.map((plan) => (plan.name === home.name ? { ...plan, wanted } : plan)),
   }));
-  await world.until('the node is a member', () => world.map.groups.some(({ members }) => members.includes(added)));
+  await world.until('the node is a member', () =>
+    world.latestTopology.groups.some(({ members }) => members.includes(added)),
+  );
   world.node(world.leaderOf(home.name) ?? added).operate({ kind: 'transfer', group: home.name, nodes: [added] });
   await world.until('it leads', () => world.leaderOf(home.name) === added);
   assert.equal((await link.call('far.mine', null))['value'], 1);

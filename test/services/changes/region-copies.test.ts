@@ -135,7 +135,7 @@ test('a primary that dies in the middle of a change can be replaced', { skip: un
   await world.until('the election has begun', () => fenceOf(world) === 'copy-added', 1);
   await world.kill(nodeId(8));
   await world.change((now) => (now.retired?.length === 0 ? replaceNode(now, nodeId(8)).topology : now));
-  assert.deepEqual([world.map.store, world.map.highest?.node], [[6, 7, 11, 9], 11]);
+  assert.deepEqual([world.latestTopology.store, world.latestTopology.highest?.node], [[6, 7, 11, 9], 11]);
   world.join(ELEVEN);
   await arrives(world, [11, 9, 10]);
   await player.finish();

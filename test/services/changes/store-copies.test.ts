@@ -22,8 +22,11 @@ function want(world: ChangingWorld, ids: readonly number[]): Promise<void> {
 }
 
 async function arrives(world: ChangingWorld, ids: readonly number[]): Promise<void> {
-  await world.until('the store has arrived', () => (world.map.storeWanted ?? world.map.storeChange) === undefined);
-  assert.deepEqual(world.map.store, ids);
+  await world.until(
+    'the store has arrived',
+    () => (world.latestTopology.storeWanted ?? world.latestTopology.storeChange) === undefined,
+  );
+  assert.deepEqual(world.latestTopology.store, ids);
   const folders = (): readonly number[] => [...world.nodes.keys()].filter((id) => world.copyDisks.has(`${id}/store`));
   await world.until('the other folders are set aside', () => folders().every((id) => ids.includes(id)));
 }
@@ -36,7 +39,7 @@ test('a copy leaves the store only after the others have the writes that it alon
   await world.until('the player has written', () => alone.done > 3);
   await want(world, [6, 7, 9]);
   await world.clock.live(600);
-  assert.deepEqual(world.map.store, [6, 7, 8, 9]);
+  assert.deepEqual(world.latestTopology.store, [6, 7, 8, 9]);
   for (const other of others) world.network.mend(EIGHT, other);
   await arrives(world, [6, 7, 9]);
   await alone.finish();
@@ -54,11 +57,11 @@ test(
     await want(world, [6, 7, 9, 10]);
     await world.until('writes to all copies go on without the new node', () => (players[0]?.done ?? 0) > 10);
     world.join(TEN);
-    await world.until('the new copy counts', () => world.map.store?.includes(TEN) === true, 1);
+    await world.until('the new copy counts', () => world.latestTopology.store?.includes(TEN) === true, 1);
     await world.kill(TEN);
     await world.clock.live(1_000);
     world.join(TEN);
-    await world.until('all have confirmed it', () => world.map.storeChange === undefined, 1);
+    await world.until('all have confirmed it', () => world.latestTopology.storeChange === undefined, 1);
     const old = world.node(EIGHT).topology();
     await world.kill(EIGHT);
     await world.clock.live(1_000);
@@ -74,7 +77,7 @@ test('a new copy that dies before all count it can be withdrawn', { skip: untilN
   await assert.rejects(want(world, [6, 7]), /at least 3 copies/);
   world.join(TEN);
   await want(world, [6, 7, 9, 10]);
-  await world.until('the new copy counts', () => world.map.store?.includes(TEN) === true, 1);
+  await world.until('the new copy counts', () => world.latestTopology.store?.includes(TEN) === true, 1);
   await world.kill(TEN);
   await want(world, [6, 7, 8, 9]);
   await arrives(world, [6, 7, 8, 9]);
@@ -88,7 +91,7 @@ test(
     const world = await withNewNode();
     world.join(TEN);
     await want(world, [6, 7, 9, 10]);
-    await world.until('the new copy counts', () => world.map.store?.includes(TEN) === true, 1);
+    await world.until('the new copy counts', () => world.latestTopology.store?.includes(TEN) === true, 1);
     await world.kill(TEN);
     await want(world, [6, 7, 8, 9]);
     await arrives(world, [6, 7, 8, 9]);

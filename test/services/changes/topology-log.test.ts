@@ -35,7 +35,10 @@ function namesAt(world: SeedWorld): readonly string[] {
 test('two changes at once both count, and a node that was away catches up by itself', async () => {
   const world = new SeedWorld();
   await world.ready();
-  const changes = [world.node(REGION).changeMap(addGateway('a')), world.node(nodeId(1)).changeMap(addGateway('b'))];
+  const changes = [
+    world.node(REGION).changeTopology(addGateway('a')),
+    world.node(nodeId(1)).changeTopology(addGateway('b')),
+  ];
   for (const change of changes) assert.equal((await settled(world, change)).kind, 'done');
   await world.clock.live(300);
   assert.match(namesAt(world).join('|'), /^10 [ab],11 [ab]$/);
@@ -43,8 +46,8 @@ test('two changes at once both count, and a node that was away catches up by its
   const old = world.node(nodeId(2)).topology();
   await world.stop(nodeId(2));
   const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id < 10) });
-  await settled(world, world.node(REGION).changeMap(drain));
-  await settled(world, world.node(REGION).changeMap(addGateway('c')));
+  await settled(world, world.node(REGION).changeTopology(drain));
+  await settled(world, world.node(REGION).changeTopology(addGateway('c')));
   world.start(nodeId(2), old);
   for (const other of world.nodes.keys()) if (other !== 2) world.network.mend(nodeId(2), other);
   await world.clock.live(1_500);
@@ -56,7 +59,7 @@ test('a change that breaks a promise is refused, and the topology stays as it is
   const world = new SeedWorld();
   await world.ready();
   const drain: TopologyEdit = (now) => ({ ...now, nodes: now.nodes.filter(({ id }) => id !== 1) });
-  const result = await settled(world, world.node(REGION).changeMap(drain));
+  const result = await settled(world, world.node(REGION).changeTopology(drain));
   assert.match(result.kind === 'refused' ? result.sentence : '', /Group auth names node 1/);
   assert.equal(world.node(REGION).status().revision, 1);
 });

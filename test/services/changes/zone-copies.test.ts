@@ -30,7 +30,7 @@ test('a zone starts on running nodes, survives its primary, and leaves nothing b
   await world.kill(nodeId(7));
   await world.until('it has another primary', () => world.primaryOf('eu-900') !== undefined);
 
-  const old = world.map;
+  const old = world.latestTopology;
   await world.change((now) => ({ ...now, regions: now.regions.filter(({ number }) => number !== 900) }));
   world.join(nodeId(7), old);
   const folders = (): readonly string[] => [...world.copyDisks.keys()].filter((place) => place.endsWith('eu-900'));

@@ -63,7 +63,13 @@ class Door {
 }
 
 function link(slip?: string): Caller & { isUp: boolean } {
-  return { isUp: true, slip, isThere() { return this.isUp; } };
+  return {
+    isUp: true,
+    slip,
+    isThere() {
+      return this.isUp;
+    },
+  };
 }
 
 function crowd(count: number): string[] {
@@ -72,84 +78,89 @@ function crowd(count: number): string[] {
 
 /** Its place, for one who has to wait. */
 function waiting(outcome: Outcome<string>): { readonly place: number; readonly slip: string } {
-  assert.ok(outcome.kind === 'unavailable' && outcome.place !== undefined && outcome.slip !== undefined, JSON.stringify(outcome));
+  assert.ok(
+    outcome.kind === 'unavailable' && outcome.place !== undefined && outcome.slip !== undefined,
+    JSON.stringify(outcome),
+  );
   return { place: outcome.place, slip: outcome.slip };
 }
 
 test('all who log in at once are let in by turns, without a break, and each is hashed once', async () => {
-  const door = new Door();
+  const gateway = new Door();
   const players = crowd(240);
   let inside = 0;
-  for (const name of players) void door.logIn(name).then(() => (inside += 1));
-  await door.pass((players.length / 2) * HASH_MS + 2_000);
+  for (const name of players) void gateway.logIn(name).then(() => (inside += 1));
+  await gateway.pass((players.length / 2) * HASH_MS + 2_000);
   assert.equal(inside, players.length, `${inside} got in while there was time for all`);
-  assert.equal(door.hashed.length, players.length);
-  const late = door.hashed.map((name, turn) => turn - players.indexOf(name));
+  assert.equal(gateway.hashed.length, players.length);
+  const late = gateway.hashed.map((name, turn) => turn - players.indexOf(name));
   assert.ok(Math.max(...late) <= 16, `somebody was passed by ${Math.max(...late)} others`);
-  assert.equal(door.line.count(), 0);
+  assert.equal(gateway.line.count(), 0);
 });
 
 test('nothing is hashed for a player whose link is gone', async () => {
-  const door = new Door();
+  const gateway = new Door();
   const links = crowd(100).map((name) => ({ name, caller: link() }));
-  for (const { name, caller } of links) void door.ask(name, caller);
+  for (const { name, caller } of links) void gateway.ask(name, caller);
   for (const { caller } of links.slice(50)) caller.isUp = false;
-  await door.pass(20_000);
-  assert.deepEqual(door.hashed, crowd(50));
+  await gateway.pass(20_000);
+  assert.deepEqual(gateway.hashed, crowd(50));
 });
 
 test('a player who comes back over another link has the place of before, and nobody else has it', async () => {
-  const door = new Door();
-  for (const name of crowd(400)) void door.logIn(name);
+  const gateway = new Door();
+  for (const name of crowd(400)) void gateway.logIn(name);
   const broken = link();
-  const { place } = waiting(await door.ask('ann', broken));
+  const { place } = waiting(await gateway.ask('ann', broken));
   assert.equal(place, 401 - 16);
-  for (const name of crowd(50)) void door.logIn(`late-${name}`);
+  for (const name of crowd(50)) void gateway.logIn(`late-${name}`);
   broken.isUp = false;
-  await door.pass(2_000);
-  assert.ok(waiting(await door.ask('ann')).place < place, 'it has moved on meanwhile');
-  assert.ok(waiting(await door.ask('bob')).place > place, 'bob came last');
+  await gateway.pass(2_000);
+  assert.ok(waiting(await gateway.ask('ann')).place < place, 'it has moved on meanwhile');
+  assert.ok(waiting(await gateway.ask('bob')).place > place, 'bob came last');
 });
 
 test('a player who tries another password keeps the place by the slip', async () => {
-  const door = new Door();
-  for (const name of crowd(400)) void door.logIn(name);
-  const { place, slip } = waiting(await door.ask('ann'));
-  await door.pass(STEP_MS);
-  for (const name of crowd(50)) void door.logIn(`late-${name}`);
-  assert.equal(waiting(await door.ask('ann', link(slip), 'ann, with another password')).place, place + 1);
+  const gateway = new Door();
+  for (const name of crowd(400)) void gateway.logIn(name);
+  const { place, slip } = waiting(await gateway.ask('ann'));
+  await gateway.pass(STEP_MS);
+  for (const name of crowd(50)) void gateway.logIn(`late-${name}`);
+  assert.equal(waiting(await gateway.ask('ann', link(slip), 'ann, with another password')).place, place + 1);
 });
 
 test('a slip keeps the place at another gateway: for its own name, and for five minutes', async () => {
   const clock = new VirtualClock();
-  const doors = [new Door(clock), new Door(clock), new Door(clock)] as const;
-  for (const name of crowd(400)) void doors[0].logIn(name);
-  const { slip } = waiting(await doors[0].ask('ann'));
-  await doors[0].pass(1_000);
-  for (const name of crowd(400)) void doors[1].logIn(name);
-  assert.equal((await askOnce(doors[1], 'ann', slip))?.place, undefined, 'it is her turn at once');
-  assert.ok(waiting(await doors[1].ask('bob', link(slip))).place > 300);
-  assert.ok(waiting(await doors[1].ask('eve', link(`${slip.slice(0, -1)}_`))).place > 300);
+  const gateways = [new Door(clock), new Door(clock), new Door(clock)] as const;
+  for (const name of crowd(400)) void gateways[0].logIn(name);
+  const { slip } = waiting(await gateways[0].ask('ann'));
+  await gateways[0].pass(1_000);
+  for (const name of crowd(400)) void gateways[1].logIn(name);
+  assert.equal((await askOnce(gateways[1], 'ann', slip))?.place, undefined, 'it is her turn at once');
+  assert.ok(waiting(await gateways[1].ask('bob', link(slip))).place > 300);
+  assert.ok(waiting(await gateways[1].ask('eve', link(`${slip.slice(0, -1)}_`))).place > 300);
   clock.leap(KEPT_MS);
-  for (const name of crowd(400)) void doors[2].logIn(name);
-  assert.ok(waiting(await doors[2].ask('ann', link(slip))).place > 300);
+  for (const name of crowd(400)) void gateways[2].logIn(name);
+  assert.ok(waiting(await gateways[2].ask('ann', link(slip))).place > 300);
 });
 
 test('a player whose link breaks while the password is hashed is let in afterwards without a second hash', async () => {
-  const door = new Door();
+  const gateway = new Door();
   const broken = link();
-  void door.ask('ann', broken);
-  await door.pass(HASH_MS / 2);
+  void gateway.ask('ann', broken);
+  await gateway.pass(HASH_MS / 2);
   broken.isUp = false;
-  assert.equal((await door.ask('ann')).kind, 'unavailable');
-  await door.pass(HASH_MS);
-  assert.equal((await door.ask('ann')).kind, 'done');
-  assert.deepEqual(door.hashed, ['ann']);
+  assert.equal((await gateway.ask('ann')).kind, 'unavailable');
+  await gateway.pass(HASH_MS);
+  assert.equal((await gateway.ask('ann')).kind, 'done');
+  assert.deepEqual(gateway.hashed, ['ann']);
 });
 
 /** What it is told at once; `undefined` for one whose turn has come. */
-async function askOnce(door: Door, name: string, slip: string): Promise<{ readonly place: number } | undefined> {
-  const asked = door.ask(name, link(slip)).then((outcome) => (outcome.kind === 'done' ? undefined : waiting(outcome)));
-  await door.pass(5_000);
+async function askOnce(gateway: Door, name: string, slip: string): Promise<{ readonly place: number } | undefined> {
+  const asked = gateway
+    .ask(name, link(slip))
+    .then((outcome) => (outcome.kind === 'done' ? undefined : waiting(outcome)));
+  await gateway.pass(5_000);
   return asked;
 }

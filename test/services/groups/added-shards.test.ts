@@ -37,14 +37,16 @@ function addShards(world: TradingWorld, count: number, members?: readonly NodeId
 }
 
 function opens(world: TradingWorld): Promise<void> {
-  return world.until('all shards run', () => world.map.groups.every(({ isOpening }) => isOpening === undefined));
+  return world.until('all shards run', () =>
+    world.latestTopology.groups.every(({ isOpening }) => isOpening === undefined),
+  );
 }
 
 async function assertBalanced(world: TradingWorld): Promise<void> {
   await world.assertGold();
   await world.clock.live(600);
   const books: Parameters<typeof inAllShards>[0][number][] = [];
-  for (const { name } of world.map.groups.filter(({ features }) => features.includes('shards'))) {
+  for (const { name } of world.latestTopology.groups.filter(({ features }) => features.includes('shards'))) {
     const audits = await world.resolved(Promise.all([...world.nodes.values()].map((node) => node.audit(true))));
     const copies = audits.flatMap(({ groups }) => groups.filter(({ group }) => group === name));
     assert.equal(new Set(copies.map(({ stateHash }) => stateHash)).size, 1, `the copies of ${name} are alike`);

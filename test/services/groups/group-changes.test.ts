@@ -73,7 +73,10 @@ test('`world` exchanges all its members, and a gateway that was away finds it', 
   await world.trade(() => world.wantMembers('world', [10, 11, 12]));
   await world.arrives('world', [10, 11, 12]);
   world.join(away, old);
-  await world.until('it has the topology', () => world.node(away).topology().revision === world.map.revision);
+  await world.until(
+    'it has the topology',
+    () => world.node(away).topology().revision === world.latestTopology.revision,
+  );
   await world.assertGold();
 });
 
@@ -92,7 +95,7 @@ test('a change waits for a node that never comes, says so, and can be withdrawn'
 
 test('a node that got its first group while it ran is refused with a wiped folder', { skip: untilNight }, async () => {
   const world = await withNewNodes(1);
-  const [added, withoutGroups] = [nodeId(10), world.map];
+  const [added, withoutGroups] = [nodeId(10), world.latestTopology];
   await world.wantMembers('auth', [1, 2, 10]);
   await world.arrives('auth', [1, 2, 10]);
   await world.resolved(world.kill(added));

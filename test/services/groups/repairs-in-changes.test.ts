@@ -28,12 +28,12 @@ async function killAll(world: TradingWorld, ids: readonly number[]): Promise<voi
 /** Does what a supervisor does for `promote GROUP --accept-loss`. It can't reach the nodes in `away`. */
 async function acceptLoss(world: TradingWorld, group: string, away: readonly number[] = []): Promise<void> {
   await world.clock.live(2_000);
-  const stranded = groupsWithoutMajority(world.map, statusesOf(world, away));
+  const stranded = groupsWithoutMajority(world.latestTopology, statusesOf(world, away));
   const { silent } =
     stranded.find((each) => each.group === group) ?? assert.fail(`${group} is said to have a majority`);
   const ids = silent.map(({ id }) => id);
   assert.ok(!ids.some((id) => world.nodes.has(id) && !away.includes(id)), 'no running node is given up');
-  const topology = withLost(world.map, ids, world.clock.wallMs(), stranded);
+  const topology = withLost(world.latestTopology, ids, world.clock.wallMs(), stranded);
   for (const [id, node] of world.nodes) if (!away.includes(id)) node.adopt(topology);
   await world.until(`${group} has a leader`, () => {
     for (const { group: name, node, lost } of takeOversIn(topology, statusesOf(world, away))) {
@@ -45,7 +45,7 @@ async function acceptLoss(world: TradingWorld, group: string, away: readonly num
 }
 
 async function replace(world: TradingWorld, id: number): Promise<NodeId> {
-  const successor = nextNodeId(world.map);
+  const successor = nextNodeId(world.latestTopology);
   await world.change((now) => replaceInTopology.edit(now, { kind: 'replace-node', id, host: null }, { running: [] }));
   world.join(successor);
   return successor;
@@ -93,7 +93,7 @@ test('a node from the side that was given up does not overwrite the topology', {
   await world.clock.live(3_000);
   for (const id of [21, 22, 23, 24, 25].map(nodeId)) {
     const plan = { id, name: `far-${id}`, kind: 'region', host: 'far', peerPort: id, httpPort: 100 + id } as const;
-    const added = world.node(gateway).changeMap((now) => ({ ...now, nodes: [...now.nodes, plan] }));
+    const added = world.node(gateway).changeTopology((now) => ({ ...now, nodes: [...now.nodes, plan] }));
     assert.equal((await world.resolved(added)).kind, 'done');
   }
   await killAll(world, [3, 4, 5]);
@@ -101,7 +101,7 @@ test('a node from the side that was given up does not overwrite the topology', {
   await replace(world, 3);
   for (const other of near) world.network.mend(gateway, other);
   await world.until('all have one topology', () => world.node(gateway).topology().retired?.length === 1);
-  assert.deepEqual(world.node(gateway).topology().nodes, world.map.nodes);
+  assert.deepEqual(world.node(gateway).topology().nodes, world.latestTopology.nodes);
   await replace(world, 4);
 });
 
@@ -115,7 +115,7 @@ test('`world` learns of the copies that moved while its survivors were cut off',
   await world.clock.live(2_000);
   const change = <Plan extends { readonly name: string }>(plan: Plan): Plan =>
     plan.name === 'eu' ? { ...plan, wanted } : plan;
-  await world.resolved(gateway.changeMap((now) => ({ ...now, regions: now.regions.map(change) })));
+  await world.resolved(gateway.changeTopology((now) => ({ ...now, regions: now.regions.map(change) })));
   await world.until('eu has moved', () => gateway.topology().regions.some(({ copies }) => copies.join() === '8,9,10'));
   await world.clock.live(500);
   await killAll(world, [3, 4, 5]);

@@ -33,11 +33,11 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
     return { history, openBooks: (name) => (name === log ? own : () => {}) };
   });
   await world.ready();
-  const running = world.map.nodes.map(({ name }) => name);
+  const running = world.latestTopology.nodes.map(({ name }) => name);
   return {
     world,
     disk,
-    wish: (change: TopologyChange) => world.change((now) => withChange(now, change, { running, isRevised: true })),
+    change: (change: TopologyChange) => world.change((now) => withChange(now, change, { running, isRevised: true })),
     has: (id: number, text: string) => JSON.stringify([...readAuditLog(join(home, String(id)))]).includes(text),
     /** The files need real time, and the nodes need virtual time. */
     async until(isSo: () => boolean): Promise<void> {
@@ -50,30 +50,30 @@ async function worldWith(t: TestContext, log: string, keeper: number) {
 }
 
 test('a drain waits for the only node that has a history, even while that node is down', async (t) => {
-  const { world, disk, wish: change, has, until } = await worldWith(t, 'auth', 2);
+  const { world, disk, change, has, until } = await worldWith(t, 'auth', 2);
   await world.player('annabel');
   await until(() => has(2, 'annabel'));
   await change({ kind: 'drain-nodes', nodes: ['global-2'] });
-  await until(() => unfinishedChanges(world.map).join() === 'global-2 is handing over the audit history');
+  await until(() => unfinishedChanges(world.latestTopology).join() === 'global-2 is handing over the audit history');
   await world.kill(nodeId(2));
   const troubles = () => JSON.stringify([...world.nodes.values()].map((node) => node.status().troubles));
   await until(() => troubles().includes('global-2, which may have the only audit history of auth'));
   disk.isBusy = false;
   world.join(nodeId(2));
-  await until(() => world.map.drained !== undefined);
+  await until(() => world.latestTopology.drained !== undefined);
   assert.deepEqual(
-    world.map.groups[0]?.members.map((id) => has(id, 'annabel')),
+    world.latestTopology.groups[0]?.members.map((id) => has(id, 'annabel')),
     [true, true, true],
   );
-  assert.deepEqual(world.map.revoked, [{ name: 'global-2', below: 9 }]);
+  assert.deepEqual(world.latestTopology.revoked, [{ name: 'global-2', below: 9 }]);
 });
 
 test('a dead node is drained if others have its history', async (t) => {
-  const { world, wish: change, until } = await worldWith(t, 'auth', 1);
+  const { world, change, until } = await worldWith(t, 'auth', 1);
   await world.player('annabel');
   await world.kill(nodeId(2));
   await change({ kind: 'drain-nodes', nodes: ['global-2'] });
-  await until(() => world.map.drained !== undefined);
+  await until(() => world.latestTopology.drained !== undefined);
 });
 
 test("a region's former copy removes its history once all copies have it", async (t) => {
@@ -95,7 +95,7 @@ test('the audit log of a grown world says that a member was given up', async (t)
   const { world, has, until } = await worldWith(t, 'world', 3);
   await world.change((now) => ({ ...now, drained: ['spare'] }));
   await world.kill(nodeId(2));
-  const later = withLost(world.map, [nodeId(2)], world.clock.wallMs());
+  const later = withLost(world.latestTopology, [nodeId(2)], world.clock.wallMs());
   for (const node of world.nodes.values()) node.adopt(later);
   await until(() => has(3, 'accept-loss') && has(3, 'isGivenUp'));
 });

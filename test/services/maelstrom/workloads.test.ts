@@ -25,7 +25,7 @@ class DeafNode {
   constructor(isLinked: boolean) {
     const clock = this.#clock;
     let listener: PeerListener | undefined;
-    const doors: MaelstromPorts = {
+    const ports: MaelstromPorts = {
       clock,
       entropy: { bytes: (count) => new Uint8Array(count).fill(7) },
       logger: { log: () => undefined },
@@ -48,7 +48,7 @@ class DeafNode {
         throw cause;
       },
     };
-    this.#requests = openLinKv({ self: SELF, names: NAMES }, doors).requests;
+    this.#requests = openLinKv({ self: SELF, names: NAMES }, ports).requests;
   }
 
   /** What it has answered after so long. */

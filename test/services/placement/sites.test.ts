@@ -21,7 +21,7 @@ async function started(topology: ReturnType<typeof withSite>): Promise<SiteWorld
 }
 
 function addSite(world: SiteWorld): Promise<void> {
-  const nodes = world.map.nodes.filter(({ id }) => EU_NODES.includes(id)).map(({ name }) => name);
+  const nodes = world.latestTopology.nodes.filter(({ id }) => EU_NODES.includes(id)).map(({ name }) => name);
   return world.change((now) => withChange(now, { kind: 'add-site', name: 'europe', nodes }, { running: nodes }));
 }
 
@@ -94,9 +94,9 @@ test('a running world hands a region to a new site, which then goes on without t
   await world.say(player, 1);
   await addSite(world);
   await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
-  const { revision } = world.map;
+  const { revision } = world.latestTopology;
   await addSite(world);
-  assert.equal(world.map.revision, revision, 'adding the site again changes nothing');
+  assert.equal(world.latestTopology.revision, revision, 'adding the site again changes nothing');
   assert.equal(world.planOf('asia')?.site, undefined);
 
   world.isolate(EU_NODES);
@@ -143,10 +143,10 @@ test('a new site takes its region after a founder that never came is replaced', 
   const [id] = EU_WITNESSES as [NodeId];
   await world.kill(id);
   await addSite(world);
-  const successor = nextNodeId(world.map);
+  const successor = nextNodeId(world.latestTopology);
   await world.change((now) => withChange(now, { kind: 'replace-node', id, host: null }, { running: [] }));
   world.join(successor);
-  await world.until('the site has eu', () => world.map.regions.some(({ site }) => site === 'europe'));
+  await world.until('the site has eu', () => world.latestTopology.regions.some(({ site }) => site === 'europe'));
   await world.say(await world.player('far', FAR), 1);
 });
 

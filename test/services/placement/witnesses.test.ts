@@ -114,7 +114,7 @@ test(
       ...now,
       groups: now.groups.map((plan) => (isWorld(plan) ? { ...plan, wanted } : plan)),
     }));
-    await world.until('world has moved', () => world.map.groups.find(isWorld)?.wanted === undefined);
+    await world.until('world has moved', () => world.latestTopology.groups.find(isWorld)?.wanted === undefined);
     await world.clock.live(100);
     for (const id of [1, 2, 3, 4, 5]) await world.kill(nodeId(id));
     await world.clock.live(3_000);

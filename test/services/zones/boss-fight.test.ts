@@ -11,21 +11,21 @@ const standIn = (fight: BossFight, count: number) =>
 
 test('players fight across the edge while the tile goes to a zone and comes back, and nobody waits 300 ms', async () => {
   const fight = await BossFight.begin(1_000);
-  assert.equal(await fight.wish(SPLIT), 'done');
-  assert.equal(await fight.wish(SPLIT), 'done');
-  assert.match(await fight.wish({ ...SPLIT, nonce: 2 }), /isn't finished|needs a running region node/);
+  assert.equal(await fight.change(SPLIT), 'done');
+  assert.equal(await fight.change(SPLIT), 'done');
+  assert.match(await fight.change({ ...SPLIT, nonce: 2 }), /isn't finished|needs a running region node/);
   await fight.finished();
   await standIn(fight, 2);
   const before = fight.fighters.map(({ strikes }) => strikes);
   await fight.until('all strike on', () => fight.fighters.every(({ strikes }, at) => strikes > (before[at] ?? 0) + 5));
-  assert.equal(await fight.wish(MERGE), 'done');
+  assert.equal(await fight.change(MERGE), 'done');
   await fight.finished();
   await standIn(fight, 0);
-  assert.equal(await fight.wish({ ...SPLIT, nonce: 3 }), 'done');
+  assert.equal(await fight.change({ ...SPLIT, nonce: 3 }), 'done');
   await fight.finished();
   await standIn(fight, 2);
   assert.deepEqual(
-    fight.world.map.regions.slice(4).map(({ name }) => name),
+    fight.world.latestTopology.regions.slice(4).map(({ name }) => name),
     [ZONE],
     'the spare zone is used again',
   );
@@ -52,11 +52,11 @@ for (const { log, afterMs } of KILLS) {
         await fight.failOver(log);
         await fight.finished();
       };
-      assert.equal(await fight.wish(SPLIT), 'done');
+      assert.equal(await fight.change(SPLIT), 'done');
       await fight.until('the zone runs', () => world.primaryOf(ZONE) !== undefined);
       await dies();
       await standIn(fight, 2);
-      assert.equal(await fight.wish(MERGE), 'done');
+      assert.equal(await fight.change(MERGE), 'done');
       await dies();
       await standIn(fight, 0);
       await fight.finish();

@@ -20,16 +20,18 @@ test('neither `restore` nor `promote --accept-loss` takes a log back past a move
   const { world } = fight;
   const lastOf = (log: string): number => Math.max(...[...world.copiesOf(log).values()].map(({ last }) => last));
   const undivided = lastOf('eu');
-  assert.equal(await fight.wish(SPLIT), 'done');
+  assert.equal(await fight.change(SPLIT), 'done');
   await fight.finished();
   const zone = world.planOf(ZONE) ?? assert.fail();
   const [primary, behind] = zone.copies
     .filter((id) => id !== world.primaryOf('eu'))
-    .map((id) => nodePlan(world.map, id));
+    .map((id) => nodePlan(world.latestTopology, id));
   assert.ok(primary !== undefined && behind !== undefined);
   const promote = (node: string): string | undefined => {
-    const statuses = new Map([...world.nodes].map(([id, each]) => [nodePlan(world.map, id).name, each.status()]));
-    return forgottenMoves(world.map, statuses, { region: ZONE, node });
+    const statuses = new Map(
+      [...world.nodes].map(([id, each]) => [nodePlan(world.latestTopology, id).name, each.status()]),
+    );
+    return forgottenMoves(world.latestTopology, statuses, { region: ZONE, node });
   };
   assert.equal(promote(behind.name), undefined);
   const divided = lastOf(ZONE);
@@ -40,7 +42,7 @@ test('neither `restore` nor `promote --accept-loss` takes a log back past a move
   assert.match(promote(behind.name) ?? '', /^Refused: .* and eu remember different moves.*up --backup/);
   assert.equal(promote(primary.name), undefined);
 
-  const stored = { folder: studioFolder(t), basePort: 7_400, topology: world.map };
+  const stored = { folder: studioFolder(t), basePort: 7_400, topology: world.latestTopology };
   publishWorld(stored);
   const restore = (log: string, sequence: number): string => {
     for (const { id, copy } of copiesOf(stored, world.planOf(log) ?? assert.fail())) {
@@ -71,19 +73,22 @@ for (const afterMs of [0, 205, 411]) {
   test(`a backup from ${afterMs} ms into a split has each row once`, { skip: untilNight }, async () => {
     const fight = await BossFight.begin(10_000);
     const { world, fighters } = fight;
-    assert.equal(await fight.wish(SPLIT), 'done');
+    assert.equal(await fight.change(SPLIT), 'done');
     await fight.until('the zone runs', () => world.primaryOf(ZONE) !== undefined);
     const atMs = world.clock.monotonicMs() + afterMs - (afterMs % 20);
     await fight.until('it is time', () => world.clock.monotonicMs() >= atMs);
     await world.clock.live(afterMs % 20);
     const confirmed = fighters.map(({ strikes }) => strikes);
-    const topology = { ...world.map, rewind: rewindToBackup(world.clock.wallMs(), world.clock.wallMs() + 1) };
+    const topology = {
+      ...world.latestTopology,
+      rewind: rewindToBackup(world.clock.wallMs(), world.clock.wallMs() + 1),
+    };
     const ids = [...world.nodes.keys()];
     const putBack = [saved(world.disks), saved(world.copyDisks)];
     for (const id of ids) await world.kill(id);
     for (const put of putBack) put();
     for (const id of ids) world.join(id, topology);
-    await world.until('the tile has arrived', () => (world.map.tiles ?? []).length > 0);
+    await world.until('the tile has arrived', () => (world.latestTopology.tiles ?? []).length > 0);
     await world.clock.live(3_000);
     for (const [at, { player }] of fighters.entries()) {
       const rows = [];

@@ -46,7 +46,7 @@ test("a split by players waits for those who come back after the region's primar
   const edge = await new EdgeWorld(bossWorld).start();
   const { world } = edge;
   await world.kill(EU);
-  assert.equal(await edge.wish({ ...SPLIT, around: null }), 'done');
+  assert.equal(await edge.change({ ...SPLIT, around: null }), 'done');
   await world.clock.live(6_000);
   for (const km of [1, 20, 40, 60]) {
     const { link } = await world.player(`walker${km}`, GATEWAY);
@@ -59,7 +59,7 @@ test("a split by players waits for those who come back after the region's primar
 
 test('a split by players ends with a spare zone if nobody comes', { skip: untilNight }, async () => {
   const edge = await new EdgeWorld(bossWorld).start();
-  await edge.wish({ ...SPLIT, around: null });
+  await edge.change({ ...SPLIT, around: null });
   await edge.finished();
   assert.equal(edge.world.planOf(ZONE)?.isSpare, true);
 });

@@ -43,7 +43,7 @@ test('players fight and walk on while half of them go to a zone and come back', 
   assert.equal(await game.split(null), 'done');
   await game.finished();
   await game.standIn(ZONE, 2);
-  assert.equal(await game.wish(merge), 'done');
+  assert.equal(await game.change(merge), 'done');
   await game.finished();
   await game.standIn('eu', 4);
   await game.finish();
@@ -125,10 +125,10 @@ for (const { log, afterMs } of KILLS) {
       };
       await game.pass(3_500);
       assert.equal(await game.split(null), 'done');
-      await game.until('the zone knows its plots', () => (game.world.map.moves ?? []).length > 0);
+      await game.until('the zone knows its plots', () => (game.world.latestTopology.moves ?? []).length > 0);
       await dies();
       await game.standIn(ZONE, 2);
-      assert.equal(await game.wish(merge), 'done');
+      assert.equal(await game.change(merge), 'done');
       await dies();
       await game.standIn('eu', 4);
       await game.finish();

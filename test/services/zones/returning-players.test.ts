@@ -1,8 +1,9 @@
 // A split by players gives them time to reconnect after each failover.
+import { RETURN_MS_MAX } from '../../../src/services/changes/zone-edits.ts';
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
-import { RETURN_MS_MAX, ReturningPlayers } from '../../../src/services/zones/returning-players.ts';
+import { ReturningPlayers } from '../../../src/services/zones/returning-players.ts';
 
 const NOBODY = { zone: 104, nonce: 1, players: 0, hasTiles: false };
 

@@ -11,7 +11,7 @@ const [NORTH, SOUTH] = [300, -300].map((metres) => ({ ...northOfEdge(metres), up
 
 test('an edit follows its row and runs once, and a search finds a player in a zone', { skip: untilNight }, async () => {
   const fight = await BossFight.begin(10_000);
-  assert.equal(await fight.wish(SPLIT), 'done');
+  assert.equal(await fight.change(SPLIT), 'done');
   await fight.finished();
   const id = await fight.operate('raid.summon', { place: NORTH, health: 5 }, ZONE);
   const edit = (place: unknown, set: object | null, log: string, key: string): Promise<unknown> => {

@@ -52,7 +52,7 @@ test('players on both sides of an edge reach each rock by its ID, and a smashed 
   const [north, south] = [await enter('north', 15), await enter('south', -15)];
   const stayed = await south('drop', { place: northOfEdge(-13) });
   const moved = await south('drop', { place: northOfEdge(12) });
-  assert.equal(await edge.wish(SPLIT), 'done');
+  assert.equal(await edge.change(SPLIT), 'done');
   await edge.finished();
   await edge.until('one stands in the zone', () => edge.playersIn(ZONE) === 1);
   const bornInZone = await north('drop', { place: northOfEdge(13) });

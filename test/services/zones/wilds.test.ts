@@ -89,7 +89,7 @@ test('a zone takes half of the players but no lair, and is split in turn', night
   await town.standIn(ZONE, 2);
   const lairs = { lat: -700_000_000 + 120_000, lon: northOfEdge(0).lon };
   const eu = town.world.planOf('eu')?.number ?? 0;
-  assert.equal(tileOwnersOf(town.world.map, eu).logAt(lairs), eu);
+  assert.equal(tileOwnersOf(town.world.latestTopology, eu).logAt(lairs), eu);
   await town.carryOut({ ...HALF, from: ZONE, nonce: 2 });
   await town.standIn('eu-106', 1);
   await town.carryOut(MERGE);

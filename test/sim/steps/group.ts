@@ -12,7 +12,7 @@ import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
 import type { FeatureVersion } from '../../../src/world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../src/world/group-machine.ts';
-import type { RunningFeature } from '../../../src/world/parts.ts';
+import type { RunningFeature } from '../../../src/world/running-features.ts';
 import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import type { Harness } from './harness.ts';
 import { Dispatcher, type LedLog, type LogOutbox } from '../../../src/services/dispatcher.ts';

@@ -126,8 +126,8 @@ interface LineListener {
 
 /**
  * Lines of text over two streams: what the harness says comes in, what this node says goes out.
- * `door.ts` opens one over stdin and stdout. Both ways are bounded: a line that is too long is skipped whole, and
- * what the harness does not take is dropped once much of it waits, like on a full network.
+ * `MaelstromHarness` opens one over stdin and stdout. Both ways are bounded: a line that is too long is skipped whole,
+ * and what the harness does not take is dropped once much of it waits, like on a full network.
  * Starts at once to hand out lines.
  */
 export class Lines {
@@ -170,9 +170,9 @@ export class Lines {
   }
 }
 
-// The links between the nodes of a run, as frames in the bodies of messages. Maelstrom's network has no connections, so a
-// link stands while the other end was heard a moment ago: members of a group speak many times in that time, and a node
-// that is cut off soon knows that it is alone. A node is always linked to itself.
+// The links between the nodes of a run, as frames in the bodies of messages. Maelstrom's network has no connections, so
+// a link stands while the other end was heard a moment ago: members of a group speak many times in that time, and a
+// node that is cut off soon knows that it is alone. A node is always linked to itself.
 
 interface MaelstromLinks {
   readonly self: NodeId;

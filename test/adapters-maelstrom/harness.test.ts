@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { PassThrough } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'node:test';
-import { MaelstromHarness } from '../../src/adapters/maelstrom/door.ts';
+import { MaelstromHarness } from '../../src/adapters/maelstrom/harness.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 interface Opened {

@@ -302,7 +302,10 @@ export class RunningFeatures {
     });
   }
 
-  /** `kept`: the names whose states the next rules name themselves. What they pass over got another name, and has the former one again. */
+  /**
+   * `kept`: the names whose states the next rules name themselves. What they pass over got another name, and has the
+   * former one again.
+   */
   #former({ name, formerly }: Feature, kept: readonly (string | undefined)[]): RunningFeature | undefined {
     const heir = this.heirOf(name);
     const names = [name, formerly, kept.includes(heir) ? undefined : heir].filter((each) => each !== undefined);

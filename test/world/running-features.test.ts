@@ -12,7 +12,7 @@ import {
 } from '../../src/world/feature-versions.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { query } from '../../src/world/feature.ts';
-import { RunningFeatures, RulesRefused } from '../../src/world/parts.ts';
+import { RunningFeatures, RulesRefused } from '../../src/world/running-features.ts';
 
 interface Purse {
   gold: number;
