@@ -180,14 +180,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     fail,
     tap: openTap(options.tap, plan.name),
   };
-  const setting = {
-    topology,
-    ...code,
-    node: plan.id,
-    ports: nodePorts,
-    isApart: parent === undefined || options.isApart,
-  };
-  const node = startWorldNode(setting, version());
+  const isApart = parent === undefined || options.isApart;
+  const node = startWorldNode({ topology, ...code, node: plan.id, ports: nodePorts, isApart }, version());
   const ports = portsOf(node, { options, plan, proofs, logger }, () => ({ code: live.taken, ...loader.status }));
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });

@@ -3,7 +3,7 @@
 // `feature-state.ts` asks once for each feature. A table names its partition with `.zonedBy()`. Without that, this file
 // infers the partition only where no rule could silently miss a row. Faults stop only `zone split`: the feature runs as
 // before.
-// The faults say "partition" for a partition. Logs reply with these sentences, so their wording must stay.
+// The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
 import type { Trait } from '../../wire/columns.ts';
 import type { Home } from '../../world/zones/table-zoning.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
