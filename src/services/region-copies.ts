@@ -8,12 +8,11 @@ import type { Standing } from '../world/region-visits.ts';
 import { ByteReader } from '../base/bytes.ts';
 import { CorruptionError } from '../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../base/id.ts';
-import type { CopySummary } from '../protocols/primary/copy.ts';
 import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { StateLimits } from '../runtime/applied-state.ts';
 import type { Clock, Events, Logger } from '../runtime/ports.ts';
 import { ReplicaSet, type ReplicaSetOptions } from '../runtime/replica-set.ts';
-import { type AuditLine, type AuditLogWriter, markOf, RESUMED } from '../wire/staff/audit-log.ts';
+import { type AuditLine, type AuditLogWriter, RESUMED } from '../wire/staff/audit-log.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { encodeCommand, serviceQuery, serviceValue } from '../wire/calls/command.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
@@ -38,6 +37,7 @@ import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { GroupRequestServer } from './group-request-server.ts';
 import { firstMark } from './history/first-mark.ts';
+import { HeldLines } from './history/held-lines.ts';
 import type { NodeSetting } from './node-role.ts';
 import { readCheckpointRequest } from './calls/operation.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
@@ -295,10 +295,11 @@ export class RegionCopies {
     const rules = openRules(setting, plan, opening);
     const write = this.#auditLogs.get(name) ?? ports.openBooks?.(name);
     this.#auditLogs.set(name, write);
-    const held = write === undefined ? undefined : new HeldLines(write);
+    const storage = ports.openCopy(name);
+    const held = write && new HeldLines(write, storage.disk);
     let isOpen = false;
     const hold =
-      held && ((line: AuditLine): void => held.hold(isOpen ? line : firstMark(line, plan, versionedMachine)));
+      held && ((line: AuditLine): void => isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
     const checked = setting.outcomeChecks?.of(plan);
     const auditLog = checked?.listener(hold) ?? hold;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
@@ -311,7 +312,7 @@ export class RegionCopies {
       machine: watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(limits === undefined ? {} : { limits }),
-      storage: ports.openCopy(name),
+      storage,
       clock,
       peers,
       logger,
@@ -407,36 +408,3 @@ function ledRegion(set: ReplicaSet): LedLog {
   };
 }
 
-/** Where no majority is in touch for long; beyond it the audit log of this copy has a gap, and says so. */
-const HELD_MAX = 100_000;
-
-/**
- * Lines for the audit log of a region's copy, held back until no promotion can undo what they tell.
- * A copy applies entries before they are committed; one that had entries which the log has lost is given the state
- * anew, and what is held of them is forgotten here.
- */
-export class HeldLines {
-  readonly #write: (line: AuditLine) => void;
-  #held: AuditLine[] = [];
-
-  constructor(write: (line: AuditLine) => void) {
-    this.#write = write;
-  }
-
-  hold(line: AuditLine): void {
-    if (line.call === RESUMED) this.#held = [];
-    if (this.#held.length >= HELD_MAX) this.#held = [markOf(RESUMED, line.order, line.atMs)];
-    else this.#held.push(line);
-  }
-
-  /** Something was committed, perhaps. */
-  release(standing: () => Pick<CopySummary, 'role' | 'committed'>): void {
-    const [first] = this.#held;
-    if (first === undefined) return;
-    const { role, committed } = standing();
-    if (first.order > committed || (role !== 'primary' && role !== 'replica')) return;
-    const rest = this.#held.findIndex(({ order }) => order > committed);
-    const ready = this.#held.splice(0, rest < 0 ? this.#held.length : rest);
-    for (const line of ready) this.#write(line);
-  }
-}

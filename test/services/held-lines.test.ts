@@ -1,8 +1,9 @@
 // Lines of a region's copy, before and after they are safe.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { HeldLines } from '../../src/services/region-copies.ts';
-import { type AuditLine, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
+import { HeldLines } from '../../src/services/history/held-lines.ts';
+import { VirtualDisk } from '../../src/sim/machine/disk.ts';
+import { type AuditLine, COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
 
 const line = (order: number): AuditLine => ({
   order,
@@ -15,7 +16,7 @@ const line = (order: number): AuditLine => ({
 
 test("a line is written once its entry can't be undone", () => {
   const written: number[] = [];
-  const held = new HeldLines(({ order }) => written.push(order));
+  const held = new HeldLines(({ order }) => written.push(order), new VirtualDisk());
   for (const order of [1, 2, 4]) held.hold(line(order));
   held.release(() => ({ role: 'primary', committed: 0 }));
   assert.deepEqual(written, []);
@@ -27,7 +28,7 @@ test("a line is written once its entry can't be undone", () => {
 
 test('lines of entries that the log has lost are never written', () => {
   const written: (readonly [number, string])[] = [];
-  const held = new HeldLines(({ order, call }) => written.push([order, call]));
+  const held = new HeldLines(({ order, call }) => written.push([order, call]), new VirtualDisk());
   for (const order of [1, 2, 3]) held.hold(line(order));
   // Another primary's log is at 5; this copy had entries that are not in it, and is given the state.
   held.release(() => ({ role: 'catching-up', committed: 5 }));
@@ -38,4 +39,29 @@ test('lines of entries that the log has lost are never written', () => {
     [5, RESUMED],
     [6, 'chat.say'],
   ]);
+});
+
+/** Takes a checkpoint at 3 while only 1 is committed, and restarts from the checkpoint that `mark` names. */
+function writtenAfterRestart(mark: AuditLine, damage?: (disk: VirtualDisk) => void): readonly string[] {
+  const disk = new VirtualDisk();
+  const before = new HeldLines(() => {}, disk);
+  for (const order of [1, 2, 3]) before.hold(line(order));
+  before.release(() => ({ role: 'primary', committed: 1 }));
+  before.hold(markOf(COVERED, 3, 3));
+  damage?.(disk);
+  const written: string[] = [];
+  const after = new HeldLines(({ order, call }) => written.push(`${order} ${call}`), disk);
+  after.resume(mark);
+  after.release(() => ({ role: 'primary', committed: 3 }));
+  return written;
+}
+
+test('lines that a checkpoint has overtaken survive a restart', () => {
+  assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 3)).slice(0, 3), [`1 ${RESUMED}`, '2 chat.say', '3 chat.say']);
+});
+
+test('saved lines are dropped if they belong to another checkpoint, or are damaged', () => {
+  assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 4)), [`3 ${RESUMED}`]);
+  const damage = (disk: VirtualDisk): void => disk.flipBit('held-lines.bin', 70);
+  assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 3), damage), [`3 ${RESUMED}`]);
 });

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
-import { HeldLines } from '../../src/services/region-copies.ts';
+import { HeldLines } from '../../src/services/history/held-lines.ts';
+import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { type AuditLine, COVERED } from '../../src/wire/staff/audit-log.ts';
 import { Copies } from '../support/copies.ts';
 
@@ -10,7 +11,7 @@ test('an idle copy writes the mark of its checkpoint, so that a restart leaves n
   const [primary, replica] = [nodeId(6), nodeId(8)];
   const copies = new Copies();
   const written: AuditLine[] = [];
-  const held = new HeldLines((line) => written.push(line));
+  const held = new HeldLines((line) => written.push(line), new VirtualDisk());
   let reports = 0;
   copies.kill(replica);
   const set = copies.restart(replica, {

@@ -1,0 +1,70 @@
+// Holds back the audit lines of a region's copy until their entries are committed.
+//
+// `region-copies.ts` has one for each copy. A copy applies entries before they are committed, and a promotion may undo them.
+// Invariant: no replay brings back the lines before a checkpoint, so those that are still held are saved beside it.
+import { crc32c } from '../../base/crc32c.ts';
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import type { CopySummary } from '../../protocols/primary/copy.ts';
+import type { Disk } from '../../runtime/ports.ts';
+import { type AuditLine, COVERED, decodeLines, encodeLine, markOf, RESUMED } from '../../wire/staff/audit-log.ts';
+
+/** Only a copy without a majority holds so many. Beyond it, its audit log gets a marked gap. */
+const HELD_MAX = 100_000;
+const FILE = 'held-lines.bin';
+const SUM_BYTES = 4;
+
+export class HeldLines {
+  readonly #write: (line: AuditLine) => void;
+  readonly #disk: Pick<Disk, 'names' | 'read' | 'publish'>;
+  #held: AuditLine[] = [];
+  #written: AuditLine | undefined;
+
+  /** `disk` is the copy's folder. */
+  constructor(write: (line: AuditLine) => void, disk: Pick<Disk, 'names' | 'read' | 'publish'>) {
+    this.#write = write;
+    this.#disk = disk;
+  }
+
+  /** The copy starts from its own checkpoint, which `mark` names. It holds again what it held there. */
+  resume(mark: AuditLine): void {
+    const saved = this.#saved();
+    const end = saved.findIndex(({ call, order, atMs }) => call === COVERED && order === mark.order && atMs === mark.atMs);
+    this.#held = [...saved.slice(0, end + 1), mark];
+  }
+
+  hold(line: AuditLine): void {
+    // The primary has sent its state, which may lack the entries of the held lines.
+    if (line.call === RESUMED) this.#held = [];
+    if (this.#held.length >= HELD_MAX) this.#held = [markOf(RESUMED, line.order, line.atMs)];
+    else this.#held.push(line);
+    if (line.call === COVERED) this.#save();
+  }
+
+  /** Writes the lines whose entries are committed by now. */
+  release(standing: () => Pick<CopySummary, 'role' | 'committed'>): void {
+    const [first] = this.#held;
+    if (first === undefined) return;
+    const { role, committed } = standing();
+    if (first.order > committed || (role !== 'primary' && role !== 'replica')) return;
+    const rest = this.#held.findIndex(({ order }) => order > committed);
+    const ready = this.#held.splice(0, rest < 0 ? this.#held.length : rest);
+    for (const line of ready) this.#write(line);
+    this.#written = ready.at(-1);
+  }
+
+  #save(): void {
+    // A crash may lose the lines before the held ones. This mark then shows the gap, and is dropped otherwise.
+    const before = this.#written === undefined ? [] : [markOf(RESUMED, this.#written.order, this.#written.atMs)];
+    const parts = [...before, ...this.#held].map((line) => encodeLine(line));
+    const sum = parts.reduce((sofar, part) => crc32c(part, 0, part.length, sofar), 0);
+    this.#disk.publish(FILE, [new ByteWriter().u32(sum).finish(), ...parts]);
+  }
+
+  /** A damaged file leaves a gap, which other copies fill. */
+  #saved(): readonly AuditLine[] {
+    if (!this.#disk.names().includes(FILE)) return [];
+    const bytes = this.#disk.read(FILE);
+    const lines = bytes.subarray(SUM_BYTES);
+    return lines.length > 0 && new ByteReader(bytes).u32() === crc32c(lines) ? [...decodeLines(lines)] : [];
+  }
+}
