@@ -153,12 +153,12 @@ function summary(tally: Tally, options: SeedsOptions, seconds: number): string {
   const silent = failed === '' ? unasked(tally).join(', ') : '';
   return [
     ...tally.notChecked.map((what) => `not checked: ${what}`),
+    ...(changes.length === 0 ? [] : [`finished changes: ${changes.toSorted().join(', ')}`]),
     ...(tally.isStopped ? [`STOPPED before all ${options.count} seeds were run`] : []),
     `${tally.seeds} seeds in ${seconds.toFixed(1)} s: ${simulated.toFixed(0)} simulated seconds, ` +
       `${tally.steps} steps, ${tally.decided} decided calls; ` +
       `${failed === '' ? kept : `FAILED: ${failed}`}`,
     ...(own === '' ? [] : [`decided calls of your features: ${own}`]),
-    ...(changes.length === 0 ? [] : [`finished changes: ${changes.toSorted().join(', ')}`]),
     ...(silent === '' ? [] : [`NOT CALLED: ${silent}, so nothing is known about it. Export nextAction to call it`]),
     '',
   ].join('\n');

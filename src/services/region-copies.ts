@@ -299,7 +299,9 @@ export class RegionCopies {
     const held = write && new HeldLines(write, storage.disk);
     let isOpen = false;
     const hold =
-      held && ((line: AuditLine): void => isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
+      held &&
+      ((line: AuditLine): void =>
+        isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
     const checked = setting.outcomeChecks?.of(plan);
     const auditLog = checked?.listener(hold) ?? hold;
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
@@ -407,4 +409,3 @@ function ledRegion(set: ReplicaSet): LedLog {
     propose: (command, answer, level) => set.propose(command, answer, level),
   };
 }
-

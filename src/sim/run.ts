@@ -29,7 +29,7 @@ import { rotMemory } from './drills/rot-drill.ts';
 import { JudgedWorld } from './judged-world.ts';
 import { type ChangeCounts, Growth } from './nemesis/growth.ts';
 import { SIM_TICK_MS } from './plan/motion-plan.ts';
-import { hasNewCode, type Plan } from './plan/plan.ts';
+import { hasNewCode, isNewCode, type Plan } from './plan/plan.ts';
 import { checkEconomy } from './checks/economy-checks.ts';
 import type { Subject } from './checks/unchecked.ts';
 import { type Invariant, isLiveness } from './checks/violation.ts';
@@ -235,7 +235,7 @@ class Run {
   async #conclude(): Promise<Verdict> {
     const economy = this.#economy && !this.#progress.isOver && (await checkEconomy(this.#progress, this.#economy));
     const { first } = this.#verdicts;
-    const publish = first === undefined ? this.#plan.faults.filter(({ kind }) => kind === 'new-code').length : 0;
+    const publish = first === undefined ? this.#plan.faults.filter(isNewCode).length : 0;
     if (first !== undefined) this.#note?.(this.#queue.nowMs, 0, `${first.invariant}: ${first.what}`, this.#look);
     return {
       result: first === undefined ? 'ok' : isLiveness(first) ? 'liveness' : 'safety',
@@ -365,6 +365,7 @@ class Run {
       });
     }
     this.#judged.things?.countItems(this.#invariants.histories.values());
+    this.#judged.things?.countFinds();
     this.#judged.compareCopies();
     if (hasNewCode(this.#plan)) this.#replay();
   }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Story } from '../../src/dashboard/story.ts';
-import { loadWorld } from '../../src/cli/world-file.ts';
+import { loadWorld, planOf } from '../../src/cli/world-file.ts';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
@@ -231,8 +231,9 @@ test('Ctrl-C ends with exit code 130 once the seeds that were begun are judged',
 test('one seed is told in full, and wrong words are refused with exit code 2', async () => {
   const reported = sim('--seed', '2', '--chaos', '3s');
   assert.equal(reported.code, 0, reported.err);
+  assert.match(reported.out, /^finished changes: [a-z-]+ \d+/m);
   assert.match(reported.err, /node \d {2}leads economy in term/);
-  const { digest } = await runPlan(drawPlan({ seed: 2, topology: stockWorld.topology, chaosMs: 3_000 }), stockWorld);
+  const { digest } = await runPlan(planOf({ seed: 2, chaosMs: 3_000 }, stockWorld), stockWorld);
   assert.ok(reported.err.includes(`digest ${digest}`), 'another process comes to the same');
   assert.equal(sim('--seeds', 'many').code, 2);
   const noWorld = sim('--world', 'no-such-file.ts');

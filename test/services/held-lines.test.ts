@@ -57,7 +57,11 @@ function writtenAfterRestart(mark: AuditLine, damage?: (disk: VirtualDisk) => vo
 }
 
 test('lines that a checkpoint has overtaken survive a restart', () => {
-  assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 3)).slice(0, 3), [`1 ${RESUMED}`, '2 chat.say', '3 chat.say']);
+  assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 3)).slice(0, 3), [
+    `1 ${RESUMED}`,
+    '2 chat.say',
+    '3 chat.say',
+  ]);
 });
 
 test('saved lines are dropped if they belong to another checkpoint, or are damaged', () => {

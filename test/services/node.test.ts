@@ -196,7 +196,7 @@ test('a node whose folder was wiped must not go on, and says which command helps
   await world.ready();
   const wiped = nodeId(4);
   await world.stop(wiped);
-  world.stores.delete(wiped);
+  world.folders.wipe(wiped);
   world.disks.delete(wiped);
   world.start(wiped);
   for (const other of world.nodes.keys()) if (other !== wiped) world.network.mend(wiped, other);

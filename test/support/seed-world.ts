@@ -6,18 +6,18 @@ import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import type { CopyStorage } from '../../src/runtime/copy-journal.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { isOfStore } from '../../src/services/calls/group-calls.ts';
-import type { IncarnationStore } from '../../src/services/topology/incarnations.ts';
 import type { NodePorts } from '../../src/services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import type { StudioCode } from '../../src/services/topology/log-rules.ts';
 import { withOwnFeatures } from '../../src/services/topology/own-features.ts';
 import { seedTopology, type Topology } from '../../src/services/topology/topology.ts';
+import { NodeFolders } from '../../src/sim/cluster/node-folders.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { catalogueOf, setupOf } from '../../src/world/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../../src/presets/registry.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { openCopyStorage } from './copy-storage.ts';
-import { bornIn, memoryStore } from './incarnations.ts';
+import { bornIn } from './incarnations.ts';
 import { MemoryNetwork } from './memory-peers.ts';
 import { type LogLine, memoryLogger, plainSecrets, TestLink } from './tiny-world.ts';
 import { VirtualClock } from './virtual-clock.ts';
@@ -41,7 +41,8 @@ export class SeedWorld {
   /** Whether nodes are started one by one, and may differ in what they know. */
   isApart = false;
   readonly disks: Map<NodeId, VirtualDisk> = new Map();
-  readonly stores: Map<NodeId, IncarnationStore> = new Map();
+  /** The simulator's nodes keep the same. */
+  readonly folders: NodeFolders = new NodeFolders();
   /** By node and region. */
   readonly copyDisks: Map<string, VirtualDisk> = new Map();
   readonly nodes: Map<NodeId, WorldNode> = new Map();
@@ -93,7 +94,7 @@ export class SeedWorld {
             },
           },
           peers: this.network.join(id),
-          incarnations: bornIn(topology, id, ++this.#seed, this.#storeOf(id)),
+          incarnations: bornIn(topology, id, ++this.#seed, this.folders.incarnationsOf(id)),
           secrets: plainSecrets(),
           machine: {
             pid: id,
@@ -114,12 +115,6 @@ export class SeedWorld {
       '1.2.3',
     );
     this.nodes.set(id, node);
-  }
-
-  #storeOf(id: NodeId): IncarnationStore {
-    const store = this.stores.get(id) ?? memoryStore();
-    this.stores.set(id, store);
-    return store;
   }
 
   #openCopy(place: string): CopyStorage {

@@ -10,6 +10,7 @@ import { inCharacters } from './characters.ts';
 import { inClaims, inConnections, inQuitters, inRelays } from './claims.ts';
 import { inCopies, inStream } from './copies.ts';
 import type { PlantedFault, SoughtFault, Worlds } from './fault.ts';
+import { inGrowth } from './growth.ts';
 import { inHandOvers } from './hand-overs.ts';
 import { inItems } from './items.ts';
 import { inLogs } from './logs.ts';
@@ -56,6 +57,7 @@ export const plantedFaults: readonly SoughtFault[] = [
   ...sought('shards', betweenShards),
   ...sought('new-code', inRules),
   ...sought('stores', inSpread, inStores),
+  ...inGrowth,
   ...sought(
     'steps',
     inSagas,

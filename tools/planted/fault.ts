@@ -3,6 +3,7 @@
 // The lists beside this file hold them; `cli/sim-planted.ts` runs the simulator on sources changed so, in
 // memory and one by one, to prove that the simulator would notice. What runs otherwise holds none. A
 // text that no longer stands exactly once in its file ends the run: the planted fault must then follow.
+import type { GrowthKind } from '../../src/sim/plan/plan.ts';
 
 export interface PlantedFault {
   readonly name: string;
@@ -29,10 +30,13 @@ export type Worlds =
   | 'stores'
   | 'new-code'
   | 'overload'
+  | 'growth'
   | 'steps';
 
 export interface SoughtFault extends PlantedFault {
   readonly worlds: Worlds;
+  /** With `growth`, only runs whose operator takes this step are tried. */
+  readonly step?: GrowthKind;
 }
 
 export interface PlantedChange {

@@ -86,6 +86,8 @@ function isOf(plan: Plan, worlds: Worlds): boolean {
       return hasNewCode(plan);
     case 'overload':
       return plan.limits.admittedMax !== undefined;
+    case 'growth':
+      return plan.growth !== undefined;
     case 'steps':
       return false;
   }

@@ -1,6 +1,7 @@
 // Looks for planted faults, one after the other, in a worker thread: `search.ts` hands them over.
 import { parentPort } from 'node:worker_threads';
 import { troubleOf } from '../../src/cli/all-cores.ts';
+import { withGrowth } from '../../src/sim/plan/growth-plan.ts';
 import type { Plan } from '../../src/sim/plan/plan.ts';
 import { scenarios } from '../../test/sim/steps/all.ts';
 import type { ScenarioRun } from '../../test/sim/steps/scenario.ts';
@@ -50,6 +51,8 @@ async function seek({ fault, ...o }: PlantedTask): Promise<Sought> {
   const stores = fault.worlds === 'stores' ? 'always' : 'never';
   const draw = (seed: number): Plan => {
     const plan = drawPlan({ seed, topology, codeChanges, stores });
+    const grown = fault.step && withGrowth(plan, stockWorld);
+    if (grown?.growth?.some(({ kind }) => kind === fault.step) === true) return grown;
     if (fault.worlds === 'wilds') return inWilds(plan, topology);
     return fault.worlds === 'shards' && plan.regions !== undefined ? inShards(plan) : plan;
   };

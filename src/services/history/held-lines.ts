@@ -28,7 +28,9 @@ export class HeldLines {
   /** The copy starts from its own checkpoint, which `mark` names. It holds again what it held there. */
   resume(mark: AuditLine): void {
     const saved = this.#saved();
-    const end = saved.findIndex(({ call, order, atMs }) => call === COVERED && order === mark.order && atMs === mark.atMs);
+    const end = saved.findIndex(
+      ({ call, order, atMs }) => call === COVERED && order === mark.order && atMs === mark.atMs,
+    );
     this.#held = [...saved.slice(0, end + 1), mark];
   }
 

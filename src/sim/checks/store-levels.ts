@@ -5,7 +5,7 @@
 import { isEqual } from '../../base/bytes.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { Seen } from '../../world/convergent/seen.ts';
-import type { StoreInvariants } from './store-invariants.ts';
+import type { Decided, StoreInvariants } from './store-invariants.ts';
 import type { Verdicts } from './violation.ts';
 
 /** What a call of a feature without one order has besides. */
@@ -79,7 +79,10 @@ export class StoreLevels {
     // One that has changed nothing is written nowhere.
     const reported = this.#stores.decidedOf(session, number).filter(({ reply }) => isEqual(reply, bytes));
     // One that was lost before anybody was answered may have been done again, at the same place.
-    const decided = reported.findLast(({ made }) => this.#stores.holding(made) > 0) ?? reported.at(-1);
+    const heldBy = (disks: number): Decided | undefined =>
+      reported.findLast(({ made }) => this.#stores.holding(made) >= disks);
+    // Two copies that get a command at once may both run it with equal replies. Only one of them has answered so far.
+    const decided = heldBy(this.#stores.needed(level)) ?? heldBy(1) ?? reported.at(-1);
     if (decided === undefined) return;
     const { made, node } = decided;
     const [needed, holding] = [this.#stores.needed(level), this.#stores.holding(made)];

@@ -73,7 +73,7 @@ export class Cluster {
     const network = this.#network(random.split('network'));
     const outside = new Outside({ queue: setting.queue, network, random: random.split('outside') });
     const adopted = (node: number, later: Topology): void => this.#adopted(node, later);
-    this.world = { ...setting, random, network, outside, folders: new NodeFolders(), adopted };
+    this.world = { ...setting, random, network, outside, folders: new NodeFolders(), liveCodes: new Map(), adopted };
     this.world.folders.found(topology);
     this.#random = random;
     for (const node of topology.nodes) this.#addHost(node);

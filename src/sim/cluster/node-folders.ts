@@ -28,6 +28,11 @@ export class NodeFolders {
     }
   }
 
+  /** The node has lost its disk. */
+  wipe(node: number): void {
+    for (const files of [this.#topologies, this.#auditLogs, this.#known, this.#outcomes]) files.delete(node);
+  }
+
   keep(node: number, topology: Topology): void {
     this.#topologies.set(node, topology);
   }

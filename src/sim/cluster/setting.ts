@@ -2,6 +2,7 @@
 //
 // `run.ts` fills it in, `cluster.ts` adds the network, the hosts of nodes take what they need.
 import type { Random } from '../../base/random.ts';
+import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
@@ -70,6 +71,8 @@ export interface World extends Omit<ClusterSetting, 'topology' | 'features' | 's
   readonly random: Random;
   readonly network: Network;
   readonly folders: NodeFolders;
+  /** The code that each node's latest process wants, in a run with publishes. */
+  readonly liveCodes: Map<number, LiveFeatures>;
   /** A node has saved a later topology, and is about to act on it. */
   adopted(node: number, topology: Topology): void;
   /** What sagas ask outside of the world. */

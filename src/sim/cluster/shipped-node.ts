@@ -7,6 +7,7 @@ import type { NodeProbe } from '../../services/node-probe.ts';
 import type { NodePorts } from '../../services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../services/node.ts';
 import { Incarnations } from '../../services/topology/incarnations.ts';
+import { LiveFeatures } from '../../services/topology/live-features.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -40,7 +41,8 @@ export function topologyOfNodes({ plan, topology }: Pick<World, 'plan' | 'topolo
 }
 
 export function startShippedNode(world: World, life: VirtualProcess, { disks, probe }: HostedParts): WorldNode {
-  const { features, studio, plan } = world;
+  const { features, plan } = world;
+  const studio = codeOf(world, life);
   const { node, clock } = life;
   const topology = topologyOfNodes({ plan, topology: world.folders.topologyOf(node, world.topology) });
   const entropy = entropyOf(world, life);
@@ -77,6 +79,13 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
     trustsOwnClock,
     keepsTopologyFile: plan.growth === undefined,
   });
+}
+
+function codeOf({ features, liveCodes, plan, studio }: World, { node }: VirtualProcess): World['studio'] {
+  if (studio === undefined || plan.faults.every(({ kind }) => kind !== 'publish')) return studio;
+  const live = new LiveFeatures(features, studio.digest);
+  liveCodes.set(node, live);
+  return { ...studio, live };
 }
 
 function entropyOf({ queue, random }: World, { node }: VirtualProcess): Entropy {

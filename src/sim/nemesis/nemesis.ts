@@ -4,6 +4,9 @@
 // starts every node that is down.
 import { nodeId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
+import type { WorldNode } from '../../services/node.ts';
+import type { LiveFeatures } from '../../services/topology/live-features.ts';
+import { logFeaturesOf } from '../../services/topology/topology.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { World } from '../cluster/setting.ts';
@@ -123,15 +126,10 @@ export class Nemesis {
     switch (fault.kind) {
       case 'kill':
         return this.#kill(this.#choose(fault.target), fault.power, fault.calls);
-      case 'kill-all': {
-        const restarts = [...cluster.globals.keys()].map((node) => this.#kill(node, fault.power, 0));
-        return () => restarts.forEach((restart) => restart());
-      }
-      case 'kill-majority': {
-        const nodes = this.#majorityOf(fault.group);
-        const restarts = nodes.map((node) => this.#kill(node, fault.power, 0));
-        return () => restarts.forEach((restart) => restart());
-      }
+      case 'kill-all':
+        return this.#killAll([...cluster.globals.keys()], fault.power);
+      case 'kill-majority':
+        return this.#killAll(this.#majorityOf(fault.group), fault.power);
       case 'hunt':
         return this.#hunt(fault);
       case 'hunt-changes':
@@ -170,6 +168,8 @@ export class Nemesis {
         return undefined;
       case 'new-code':
         return changeCode(cluster, this.#later, fault);
+      case 'publish':
+        return publish(cluster, this.#later, fault.to);
       case 'clock':
         cluster.machine(this.#choose(fault.target)).jumpWall(fault.jumpMs);
         cluster.machine(this.#choose(fault.target)).drift(fault.driftPpm);
@@ -198,6 +198,11 @@ export class Nemesis {
       this.#cluster.life(node)?.spare();
       this.#cluster.start(node);
     };
+  }
+
+  #killAll(nodes: readonly number[], power: boolean): () => void {
+    const restarts = nodes.map((node) => this.#kill(node, power, 0));
+    return () => restarts.forEach((restart) => restart());
   }
 
   #crashLoop(node: number, everyMs: number): () => void {
@@ -399,6 +404,29 @@ function changeCode(
     if (code !== undefined && isNewer) become(cluster.world, code);
     cluster.release();
     for (const node of [...begun, ...impatient]) cluster.start(cluster.today(node));
+  };
+}
+
+/** The running nodes prepare for the code. Returns what makes their logs decide by it. */
+function publish(cluster: Cluster, later: readonly LaterCode[], to: number): (() => void) | undefined {
+  const { world } = cluster;
+  const code = later[to];
+  if (code === undefined) return undefined;
+  const next = { features: code.features, digest: code.studio?.digest ?? '', logs: logFeaturesOf(code.topology) };
+  const orderAll = (order: (live: LiveFeatures, node: WorldNode) => void): void => {
+    for (const [id, node] of cluster.running()) {
+      const live = world.liveCodes.get(id);
+      if (live !== undefined) cluster.life(id)?.take('order', () => order(live, node));
+    }
+  };
+  orderAll((live, node) => void (live.expect(next) && node.prepare()));
+  return () => {
+    if (later.findIndex(({ features }) => features === world.features) >= to) return;
+    become(world, code);
+    orderAll((live, node) => {
+      live.want(next);
+      node.become?.();
+    });
   };
 }
 

@@ -26,7 +26,10 @@ import { drawRegions, drawStore, type StoreShare, type RegionDraw } from './regi
 import { inWilds } from '../wilds/wild-plan.ts';
 
 /** `region-faults.ts`, `growth-plan.ts` and `new-code.ts` have the others. */
-type GroupKind = Exclude<Fault['kind'], 'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code' | 'hunt-changes'>;
+type GroupKind = Exclude<
+  Fault['kind'],
+  'wipe-copy' | 'rot-copy' | 'lose-store' | 'move' | 'new-code' | 'publish' | 'hunt-changes'
+>;
 
 const KINDS: readonly GroupKind[] = [
   'kill',

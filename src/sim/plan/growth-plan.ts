@@ -34,14 +34,22 @@ const SLOW_THINK_MS = 300;
 export function withGrowth(plan: Plan, world: { readonly topology: Topology; readonly hasMarkets: boolean }): Plan {
   const random = new Random(`growth ${plan.seed}`);
   const growth = drawSteps(random, plan).toSorted((a, b) => a.atMs - b.atMs);
+  // These players bypass the gateway's hold on changed calls, so only code that keeps its arguments is published.
+  const isLive = world.hasMarkets && random.split('publish').chance(1, 2);
   // Members and identities now change only through the topology.
-  const kept = plan.faults.filter(({ kind }) => kind !== 'reconfigure' && kind !== 'replace');
+  const kept = plan.faults
+    .filter(({ kind }) => kind !== 'reconfigure' && kind !== 'replace')
+    .map((fault) => (isLive ? asPublish(fault) : fault));
   const aimed = growth.filter(() => random.chance(1, 2)).map((step) => drawStrike(random, step));
   const faults = [...kept, ...aimed.filter(({ atMs }) => atMs < plan.chaosMs)].toSorted((a, b) => a.atMs - b.atMs);
   const grown = { ...(random.chance(1, FULL_ONE_IN) ? plan : lightened(plan)), isMobile: false, growth, faults };
   const isPlain =
     world.hasMarkets && !hasNewCode(plan) && (plan.hasStore ?? plan.hasMarket ?? plan.shards) === undefined;
   return isPlain && growth.some(({ kind }) => kind === 'split') ? inWilds(grown, world.topology) : grown;
+}
+
+function asPublish(fault: Fault): Fault {
+  return fault.kind === 'new-code' ? { kind: 'publish', atMs: fault.atMs, forMs: fault.forMs, to: fault.to } : fault;
 }
 
 function lightened(plan: Plan): Plan {

@@ -97,6 +97,8 @@ export type Fault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'move'; readonly region: number; readonly to: number }
   /** The whole world ends, and starts again with the code that it has `to` have: later code has a greater one. */
   | { readonly kind: 'new-code'; readonly to: number; readonly ends: WorldEnd }
+  /** The running nodes get that code, as from `bluemarble publish`. */
+  | { readonly kind: 'publish'; readonly to: number }
   | {
       readonly kind: 'clock';
       readonly target: Target;
@@ -251,7 +253,11 @@ export interface ExchangeDrill {
 
 /** Whether the code of the world changes in this run. */
 export function hasNewCode({ faults }: Plan): boolean {
-  return faults.some(({ kind }) => kind === 'new-code');
+  return faults.some(isNewCode);
+}
+
+export function isNewCode({ kind }: Fault): boolean {
+  return kind === 'new-code' || kind === 'publish';
 }
 
 /** How far a fault may set a clock apart from the world's, in a million. */

@@ -174,6 +174,7 @@ export class Asks {
   /** The way to a node, what happens `there`, and the way back. */
   #travel({ node, call, settle }: Open & { readonly call: Call }, there: (open: Open) => void): void {
     const { queue } = this.#cluster.world;
+    const { features, liveCodes } = this.#cluster.world;
     let isSettled = false;
     const open: Open = {
       node,
@@ -181,7 +182,9 @@ export class Asks {
         if (isSettled) return;
         isSettled = true;
         this.#open.delete(open);
-        queue.after(TRAVEL_US, () => settle(ended));
+        // A real publish waits for the calls that are under way. This one doesn't, so their players ask again.
+        const isOvertaken = liveCodes.size > 0 && features !== this.#cluster.world.features;
+        queue.after(TRAVEL_US, () => settle(isOvertaken ? { kind: 'uncertain' } : ended));
       },
     };
     queue.after(TRAVEL_US, () => {

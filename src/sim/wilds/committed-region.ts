@@ -43,6 +43,8 @@ export class CommittedRegion {
   readonly number: number;
   /** Of the last entry. */
   timeMs = 0;
+  /** Of the first entry. */
+  beganMs = 0;
   readonly #history: RegionHistory;
   readonly #machine: VersionedMachine;
   readonly #judge: (entry: CommittedEntry) => void;
@@ -102,6 +104,7 @@ export class CommittedRegion {
     if (given !== undefined && !isEqual(given, reply))
       this.#history.broken('REPLAY', `entry ${index} is answered otherwise when it is replayed`);
     this.timeMs = timeMs;
+    this.beganMs ||= timeMs;
     const before = this.#waiting;
     const due = this.#machine.space.looking(Number.MAX_SAFE_INTEGER).flatMap((looking) => looking.due);
     this.#waiting = new Set(due.map(({ at, key }) => `${at} ${key}`));

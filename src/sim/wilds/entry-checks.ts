@@ -49,6 +49,10 @@ export class EntryChecks {
     this.#steady = steady;
   }
 
+  isTaken(find: number): boolean {
+    return this.#takers.has(find);
+  }
+
   judge(entry: CommittedEntry): void {
     const { command, reply, index } = entry;
     const isDone = reply?.kind === 'done' && reply.order === index;

@@ -28,6 +28,8 @@ const SPEED_MM_PER_US: number = (SPEED_METRES_PER_SECOND * 1.15) / 1_000;
 const UNSEEN_US: number = UNSEEN_MS * 1_000;
 /** What players are told of an item that was made of a thing. */
 const GOT = 'spoils.got';
+const FINDS = 'wilds.finds';
+const FINDS_LIE_MS = 1_800_000;
 /** Players see at least so far. */
 const SIGHT_MM: number = DEFAULT_SIGHT_METRES * 1_000;
 /** What changes is shown within so long. */
@@ -188,6 +190,24 @@ export class ThingInvariants {
       'TAKEN',
       `player ${key}: ${Math.abs(left)} ${left > 0 ? 'picked up and never made' : 'made and never picked up'}`,
     );
+  }
+
+  /** Call it when no event waits anywhere. A find that nobody took lies in exactly one log of its region. */
+  countFinds(): void {
+    this.catchUp();
+    for (const { name, number } of namedRegions(this.#o.topology)) {
+      const logs = this.#logsOf(name);
+      const finds = logs.flatMap((log) => [...log.since(Infinity)]).filter(([, [row]]) => row?.of === FINDS);
+      // A clock that jumps makes finds wither.
+      const mayWither = Math.max(...logs.map(({ timeMs }) => timeMs)) - (logs[0]?.beganMs ?? 0) >= FINDS_LIE_MS;
+      for (const [id, found] of Map.groupBy(finds, ([each]) => each)) {
+        const rows = found.flatMap(([, last]) => last);
+        const lying = rows.filter(({ place }) => place !== null).length;
+        const expected = this.regions.get(number)?.checks.isTaken(Number(rows[0]?.key)) === true ? 0 : 1;
+        if (lying > expected || (lying < expected && !mayWither))
+          this.#o.verdicts.broken('ZONE', `${id} of ${name} lies in ${lying} logs, and should in ${expected}`);
+      }
+    }
   }
 
   /** Returns a region's own log and those of its zones. */

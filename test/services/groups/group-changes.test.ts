@@ -99,7 +99,8 @@ test('a node that got its first group while it ran is refused with a wiped folde
   await world.wantMembers('auth', [1, 2, 10]);
   await world.arrives('auth', [1, 2, 10]);
   await world.resolved(world.kill(added));
-  for (const lost of [world.disks, world.stores]) lost.delete(added);
+  world.disks.delete(added);
+  world.folders.wipe(added);
   world.join(added, withoutGroups);
   for (let ms = 0; world.failures.length === 0 && ms < 10_000; ms++) {
     assert.deepEqual(world.node(added).status().groups, []);
