@@ -52,13 +52,13 @@ test('what was lost on the way is told anew while somebody of the guild is here'
   for (let player = 100; player < 125; player++) world.join(player, guild);
   world.lose();
   assert.equal(Object.keys(world.ranks(0, guild)).length, 4);
-  world.change(0, DAN, 'here', { isHere: true });
+  world.wish(0, DAN, 'here', { isHere: true });
   world.run(0);
   world.notify(1);
   world.world.join();
   for (const copy of [0, 1]) assert.deepEqual(world.ranks(copy, guild), world.truth(guild));
   assert.equal(world.ranks(0, guild)[BOB], undefined);
-  world.change(0, EVE, 'here', { isHere: true });
+  world.wish(0, EVE, 'here', { isHere: true });
   assert.deepEqual(world.world.errands(0), []);
 });
 
@@ -68,13 +68,13 @@ test('who is online says so again, or is taken to be gone by the time of who ask
   const online = (): readonly number[] =>
     world.members(0, guild).flatMap(({ isOnline, player }) => (isOnline ? player : []));
   assert.deepEqual(online(), []);
-  world.change(0, ADA, 'here', { isHere: true });
-  world.change(0, BOB, 'here', { isHere: true });
+  world.wish(0, ADA, 'here', { isHere: true });
+  world.wish(0, BOB, 'here', { isHere: true });
   const seenAtMs = world.world.timeMs;
   assert.deepEqual(online(), [ADA, BOB]);
-  world.change(0, BOB, 'here', { isHere: false });
+  world.wish(0, BOB, 'here', { isHere: false });
   assert.deepEqual(online(), [ADA]);
-  world.change(0, BOB, 'here', { isHere: true });
+  world.wish(0, BOB, 'here', { isHere: true });
   world.wait(LEASE_MS - 1_500);
   assert.deepEqual(online(), [BOB]);
   world.wait(LEASE_MS);
@@ -85,8 +85,8 @@ test('who is online says so again, or is taken to be gone by the time of who ask
 test('a wish is shown as pending in all regions until the guilds’ log has decided it', () => {
   const world = new RosteredGuilds();
   const guild = world.found(BOB, EVE);
-  assert.equal(world.change(0, ADA, 'kick', { player: EVE }), 'done');
-  assert.equal(world.change(0, BOB, 'leave'), 'done');
+  assert.equal(world.wish(0, ADA, 'kick', { player: EVE }), 'done');
+  assert.equal(world.wish(0, BOB, 'leave'), 'done');
   world.world.join();
   assert.deepEqual(
     world.members(1, guild).map(({ pending }) => pending),
@@ -116,7 +116,7 @@ test('the log decides by the ranks of its own moment, and says why not', () => {
   const guild = world.found(BOB, EVE);
   world.act(ADA, 'promote', { player: BOB });
   world.notify(0);
-  assert.equal(world.change(0, BOB, 'kick', { player: EVE }), 'done');
+  assert.equal(world.wish(0, BOB, 'kick', { player: EVE }), 'done');
   world.act(ADA, 'demote', { player: BOB });
   world.run(0);
   world.notify(0);
@@ -131,7 +131,7 @@ test('a leave beats whatever promotion came at the same time', () => {
   for (const rank of ['officer', 'leader'] as const) {
     const world = new RosteredGuilds();
     const guild = world.found(BOB, EVE);
-    world.change(0, BOB, 'leave');
+    world.wish(0, BOB, 'leave');
     world.act(ADA, rank === 'leader' ? 'handOver' : 'promote', { player: BOB });
     world.run(0);
     world.notify(0);
@@ -142,8 +142,8 @@ test('a leave beats whatever promotion came at the same time', () => {
 test('a wish that is asked again later does not touch who has come back since', () => {
   const world = new RosteredGuilds();
   const guild = world.found(BOB, EVE);
-  world.change(0, ADA, 'kick', { player: BOB });
-  world.change(0, ADA, 'promote', { player: EVE });
+  world.wish(0, ADA, 'kick', { player: BOB });
+  world.wish(0, ADA, 'promote', { player: EVE });
   world.run(0, false);
   assert.deepEqual(world.truth(guild), { [ADA]: 'leader', [EVE]: 'officer' });
   world.join(BOB, guild);
@@ -164,7 +164,7 @@ test('an invitation that is accepted while the log is away makes a member of it,
   const accept = (player: number): string => {
     const answer = world.log.ask(ADA, 'guilds.invite', { player });
     const { expiresAtMs } = (answer as { readonly value: { readonly expiresAtMs: number } }).value;
-    return world.change(0, player, 'accept', { guild, expiresAtMs });
+    return world.wish(0, player, 'accept', { guild, expiresAtMs });
   };
   assert.deepEqual([accept(BOB), accept(EVE)], ['done', 'done']);
   world.act(ADA, 'uninvite', { player: EVE });
@@ -177,7 +177,7 @@ test('an invitation that is accepted while the log is away makes a member of it,
 test('what nobody may wish is refused at once, and so are too many wishes', () => {
   const world = new RosteredGuilds(1);
   const guild = world.found(BOB, EVE, DAN);
-  const wish = (by: number, call: string, args: unknown = null): string => world.change(0, by, call, args);
+  const wish = (by: number, call: string, args: unknown = null): string => world.wish(0, by, call, args);
   world.act(ADA, 'promote', { player: BOB });
   for (let player = 100; player <= 100 + WISHES_MAX; player++) world.join(player, guild);
   world.notify(0);
