@@ -6,7 +6,7 @@ import arena from '../../examples/arena.ts';
 import { untilNight } from '../support/nightly.ts';
 
 test('a blow does more damage once its player has trained', { skip: untilNight }, async () => {
-  const game = await simulate(arena);
+  const game = await simulate(arena, { shards: 3 });
   const ann = await game.player('ann', 'eu');
   ann.position.enter({ lat: 488_500_000, lon: 23_500_000 });
   assert.deepEqual(await ann.arena.strike().orThrow(), { damage: 1 });

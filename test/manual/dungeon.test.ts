@@ -6,7 +6,7 @@ import dungeon from '../../examples/dungeon.ts';
 import { untilNight } from '../support/nightly.ts';
 
 test('three lone players get one instance, no second one inside it, and come back', { skip: untilNight }, async () => {
-  const game = await simulate(dungeon);
+  const game = await simulate(dungeon, { shards: 3 });
   const [ann, ben, cyd] = [await game.player('ann'), await game.player('ben'), await game.player('cyd')];
   const runs: number[] = [];
   const refusals: string[] = [];

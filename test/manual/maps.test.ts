@@ -14,7 +14,7 @@ interface Player {
 }
 
 test('a player unlocks a door, and descends into a vault of their own', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'keep.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'keep.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob', 'asia')];
   bob.position.enter();
   ann.position.enter();

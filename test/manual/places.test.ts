@@ -10,7 +10,7 @@ const near = (metres: number) => ({ lat: PARIS.lat + metres * 90, lon: PARIS.lon
 type Player = AnyCalls & { readonly position: Position; readonly session: { readonly player: number } };
 
 test('of two players who reach for one herb, one has it, and both see it disappear', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'woods.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/places.md', 'woods.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   bob.position.enter(near(2));
   const { id: herb } = (await game.call('woods.plant', { place: near(4), kind: 'sage' }).orThrow()) as {
@@ -30,11 +30,12 @@ test('of two players who reach for one herb, one has it, and both see it disappe
   );
   await game.pass('1 s');
   assert.deepEqual([ann.position.things, bob.position.things], [[], []]);
+  assert.deepEqual(game.zoning(), { faults: [], scans: [] });
   game.check();
 });
 
 test('a wolf wakes, hunts, and hunts on when the primary of its region dies', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'wolves.ts'), { seed: 3 });
+  const game = await simulate(await listedFeatures(t, 'build/places.md', 'wolves.ts'), { seed: 3, shards: 3 });
   const ann = await game.player<Player>('ann');
   ann.position.enter(PARIS);
   await game.call('wolves.appear', { place: near(25) }).orThrow();
@@ -46,11 +47,12 @@ test('a wolf wakes, hunts, and hunts on when the primary of its region dies', as
     ann.position.things.map(({ of, row }) => [of, row]),
     [['wolves.wolves', { health: 10 }]],
   );
+  assert.deepEqual(game.zoning(), { faults: [], scans: [] });
   game.check();
 });
 
 test('a healer blesses a friend within 30 metres, and counts the players around', async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/places.md', 'healers.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/places.md', 'healers.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   const bless = () => ann['healers']?.['bless']?.({ friend: bob.session.player });
   ann.position.enter(PARIS);
@@ -62,7 +64,7 @@ test('a healer blesses a friend within 30 metres, and counts the players around'
 });
 
 test('a hound runs around the wall to its player, also when the primary dies', { skip: untilNight }, async (t) => {
-  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'hounds.ts'));
+  const game = await simulate(await listedFeatures(t, 'build/maps.md', 'hounds.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
   const wave = () => ann['kennel']?.['wave']?.({ to: bob.session.player });
   for (const each of [ann, bob]) each.position.enter();
@@ -77,5 +79,6 @@ test('a hound runs around the wall to its player, also when the primary dies', {
   await game.pass('3 s');
   const { x = 9, y = 9 } = ann.position.things[0]?.point ?? {};
   assert.ok(Math.hypot(x - 0.5, y - 0.5) <= 1, `the hound stands at ${x}, ${y}`);
+  assert.deepEqual(game.zoning(), { faults: [], scans: [] });
   game.check();
 });

@@ -24,7 +24,8 @@ const give = { name: 'swords.give', args: order, value: given };
 const getSword = saga('getSword', 1, nothing).step('sword', give, ({ player }) => ({ player }));
 
 test('a saga gives a sword by a command for services', async () => {
-  const game = await simulate(world({ swords }, sagaFeature({ name: 'shop', version: 1, sagas: [getSword] })));
+  const shop = sagaFeature({ name: 'shop', version: 1, sagas: [getSword] });
+  const game = await simulate(world({ swords }, { stock: [] }, shop), { shards: 3 });
   const ann = await game.player('ann');
   await (ann as unknown as AnyCalls)['shop']?.['getSword']?.().orThrow();
   await game.pass('1 s');

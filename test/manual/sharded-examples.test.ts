@@ -1,18 +1,72 @@
-// The manual's features that spend gold keep working when the economy gets more shards.
+// The manual's examples keep working with shards and zones, at the API level of a new project.
 import assert from 'node:assert/strict';
-import test from 'node:test';
+import { cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import 'bluemarble/register';
 import { simulate } from 'bluemarble/test';
 import auction from '../../examples/auction.ts';
-import bank from '../../examples/bank.ts';
 import potions from '../../examples/potions.ts';
 import trainer from '../../examples/trainer.ts';
+import { NEWEST_API_LEVEL } from '../../src/base/api-level.ts';
+import type { Feature } from '../../src/world/feature.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+import { PAGES, readPage } from '../support/manual.ts';
+import { studioFolder } from '../support/studio-folder.ts';
 import shop from './shop.ts';
 
 const NAMES = ['ann', 'bob', 'cid', 'dan'];
 
-test("`shard add` names no rule of the manual's features", () => {
-  for (const world of [auction, bank, potions, trainer, shop]) assert.deepEqual(missingSpends(world), []);
+const LISTING = /^```(ts|json)\n(?:\/\/ ([\w.-]+)\n)?([^]*?)^```$/gm;
+const WORLD_FILE = /^import [^]*\bworld\b[^]*^export default world\(/m;
+
+/** Saves a page's listings as a reader would, and loads one of its world files at this API level. */
+async function loadListing(
+  t: TestContext,
+  page: string,
+  worldFile: string,
+  level: number,
+): Promise<readonly Feature[]> {
+  const folder = studioFolder(t);
+  cpSync(join(import.meta.dirname, '../../examples/data'), join(folder, 'data'), { recursive: true });
+  for (const [, language, name, source = ''] of readPage(page).matchAll(LISTING)) {
+    const file = name ?? (language === 'json' ? 'town.tmj' : 'unnamed.ts');
+    writeFileSync(join(folder, file), source.replace(/\{ (?:apiLevel: \d+, )?stock:/, `{ apiLevel: ${level}, stock:`));
+  }
+  return (await import(pathToFileURL(join(folder, worldFile)).href)).default;
+}
+
+const worlds = PAGES.flatMap((page) =>
+  [...readPage(page).matchAll(LISTING)]
+    .filter(([, , , source = '']) => WORLD_FILE.test(source))
+    .map(([, , name = 'unnamed.ts', source = '']) => ({ page, name, source })),
+);
+assert.ok(worlds.length >= 20, `Only ${worlds.length} examples were found.`);
+
+for (const { page, name, source } of worlds) {
+  test(`${name} of ${page} runs with three shards, and can be zoned`, async (t) => {
+    assert.match(source, /\bstock: \[/, "without options, a world has the demo's free gold");
+    // Only level 2 searches a rule's source for goods that it takes without `spends`.
+    assert.deepEqual(missingSpends(await loadListing(t, page, name, 2)), []);
+    await simulate(await loadListing(t, page, name, NEWEST_API_LEVEL), { shards: 3 }, async (game) => {
+      await game.player('ann');
+      assert.deepEqual(game.zoning().faults, []);
+    });
+  });
+}
+
+test('players of every shard train, drink and buy', async () => {
+  await simulate(trainer, { shards: 3 }, async (game) => {
+    for (const name of NAMES) await (await game.player(name)).trainer.train().orThrow();
+  });
+  await simulate(potions, { shards: 3 }, async (game) => {
+    for (const name of NAMES) await (await game.player(name)).potions.drink().orThrow();
+  });
+  const { default: vendor } = await import('../../examples/vendor.ts');
+  await simulate(vendor, { shards: 3 }, async (game) => {
+    for (const name of NAMES) await (await game.player(name)).vendor.buy({ kind: 'axe' }).orThrow();
+  });
 });
 
 test("players of every shard buy in the README's shop", () =>

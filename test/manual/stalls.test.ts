@@ -7,7 +7,7 @@ import stalls from '../../examples/stalls.ts';
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };
 
 test('a player buys only beside the stall, and a refused purchase leaves the ware for others', async () => {
-  const game = await simulate(stalls);
+  const game = await simulate(stalls, { shards: 3 });
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const buy = async (player: typeof ann): Promise<string> => {
     const outcome = await player.town.buy({ kind: 'rope' });
@@ -20,5 +20,6 @@ test('a player buys only beside the stall, and a refused purchase leaves the war
   assert.deepEqual(outcomes, ['done', 'not-enough-gold', 'done', 'sold-out']);
   const { gold, items } = await ann.holdings.mine().orThrow();
   assert.deepEqual([gold, items.map(({ kind }) => kind)], [20, ['rope']]);
+  assert.deepEqual(game.zoning(), { faults: [], scans: [] });
   game.check();
 });
