@@ -161,8 +161,8 @@ export const inMemberships: readonly PlantedFault[] = [
     changes: [
       {
         file: 'services/topology/replacement.ts',
-        from: `  const fresh = nextNodeId(topology);`,
-        to: `  const fresh = id;`,
+        from: `fresh: NodeId = nextNodeId(topology),`,
+        to: `fresh: NodeId = id,`,
       },
     ],
   },

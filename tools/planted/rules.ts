@@ -74,7 +74,7 @@ let copies = 0;`,
       {
         file: 'world/running-features.ts',
         from: `    const former = o.former ?? this.#sleeperOf(feature);`,
-        to: `    const former = o.former?.ruled.name === feature.name ? o.former : this.#sleeperOf(feature);`,
+        to: `    const former = o.former?.featureVersion.name === feature.name ? o.former : this.#sleeperOf(feature);`,
       },
     ],
   },
