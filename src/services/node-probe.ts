@@ -6,7 +6,7 @@ import type { NodeId, PlayerId } from '../base/id.ts';
 import type { StateMachine } from '../protocols/state-machine.ts';
 import type { GroupLoop, GroupLoopOptions } from '../runtime/group-loop.ts';
 import type { OperatedGroup } from '../runtime/group.ts';
-import type { Clock } from '../runtime/ports.ts';
+import type { Clock, Peers } from '../runtime/ports.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { Route, RouteAnswer } from './calls/route.ts';
@@ -46,7 +46,7 @@ export interface RegionProbe {
   readonly copies?: CopyTuning;
   readonly store?: StoreTuning;
   /** Returns the options that the node's spaces get instead. */
-  spaces?(options: SpacesOptions): SpacesOptions;
+  spaces?(options: SpacesOptions, peers: Peers): SpacesOptions;
   /** Returns the space that the rules of regions see instead. */
   copiedSpace?(space: CopiedSpace): CopiedSpace;
   /** Returns the name of a player's region, if a test places its players itself. */

@@ -256,7 +256,7 @@ function openSpaces(
       return features.some(({ looking }) => looking?.seesQuitters) && !hasMaps(features);
     },
   };
-  return new Spaces(probe.spaces?.(options) ?? options);
+  return new Spaces(probe.spaces?.(options, ports.peers) ?? options);
 }
 
 function openGateway(

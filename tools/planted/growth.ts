@@ -14,8 +14,8 @@ function fault(
 export const inGrowth: readonly SoughtFault[] = [
   fault('learner-counts', 'region-copies', 'a region counts the wanted copies before placement does', [
     'services/region-copies.ts',
-    `this.#counted.get(plan.number) ?? plan.copies;`,
-    `plan.wanted ?? this.#counted.get(plan.number) ?? plan.copies;`,
+    `this.#counted.get(plan.number) ?? plan.copies`,
+    `plan.wanted ?? this.#counted.get(plan.number) ?? plan.copies`,
   ]),
   fault('leaver-keeps-its-vote', 'group-members', 'a change of members ends before the old member has left', [
     'services/groups/member-steps.ts',
@@ -37,15 +37,15 @@ export const inGrowth: readonly SoughtFault[] = [
       `const all = plan.wanted ?? incoming;`,
     ],
   ),
-  fault('site-never-takes', 'add-site', "the topology records a region's site before that site has taken the region", [
+  fault('site-move-is-not-recorded', 'add-site', 'a site takes a region, and the topology never says so', [
     'services/placement/site-moves.ts',
-    `if ((await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;`,
-    ``,
+    `withArrived(now, plan.number)`,
+    `now`,
   ]),
-  fault('hub-is-not-told', 'add-shard', "a new shard opens without an entry in the hub's log", [
-    'services/groups/group-changes.ts',
-    ` && (await this.#markHub())`,
-    ``,
+  fault('route-misses-new-shard', 'add-shard', 'a running global node never learns the way to a new shard', [
+    'services/global-node.ts',
+    `route.adopt(routedLogs(setting.topology));`,
+    `route.adopt(routedLogs(setting.topology).filter(({ isAdded }) => isAdded !== true));`,
   ]),
   fault('split-drops-rows', 'split', 'a split moves the ground, but not the things on it', [
     'world/zones/tile-moves.ts',

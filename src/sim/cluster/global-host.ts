@@ -51,7 +51,7 @@ export class GlobalHost {
   run(life: VirtualProcess): void {
     const running = startShippedNode(this.#world, life, {
       disks: { openStorage: () => this.#openStorage(life) },
-      probe: () => ({ global: this.#probe(life) }),
+      probe: { global: this.#probe(life) },
     });
     if (life.alive) this.running = running;
   }

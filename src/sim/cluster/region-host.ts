@@ -7,7 +7,7 @@ import type { StateMachine } from '../../protocols/state-machine.ts';
 import { Checkpoints } from '../../runtime/checkpoints.ts';
 import { COPY_CHECKPOINTS_KEPT, type CopyStorage } from '../../runtime/copy-journal.ts';
 import { Journal } from '../../runtime/journal.ts';
-import type { Clock, Peers } from '../../runtime/ports.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { RegionalAsk } from '../../services/calls/region-calls.ts';
 import type { Ask, RouteAnswer } from '../../services/calls/route.ts';
@@ -117,10 +117,10 @@ export class RegionHost {
         setCopyAside: (name) => this.#setCopyAside(name),
         ...this.store?.ports(life),
       },
-      probe: (peers) => ({
-        region: this.#probe(life, peers),
+      probe: {
+        region: this.#probe(life),
         received: (from, message) => this.#received(from, message),
-      }),
+      },
     });
     if (life.alive) this.running = running;
   }
@@ -178,14 +178,15 @@ export class RegionHost {
     return drives.some((drive) => drive.mayEndBy(cause));
   }
 
-  #probe(life: VirtualProcess, peers: Peers): RegionProbe {
+  #probe(life: VirtualProcess): RegionProbe {
     const { plan, standsIn } = this.#world;
     const { motion, regions } = plan;
     const limits = regions && { ...regions, pieceMs: 0 };
     return {
       copies: { limits, watched: (region, machine, space) => this.#watched(region, machine, space) },
       store: { limits, watched: (states) => this.store?.opens(states) },
-      spaces: (options) => (motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options),
+      spaces: (options, peers) =>
+        motion ? looseSpaces(this.#world, options, { life, peers, links: motion.links }) : options,
       copiedSpace: (space) => this.#copiedSpace(space),
       standsIn,
       whereabouts: this.#world.virtualSpace,

@@ -30,7 +30,7 @@ export type DiskPorts = Partial<
 
 interface HostedParts {
   readonly disks: DiskPorts;
-  probe(peers: Peers): NodeProbe;
+  readonly probe: NodeProbe;
 }
 
 /** Returns the topology that nodes start with. In a run without regions, region nodes are only gateways. */
@@ -74,7 +74,7 @@ export function startShippedNode(world: World, life: VirtualProcess, { disks, pr
   };
   const trustsOwnClock = plan.hasOneClock === true;
   return startWorldNode({ topology, features, studio, node, ports }, 'simulated', {
-    ...probe(peers),
+    ...probe,
     threw,
     trustsOwnClock,
     keepsTopologyFile: plan.growth === undefined,

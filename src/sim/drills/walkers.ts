@@ -119,7 +119,7 @@ export class Walkers {
   /** Who does not stand in one region, the one of his place, on the node that has it. */
   #misplaced(): string | undefined {
     const { spaceInvariants } = this.#cluster.world;
-    for (const { player, isIn, place } of this.all) {
+    for (const { player, isIn, place, gateway = 0 } of this.all) {
       const region = this.#cluster.logAt(place);
       const primary = this.#cluster.primaryOf(region?.number ?? 0);
       const stands = spaceInvariants.standsAt(player);
@@ -127,7 +127,8 @@ export class Walkers {
       const isRight = stands.length === 1 && one?.node === primary && one?.region === region?.number;
       if (isRight && isIn) continue;
       const who = `${player} is ${isIn ? '' : 'not '}in the world in ${region?.name}`;
-      return `${who}, and stands ${textOf(stands)}`;
+      const asked = this.#cluster.regions.get(gateway)?.spaces?.primaryOf(region?.number ?? 0);
+      return `${who}, and stands ${textOf(stands)} (gateway ${gateway} takes node ${asked} for the primary)`;
     }
     return undefined;
   }

@@ -17,6 +17,7 @@ const OF_REGIONS: readonly GrowthKind[] = [
   'region-copies',
   'region-copies',
   'add-site',
+  'add-site',
   'split',
   'split',
   'split',

@@ -150,10 +150,9 @@ export function simulatedWith(own: readonly Feature[], shards: number = 1): Topo
   const isStock = (name: string): boolean => !own.some((feature) => feature.name === name);
   const leftOut = [...IN_SPACE, ...OF_STAFF].filter(isStock);
   // Characters need moderation, for example. The staff's features need each other and `shards`, so all of them stay.
-  const needsStaff = worldFeatures(own).some(
-    ({ name, needs }) => !leftOut.includes(name) && needs.some((need) => OF_STAFF.includes(need) && isStock(need)),
-  );
-  const without = needsStaff ? IN_SPACE : [...(shards === 1 ? [SHARDS] : []), ...leftOut];
+  const needed = worldFeatures(own).flatMap(({ name, needs }) => (leftOut.includes(name) ? [] : needs));
+  const needsStaff = needed.some((need) => OF_STAFF.includes(need) && isStock(need));
+  const without = needsStaff ? IN_SPACE : [...(shards === 1 && !needed.includes(SHARDS) ? [SHARDS] : []), ...leftOut];
   const topology = simulated(withAllFeatures(FIRST, own), without.filter(isStock), true);
   return shards === 1 ? topology : withShards(topology, shards);
 }

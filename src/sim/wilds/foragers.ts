@@ -3,8 +3,10 @@
 // `run.ts` owns them. Things and beasts grow where they walk. When faults have ended, each sees exactly what is around them. Then
 // the region's primary dies once more, while beasts hunt them: no beast may forget whom it hunts.
 import { cosine, normalPlace } from '../../base/earth.ts';
+import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
 import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
+import { zonesOf } from '../../services/topology/growth.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { serviceCommand } from '../../wire/calls/command.ts';
@@ -114,8 +116,12 @@ export class Foragers {
     };
     if (!(await progress.until(isHunting, WAKE_MS_MAX))) return this.#rest(false);
     progress.parts.mark(`node ${primary}, primary of ${region.name}, dies while beasts hunt`);
+    // In a region with zones, the wait of a player who has just appeared outlasts a failover.
+    const hasZones = zonesOf(this.#cluster.world.topology, region.zoneOf ?? region.number).length > 0;
+    const waits = ({ player }: Walker): boolean =>
+      hasZones && 'inMs' in (this.#cluster.regions.get(primary)?.spaces?.seenAt(region.number, playerId(player)) ?? {});
     const steady = [...this.#all.values()].filter(
-      ({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary,
+      ({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary && !waits(walker),
     );
     this.#cluster.kill(primary, false);
     // Elsewhere players who have appeared of late are not seen yet.
