@@ -87,7 +87,7 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
   // The way back is closed now, and trying it does no harm.
   await first.stop();
   first.install(former);
-  assert.match(await start(first).err, /format 5/);
+  assert.match(await start(first).err, /of another release of BlueMarble/);
   await change(first, TODAY, isWell);
   tipping.isOver = true;
   await tipped;
@@ -138,3 +138,28 @@ test(
     await Promise.all(machines.map((machine) => machine.stop()));
   },
 );
+
+test('a world that 0.2.0 has grown opens its links on demand between both releases', { skip }, async (t) => {
+  const former = packageOf('a7ee562');
+  const { machines, player, start } = await loopbackWorld(t, TIPS_WORLD, former);
+  const [first, second, third] = machines;
+  for (const world of machines.map(start)) await until(world, isWell);
+  const [ann, bob] = [await player('ann', TIPS_CALLS), await player('bob', TIPS_CALLS)];
+  for (const each of [ann, bob]) valueOf(await each.call('holdings.open', null));
+  await waitUntil('a shard is added', async () => (await first.run('shard', 'add', 'economy-2')).code === 0);
+  await waitUntil('the log has the topology', () => machines.every(hasTopologyInLog));
+  const steps = [
+    [first, TODAY],
+    [second, TODAY],
+    [first, former],
+    [first, TODAY],
+    [third, TODAY],
+  ] as const;
+  for (const [at, [machine, release]] of steps.entries()) {
+    await machine.stop();
+    machine.install(release);
+    await until(start(machine), machine === third ? isWell : onlyWaits);
+    assert.equal(valueOf(await ann.ask('tips.give', { to: bob.player })), at + 1);
+  }
+  await Promise.all(machines.map((machine) => machine.stop()));
+});
