@@ -181,7 +181,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     tap: openTap(options.tap, plan.name),
   };
   const isApart = parent === undefined || options.isApart;
-  const node = startWorldNode({ topology, ...code, node: plan.id, ports: nodePorts, isApart }, version());
+  const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart };
+  const node = startWorldNode(setting, version());
   const ports = portsOf(node, { options, plan, proofs, logger }, () => ({ code: live.taken, ...loader.status }));
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
@@ -213,6 +214,8 @@ function topologyAtStart(file: Topology, o: NodeOptions & { readonly isSupervise
   const topology = withEditsAt(self.id, file, withSettingsOf(file, withAddressesOf(file, kept)));
   for (const line of o.isSupervised ? [] : contradictionsOf(o.topologyFile, file, topology))
     process.stderr.write(`${line}\n`);
+  if (!o.isSupervised && file.nodes.length < topology.nodes.length)
+    process.stderr.write('Without a supervisor, remove a gateway by listing it with "isDraining": true.\n');
   return topology;
 }
 

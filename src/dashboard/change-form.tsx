@@ -21,7 +21,6 @@ const WORDS = {
   split: { verb: 'Split', effect: 'A zone on a free region node takes the cells of half of its players.' },
   merge: { verb: 'Merge', effect: 'Its cells and players go back to its region.' },
 } as const satisfies Record<Proposal['kind'], object>;
-const FIRST_CHANGE = "After this first change, the world can't go back to an earlier release.";
 
 export function ChangeForm({ changes, proposal, view }: ChangeFormProps): JSX.Element {
   const { verb, effect } = WORDS[proposal.kind];
@@ -40,9 +39,7 @@ export function ChangeForm({ changes, proposal, view }: ChangeFormProps): JSX.El
     <div class="change" role="dialog" aria-label={title}>
       <form ref={form} onSubmit={send}>
         <b>{title}</b>
-        <p class="soft">
-          {effect} {view?.revision === undefined && FIRST_CHANGE}
-        </p>
+        <p class="soft">{effect}</p>
         <fieldset disabled={isTaken}>
           {proposal.kind === 'add' && <NewNodeFields />}
           {proposal.kind === 'split' && <ZoneNodeField view={view} />}

@@ -50,7 +50,7 @@ export function nodesHere(
 }
 
 /**
- * Returns the local nodes before the other machines are asked. Once the topology is in the log, `only` may be years
+ * Returns the local nodes before the other machines are asked. `only` may be years
  * old.
  */
 export function namedHere(

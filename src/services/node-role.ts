@@ -161,6 +161,8 @@ export interface NodePorts {
 export interface GivenSetting extends WorldCode {
   /** The world's nodes, groups and regions. */
   readonly topology: Topology;
+  /** The topology file, if `topology` is a later one that the node has kept. The node records the file's edits. */
+  readonly topologyFile?: Topology;
   /** The ID of the node to start. It must be in the topology. */
   readonly node: NodeId;
   /** The ports through which the node reaches its machine. */

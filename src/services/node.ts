@@ -272,7 +272,7 @@ function sharedParts(
     topology: () => known.now,
     adopt: (topology) => later.adopt(topology) !== undefined,
     faultsOf: (topology) => validateTopology(topology, featuresNow(given)),
-    file: given.topology,
+    file: given.topologyFile ?? given.topology,
     mayFound: () => (isWorldRevised({ releases }) && !keepsTopologyFile) || isSparse(known.now),
     leads: () => later.groups().some(({ group, role }) => role === 'leader' && group === worldGroupOf(known.now)?.name),
   });

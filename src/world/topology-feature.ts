@@ -1,6 +1,6 @@
 // Stores the topology in the log of the group `world`, as parts of JSON that it never reads.
 //
-// The feature joins that log when a command first changes the world (`joined-features.ts`). `services/changes` asks it.
+// The feature joins that log at a world's first start (`joined-features.ts`). `services/changes` asks it.
 // 1. A write counts only if nobody has changed the topology since its author read it. So two operators never overwrite
 //    each other.
 // 2. A reader gets no part of a whole topology before the last page of that topology is written.

@@ -119,7 +119,7 @@ export interface StrandedGroup {
 /** Returns the groups that have no leader and no answering majority. A group with its log in etcd needs no majority. */
 export function groupsWithoutMajority(topology: Topology, statuses: Statuses): readonly StrandedGroup[] {
   const { groups, nodes } = topology;
-  // Once the topology is in the log, a new member runs without the group until most others have confirmed its folder.
+  // A new member runs without the group until most others have confirmed its folder.
   const runs = ({ id, name }: NodePlan): boolean => statuses.get(name)?.node === id;
   return groups.flatMap((plan) => {
     const answering = answeringOf(plan, statuses);

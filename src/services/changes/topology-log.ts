@@ -151,7 +151,7 @@ export class TopologyLog {
   }
 
   /**
-   * Changes the topology. A world's first change puts it into the log. This node has the new topology when it resolves.
+   * Changes the topology. This node has the new topology when it resolves.
    */
   change(edit: TopologyEdit, author?: ChangeAuthor): Promise<EditResult> {
     if (this.#changesWaiting >= CHANGES_WAITING_MAX) return Promise.resolve({ kind: 'unavailable' });

@@ -78,7 +78,7 @@ export function isDrained(topology: Topology, { id, isDraining, handsOver }: Nod
   return isDraining === true && handsOver === undefined && logsNeeding(topology, id).length === 0;
 }
 
-/** Whether the topology is in the log, and no log counts on this node yet. */
+/** Whether no log counts on this node yet. */
 export function isSpare(topology: Topology, { id }: NodePlan): boolean {
   return logsOf(topology).every((log) => !confirmedOf(log).includes(id));
 }

@@ -1,7 +1,6 @@
 // Opens the groups that the topology gives to this node, and closes those that it takes away.
 //
-// `global-node.ts` has one. Until the topology is in the log, it opens the node's groups at the start and does nothing
-// else.
+// `global-node.ts` has one.
 // 1. A node opens a group of which it has no entry only after enough other nodes have written its folder down.
 // 2. A node deletes a group's data only after the latest topology has confirmed that the node has left.
 // 3. It keeps its term, its vote and the length that its log had. If it returns, it doesn't vote before it has as much again.

@@ -30,8 +30,6 @@ export interface AppointerOptions {
   readonly calls: PlacementCalls;
   readonly group: number;
   readonly timing: Timing;
-  /** All global nodes, if the world has no panels when the node starts. Otherwise the list is empty. */
-  readonly witnesses: readonly NodeId[];
   hasPanels(): boolean;
   /** Takes in the answer of a world without panels. */
   mapped(regions: readonly PlacedRegion[]): void;
@@ -63,8 +61,8 @@ export class Appointer {
     this.#o = options;
     this.calls = options.calls;
     this.timing = options.timing;
-    this.#panel = { number: 0, witnesses: options.witnesses };
-    this.#lease = new Lease(options.witnesses, options.clock.wallMs(), options.timing.leaseMs);
+    this.#panel = { number: 0, witnesses: [] };
+    this.#lease = new Lease([], options.clock.wallMs(), options.timing.leaseMs);
   }
 
   /** Whether the last question was answered. */
@@ -91,7 +89,7 @@ export class Appointer {
     return (this.#standings.get(node)?.suspectedBy ?? 0) >= majority(this.#panel.witnesses.length);
   }
 
-  /** Nodes of a world without panels were replaced. */
+  /** Without panels, the topology names the witnesses. */
   replaceWitnesses(witnesses: readonly NodeId[]): void {
     this.#panel = { number: 0, witnesses };
     this.#lease.adopt(witnesses);

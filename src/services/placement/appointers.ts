@@ -78,8 +78,7 @@ export class Appointers {
     const topology = options.groups?.topology();
     this.#world = (topology && groupOfSite(topology, undefined)?.number) ?? 0;
     this.#home = this.#world;
-    const witnesses = topology !== undefined && hasPanels(topology) ? [] : options.witnesses;
-    this.#open(this.#world, { calls: options.calls, timing: WORLD_TIMING, witnesses });
+    this.#open(this.#world, { calls: options.calls, timing: WORLD_TIMING });
     this.#readTopology();
   }
 
@@ -120,7 +119,6 @@ export class Appointers {
       if (!this.#listed.has(number) && listedBefore.has(number)) this.#sources.delete(number);
     }
     for (const appointer of this.#all.values()) {
-      if (!this.#hasPanels) appointer.replaceWitnesses(this.#o.witnesses);
       if (appointer.isWatched) appointer.beat();
       if (appointer.isWatched || before.get(appointer) !== false) appointer.ask();
     }
@@ -177,7 +175,7 @@ export class Appointers {
     try {
       const value: unknown = JSON.parse(json);
       if (Array.isArray(value) === this.#hasPanels) this.#all.get(this.#world)?.catchUp();
-      else if (this.#hasPanels) this.#pushed(value);
+      else if (!Array.isArray(value)) this.#pushed(value);
       else for (const region of placedRegions.parse(value, 'placement')) this.#pushedPlainly(region);
     } catch (cause) {
       if (!(cause instanceof InvalidInputError) && !(cause instanceof SyntaxError)) throw cause;
@@ -254,7 +252,8 @@ export class Appointers {
   #readTopology(): void {
     const { groups, self } = this.#o;
     const topology = groups?.topology();
-    if (groups === undefined || topology === undefined || !hasPanels(topology)) return;
+    if (groups === undefined || topology === undefined || !hasPanels(topology))
+      return this.#all.get(this.#world)?.replaceWitnesses(this.#o.witnesses);
     this.#hasPanels = true;
     this.#rareTicks = spreadPollMs(RARE_MS, topology) / WORLD_TIMING.beatMs;
     this.#listed = new Set(topology.regions.map(({ number }) => number));
@@ -272,10 +271,10 @@ export class Appointers {
   }
 
   #openFor(plan: GroupPlan, calls: PlacementCalls): Appointer {
-    return this.#open(plan.number, { calls, timing: timingOf(plan), witnesses: [] });
+    return this.#open(plan.number, { calls, timing: timingOf(plan) });
   }
 
-  #open(group: number, given: Pick<AppointerOptions, 'calls' | 'timing' | 'witnesses'>): Appointer {
+  #open(group: number, given: Pick<AppointerOptions, 'calls' | 'timing'>): Appointer {
     const { clock, sender } = this.#o;
     const appointer = new Appointer({
       ...given,

@@ -54,13 +54,10 @@ export class Witnesses {
     this.#sender = sender;
     this.#calls = new GroupCalls({ route: localFirst(groups, route), logger: ports.logger, topology, features });
     setting.reconciler?.add(new SiteMoves(setting, { groups, calls: this.#calls }));
-    const world = groupOfSite(topology, undefined);
-    this.#world = world?.number;
-    if (world !== undefined && !hasPanels(topology)) this.#witnesses.set(world.number, this.#open(world));
+    this.#world = groupOfSite(topology, undefined)?.number;
   }
 
   start(): void {
-    for (const witness of this.#witnesses.values()) witness.start();
     this.#openMandates();
   }
 
@@ -109,10 +106,10 @@ export class Witnesses {
   /** Every global node asks `world` once, because it may be in panel 0. */
   #openMandates(): void {
     const { topology, node } = this.#setting;
-    if (!hasPanels(topology)) return;
     for (const plan of placementGroups(topology)) {
       const mayWitness = plan.site === undefined || holdersOf(plan).includes(node);
       if (!mayWitness || this.#mandates.has(plan.number)) continue;
+      if (!hasPanels(topology)) return this.#seat(plan, true);
       const mandate = this.#openMandate(plan);
       this.#mandates.set(plan.number, mandate);
       mandate.renew();

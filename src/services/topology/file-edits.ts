@@ -27,9 +27,17 @@ export function withEditsAt(self: NodeId, file: Topology, now: Topology): Topolo
   const edited = withSettingsOf(own, withAddressesOf(own, withAdditionsOf(file, now)));
   // Commands change these fields too, so a copy of an older revision must not put them back.
   if (file.revision !== undefined) return edited;
+  // No command reaches unsupervised nodes, and a file that lacks a gateway may just be old. So it must name the drain.
+  const isLeaving = (node: NodePlan): boolean =>
+    sameNode(file, node)?.isDraining === true &&
+    [...now.groups, ...now.regions].every((log) => !holdersOf(log).includes(node.id));
   return {
     ...edited,
-    nodes: edited.nodes.map((node) => ({ ...node, ...taken<Partial<NodePlan>>({}, sameNode(file, node), OF_GATEWAY) })),
+    nodes: edited.nodes.map((node) => ({
+      ...node,
+      ...taken<Partial<NodePlan>>({}, sameNode(own, node), OF_GATEWAY),
+      ...(isLeaving(node) && { isDraining: true }),
+    })),
     groups: edited.groups.map((group) => taken(group, sameLog(own.groups, group), ['log'])),
   };
 }

@@ -10,7 +10,7 @@
 // 2. What is written down never changes, save that a settled incarnation takes the place of one that is not.
 // 3. Whoever is confirmed by others has heard by the same words whom they know: the memory outlives those who
 //    are replaced.
-// 4. Once the topology is in the log, any global node may become a member, so all are remembered. A node that is
+// 4. Any global node may become a member, so all are remembered. A node that is
 //    settled asks again before it opens a group of which it has no entry. If exactly half of the other members confirm
 //    it, a majority of the topology's group breaks the tie. Any two such quorums still share a node, so a group of
 //    three opens without one founder.

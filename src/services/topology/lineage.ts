@@ -213,7 +213,7 @@ export class KnownTopology {
     return gone;
   }
 
-  /** A running node opens a log only once the topology is in the log. It must replay that log from its first rules. */
+  /** A node that opens a log while it runs must replay that log from its first rules. */
   #completed(topology: Topology): Topology {
     if (this.#live === undefined) return topology;
     return withZoneFeatures(withFoundings(topology, this.#foundings), this.#live.features);

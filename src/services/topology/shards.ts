@@ -1,6 +1,6 @@
 // Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
-// `up --shards` calls it for a stopped world whose topology isn't in the log, and `shard add` for others. The first
+// `up --shards` calls it for a stopped world, and `shard add` for a running one. The first
 // shard, the hub, has all features that use holdings. The others have only holdings, trade and the features that every
 // log has.
 import { InvalidInputError, invariant } from '../../base/errors.ts';

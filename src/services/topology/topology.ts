@@ -81,7 +81,7 @@ export interface NodePlan {
   readonly endsKeys?: Forgeable;
   /** The logs whose audit history this draining node has yet to hand over. */
   readonly handsOver?: readonly number[];
-  /** The last IDs that this node had before `replace`, once the topology is in the log. */
+  /** The last IDs that this node had before `replace`. */
   readonly replaces?: readonly NodeId[];
 }
 
@@ -206,7 +206,7 @@ export interface Topology {
   readonly engines?: Engines;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
-  /** Counts the changes of the topology. It's absent until a command such as `node add` first changes the world. */
+  /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */
   readonly revision?: number;
   /** The highest node ID and log number that the world ever had. Neither is used twice. */
   readonly highest?: { readonly node: number; readonly log: number };

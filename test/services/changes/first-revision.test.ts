@@ -1,0 +1,71 @@
+// How a world's topology gets into the log, and what nodes take from an edited file afterwards.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+
+import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import type { Topology } from '../../../src/services/topology/topology.ts';
+import { gatewayPlans, liveUntil } from '../../support/growing-world.ts';
+import { REGION, SeedWorld } from '../../support/seed-world.ts';
+
+function untilAll(world: SeedWorld, what: string, holds: (topology: Topology) => boolean): Promise<void> {
+  return liveUntil(world, what, () => world.nodes.values().every((node) => node.isReady() && holds(node.topology())));
+}
+
+function start(world: SeedWorld, id: NodeId, file: Topology): void {
+  world.start(id, file);
+  for (const other of world.nodes.keys()) if (other !== id) world.network.mend(id, other);
+}
+
+async function restart(world: SeedWorld, id: NodeId, file: Topology): Promise<void> {
+  await world.stop(id);
+  start(world, id, file);
+}
+
+async function newWorld(): Promise<SeedWorld> {
+  const world = new SeedWorld();
+  await untilAll(world, 'the topology is in the log', ({ revision }) => revision === 1);
+  return world;
+}
+
+test('nodes that start apart keep the topology out of the log until the last one has shown its release', async () => {
+  const world = new SeedWorld({}, [], { digest: '', former: () => undefined });
+  const last = nodeId(9);
+  for (const other of world.nodes.keys()) if (other !== last) world.network.cut(last, other);
+  await world.stop(last);
+  await world.clock.live(2_000);
+  const change = world.node(REGION).changeMap((now) => now);
+  await world.clock.live(500);
+  assert.equal((await change).kind, 'refused');
+  assert.ok(world.nodes.values().every((node) => node.topology().revision === undefined));
+  start(world, last, world.topology);
+  await untilAll(world, 'the topology is in the log', ({ revision }) => revision === 1);
+  assert.deepEqual(world.failures, []);
+});
+
+test('a file adds and drains a gateway, and an older file undoes neither', async () => {
+  const world = await newWorld();
+  const withGateway = (more: object): Topology => ({
+    ...world.topology,
+    nodes: [...world.topology.nodes, ...gatewayPlans(10, 1).map((plan) => ({ ...plan, ...more }))],
+  });
+  await restart(world, nodeId(1), withGateway({}));
+  await untilAll(world, 'all know the gateway', ({ nodes }) => nodes.length === 10);
+  await restart(world, nodeId(1), world.topology);
+  await untilAll(world, 'the gateway has stayed', ({ nodes, revision }) => nodes.length === 10 && revision === 2);
+  await restart(world, nodeId(1), withGateway({ isDraining: true }));
+  await untilAll(world, 'the gateway has left', ({ nodes }) => nodes.length === 9);
+  await restart(world, nodeId(1), withGateway({}));
+  await untilAll(world, 'the gateway has not returned', ({ nodes }) => nodes.length === 9);
+  assert.deepEqual(world.failures, []);
+});
+
+test("a file changes a group's settings, but not its members, and the node says what does", async () => {
+  const world = await newWorld();
+  const edit = { reads: 'any', members: [1, 2, 4].map(nodeId) } as const;
+  const groups = world.topology.groups.map((group) => (group.name === 'auth' ? { ...group, ...edit } : group));
+  await restart(world, nodeId(1), { ...world.topology, groups });
+  await untilAll(world, 'all agree', ({ groups: [auth] }) => auth?.reads === 'any' && auth.members.join() === '1,2,3');
+  const line = world.lines.find(({ event }) => event === 'topology-file-differs');
+  assert.match(JSON.stringify(line), /run `bluemarble members auth`/);
+  assert.deepEqual(world.failures, []);
+});
