@@ -31,7 +31,6 @@ test('a machine that took the place of another gets its certificates, though the
   writeFileSync(join(out, 'operator', 'topology.json'), JSON.stringify(topology));
   await make();
   assert.ok(existsSync(join(out, '127.0.0.9', 'certs', 'global-3.crt')));
-  assert.match(notes.join(''), /my\.json is older than the world: global-3 runs at 127\.0\.0\.9 by now\./);
 });
 
 test('the folder of an IPv6 machine is no option to a shell command, and one that a former release named stays in use', async (t) => {

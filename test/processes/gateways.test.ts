@@ -108,7 +108,7 @@ test(
 );
 
 test(
-  'a world takes a further gateway from its file at the next start, and nothing else',
+  'a world takes a further gateway from its file at the next start, but no other copies',
   { skip: untilNight },
   async (t) => {
     const own = await ownTopology(t, 0);
@@ -123,8 +123,11 @@ test(
     assert.equal(await end(first, 'SIGTERM'), 0);
 
     const { regions, ...grown } = smallTopology({ basePort: own.basePort, gateways: 1 });
-    write({ ...grown, regions: regions.map((region) => ({ ...region, sightMetres: 500 })) });
-    assert.match(await refusal('--topology', own.file), /has another topology than .*leave --topology out/);
+    write({ ...grown, regions: regions.map((region) => ({ ...region, copies: region.copies.toReversed() })) });
+    assert.match(
+      await refusal('--topology', own.file),
+      /has another topology than .*`bluemarble members west`.*Leave --topology out/,
+    );
     const written = join(own.folder, 'topology.json');
     const asWritten = readFileSync(written);
     writeFileSync(written, JSON.stringify({ ...grown, regions }));
@@ -140,30 +143,26 @@ test(
   },
 );
 
-test(
-  'a world that runs takes a gateway once its nodes started again with the new file',
-  { skip: untilNight },
-  async (t) => {
-    const own = await ownTopology(t, 0);
-    const world = up(t, own.folder, '--topology', own.file, '--players', '4', '--json');
-    const first = await until(world, (view) => allUp(view) && traded(2)(view));
-    const file = join(own.folder, 'topology.json');
-    // What the logs began with stands there, too, and stays.
-    const { nodes } = smallTopology({ basePort: own.basePort, gateways: 1 });
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), nodes }));
-    const words = ['node', '--topology', file, '--name', 'gate-1', '--data', join(own.folder, 'gate-1')];
-    const gateway = spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore' });
-    t.after(() => gateway.kill('SIGKILL'));
-    for (const { name, pid } of first.nodes) {
-      await order(world, { kind: 'restart', nodes: [name] });
-      await until(world, (view) => allUp(view) && nodeOf(view, name).pid !== pid);
-    }
-    const client = await player(t, { name: 'newcomer', ports: portsOf(own) });
-    assert.equal((await client.enter(EDGE)).kind, 'done');
-    const traders = await until(world, allUp);
-    await until(world, traded((traders.crowd?.trades ?? 0) + 2));
-    gateway.kill('SIGTERM');
-    assert.deepEqual(await once(gateway, 'exit'), [0, null]);
-    assert.equal(await end(world, 'SIGTERM'), 0);
-  },
-);
+test('unsupervised nodes take other ports and a gateway from their file', { skip: untilNight }, async (t) => {
+  const own = await ownTopology(t, 0);
+  const world = up(t, own.folder, '--topology', own.file, '--players', '0', '--json');
+  await until(world, (view) => allUp(view) && view.revision === 1);
+  assert.equal(await end(world, 'SIGTERM'), 0);
+  const file = join(own.folder, 'topology.json');
+  const { world: name, groups, regions } = JSON.parse(readFileSync(file, 'utf8'));
+  const basePort = await freeBasePort();
+  const { nodes } = smallTopology({ basePort, gateways: 1 });
+  writeFileSync(file, JSON.stringify({ world: name, nodes, groups, regions }));
+  const children = nodes.map((node) => {
+    const words = ['node', '--topology', file, '--name', node.name, '--data', join(own.folder, node.name)];
+    return spawn(process.execPath, [...PROGRAM, ...words], { stdio: 'ignore' });
+  });
+  t.after(() => children.forEach((child) => child.kill('SIGKILL')));
+  // Each of the six former nodes records its own ports.
+  const kept = join(own.folder, 'west', 'map.json');
+  await waitUntil('the log has all ports', () => JSON.parse(readFileSync(kept, 'utf8')).revision >= 7);
+  const client = await player(t, { name: 'newcomer', ports: portsOf({ ...own, basePort }) });
+  await waitUntil('the player has entered', async () => (await client.enter(EDGE)).kind === 'done');
+  for (const child of children) child.kill('SIGKILL');
+  await Promise.all(children.map((child) => once(child, 'exit')));
+});

@@ -55,7 +55,11 @@ test('a world grows and shrinks under players, and starts again by its first fil
   const { world } = await upSharded(t, 1, '--players', '4', '--json');
   await until(world, traded(0));
   await refused(world, 'node drain global-1', /auth needs global-1.*node add/);
-  assert.equal((await until(world, allUp)).revision, undefined, 'a refusal changes no topology');
+  assert.equal(
+    (await until(world, (view) => view.revision !== undefined)).revision,
+    1,
+    'a refusal changes no topology',
+  );
 
   assert.equal(await done(world, 'node add gate --kind gateway'), 'gate runs.');
   assert.equal(JSON.parse(await done(world, 'node add gate --kind gateway --json')).isChanged, false);

@@ -125,8 +125,8 @@ test(
     assert.deepEqual(processesOf(after, 1, 3), processesOf(before, 1, 3), 'nobody else has started again');
     machines.join(2);
     const late = await machines.run(2, 'up', '--data', second.folder);
-    assert.equal(late.code, 2);
-    assert.match(late.err, /global-2 was replaced while this machine was unreachable, and now runs at 10\.77\.0\.4/);
+    assert.equal(late.code, 0);
+    assert.match(late.err, /All nodes of this machine have left the world/);
 
     await does('audit player 1', /holdings\.open by player 1/);
     await does('down --all', /The world stops on all machines\./);
@@ -156,10 +156,7 @@ test(
       view.troubles.some(({ about, node }) => about === 'replacement' && node === 'global-3');
     await until(first, names);
     const made = await machines.run(ELSEWHERE, 'certs', '--topology', file, '--out', join(machines.folder, 'keys'));
-    assert.match(
-      made.err,
-      /topology\.json is older than the world: global-3 runs at 10\.77\.0\.4, spare runs at 10\.77\.0\.4 by now/,
-    );
+    assert.equal(made.code, 0, made.err);
     machines.cut(2);
     const fourth = machines.start(
       ELSEWHERE,

@@ -144,7 +144,7 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
         : undefined,
     residentBytes: status?.residentBytes,
     loopLateMsMax: status?.loopLateMsMax,
-    standing: standingOf(topology, facts.name, now.statuses),
+    standing: standingOf(topology, facts, now.statuses),
     seesMajority: status?.seesMajority ?? true,
     ...(plan?.isGateway === true && { isGateway: true }),
     ...(plan?.isDraining === true && { isDraining: true }),
@@ -301,12 +301,13 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
 }
 
 /** Returns the worst standing that any node has read from placement. A verdict needs a majority of the witnesses. */
-function standingOf(topology: Topology, name: string, statuses: Statuses): TrustState | undefined {
+function standingOf(topology: Topology, { name, condition }: NodeFacts, statuses: Statuses): TrustState | undefined {
   const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
   const globals = topology.nodes.filter((node) => node.kind === 'global' && !topology.lost?.includes(node.id)).length;
   // No witness watches a gateway without copies, so its own answer counts.
   const isUnwatched = topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));
-  if (kind === 'region' && isUnwatched) return statuses.has(name) ? 'trusted' : undefined;
+  const ifSilent = ['down', 'failed', 'away', 'paused'].includes(condition) ? 'failed' : undefined;
+  if (kind === 'region' && isUnwatched) return statuses.has(name) ? 'trusted' : ifSilent;
   let standing: TrustState | undefined;
   for (const { placement } of statuses.values()) {
     const known = placement?.nodes.find(({ node }) => node === id);

@@ -33,7 +33,7 @@ test('nodes that start apart keep the topology out of the log until the last one
   for (const other of world.nodes.keys()) if (other !== last) world.network.cut(last, other);
   await world.stop(last);
   await world.clock.live(2_000);
-  const change = world.node(REGION).changeMap((now) => now);
+  const change = world.node(REGION).changeTopology((now) => now);
   await world.clock.live(500);
   assert.equal((await change).kind, 'refused');
   assert.ok(world.nodes.values().every((node) => node.topology().revision === undefined));
