@@ -55,6 +55,8 @@ export const FIRST_LEVELS = {
   'declared-spends': 3,
   /** A log treats a hand-written `advance` alike, however many parameters it names. */
   'uniform-advance': 3,
+  /** In `simulate`, placed players get a real world's sight, region edges, quitting and refusals. */
+  'faithful-tests': 3,
   /** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
   'strict-tables': 3,
   /** A rule can't read the goods of a player on another shard, even those that it has just given. */

@@ -182,7 +182,9 @@ async function askUndescribed<World>(
   call: string,
   args: unknown,
 ): Promise<Outcome<unknown>> {
-  return askPosition(client, call, args) ?? (owner && askOwner(client, owner, call, args)) ?? unknown(call, calls);
+  return (
+    askPosition(client, call, args) ?? (owner && askOwner(client, owner, call, args)) ?? refuseUnknown(call, calls)
+  );
 }
 
 /** Returns `undefined` for a call that isn't about the account. */
@@ -208,7 +210,8 @@ function unlessUnknown(outcome: Outcome<unknown>): Outcome<unknown> {
   return outcome.kind === 'rejected' && outcome.reason === UNKNOWN ? NOT_YET : outcome;
 }
 
-function unknown(call: string, calls: HeardCalls): Outcome<never> {
+/** Returns the outcome of a call that no gateway has described. */
+export function refuseUnknown(call: string, calls: HeardCalls): Outcome<never> {
   return calls.version === '' ? NOT_YET : rejected(UNKNOWN, `It has ${calls.near(call).join(', ')}`);
 }
 

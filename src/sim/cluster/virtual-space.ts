@@ -25,25 +25,25 @@ const SIGHT_METRES = 200;
 export class VirtualSpace implements CopiedSpace, Whereabouts {
   /** A long `game.pass` sets it between the turns that it gives creatures. */
   holdsTurns: boolean = false;
-  #topology: ZonedTopology;
+  protected topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
   #stays: VirtualStays | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
   readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
   readonly #rows = new Map<number, Map<string, ShownRow>>();
-  readonly #nowMs: () => number;
+  protected readonly nowMs: () => number;
 
   /** `nowMs`: the world's time. */
   constructor(regions: readonly RegionPlan[], nowMs: () => number) {
-    this.#topology = { regions };
-    this.#nowMs = nowMs;
+    this.topology = { regions };
+    this.nowMs = nowMs;
   }
 
   /** Follows the zones of this cluster. Players also follow its logs, if its world has maps. */
   follow(cluster: Cluster): void {
-    this.#topology = cluster.world.topology;
-    cluster.watch((later) => (this.#topology = later));
+    this.topology = cluster.world.topology;
+    cluster.watch((later) => (this.topology = later));
     this.#stays = new VirtualStays(cluster);
   }
 
@@ -56,6 +56,21 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   stands(player: PlayerId, place: Place | undefined): void {
     if (place === undefined) this.#onEarth.delete(player);
     else this.#onEarth.set(player, place);
+  }
+
+  leave(player: PlayerId): void {
+    this.stays?.leave(player);
+    this.stands(player, undefined);
+  }
+
+  /** Returns how long a player who has quit still stands in the world. */
+  get lingerMs(): number {
+    return 0;
+  }
+
+  /** Returns the region for a player's calls, if their place decides that. */
+  regionOf(_player: PlayerId): string | undefined {
+    return undefined;
   }
 
   setLoggedIn(player: PlayerId, isLoggedIn: boolean): void {
@@ -77,13 +92,13 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   logOf(player: PlayerId): number | undefined {
     const place = this.placeOf(player);
-    return place && logAt(this.#topology, place);
+    return place && logAt(this.topology, place);
   }
 
   logOfThing(player: PlayerId, key: number | string): number | undefined {
     const row = this.seenBy(player).find((seen) => seen.key === key);
     const place = row && this.placeIn(row);
-    return place && logAt(this.#topology, place);
+    return place && logAt(this.topology, place);
   }
 
   placeOf(player: PlayerId): Place | undefined {
@@ -95,9 +110,8 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   seenBy(player: PlayerId): readonly ShownRow[] {
     const place = this.placeOf(player);
     if (place === undefined) return [];
-    return [...this.#rows.values()].flatMap((rows) =>
-      [...rows.values()].filter((row) => this.#isNear(place, this.placeIn(row), SIGHT_METRES)),
-    );
+    const isInSight = this.sightFrom(place);
+    return [...this.#rows.values()].flatMap((rows) => [...rows.values()].filter((row) => isInSight(this.placeIn(row))));
   }
 
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[] {
@@ -117,7 +131,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   seenAt(region: number, player: PlayerId): Place | undefined {
     const place = this.placeOf(player);
-    return place !== undefined && isInRegionOf(this.#topology, region, place) ? place : undefined;
+    return place !== undefined && isInRegionOf(this.topology, region, place) ? place : undefined;
   }
 
   near(region: number, place: Place, metres: number): readonly NearPlayer[] {
@@ -164,7 +178,11 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   /** Returns where a row is now. */
   placeIn({ place }: ShownRow): Place | undefined {
     if (typeof place === 'number') return this.placeOf(place as PlayerId);
-    return place === null ? undefined : placeAt(place, this.#nowMs());
+    return place === null ? undefined : placeAt(place, this.nowMs());
+  }
+
+  protected sightFrom(place: Place): (other: Place | undefined) => boolean {
+    return (other) => this.#isNear(place, other, SIGHT_METRES);
   }
 
   #isNear(place: Place, other: Place | undefined, metres: number): boolean {

@@ -3,6 +3,7 @@
 // `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
 // checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
 import { API_LEVEL } from '../../base/api-level.ts';
+import { supports } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
@@ -45,6 +46,7 @@ import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { ChangeError } from './change-error.ts';
 import { ErasureWatch } from './erasure-watch.ts';
+import { FaithfulSpace } from './faithful-space.ts';
 import { GameGrowth, type Growth } from './growth.ts';
 import { positionIn } from './position.ts';
 import { describeThinning, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
@@ -105,6 +107,7 @@ export class SimulatedGame implements Growth {
   readonly #random: Random;
   readonly #hasRegions: boolean;
   readonly #isWalking: boolean;
+  readonly #isFaithful: boolean;
   readonly #players = new Map<string, TestPlayer>();
   /** The region of each player, by the player's number. A player stays in it at any gateway. */
   readonly #regionNames = new Map<number, string>();
@@ -130,12 +133,16 @@ export class SimulatedGame implements Growth {
     this.#isWalking = walking;
     this.#hasRegions = regions || walking || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
-    this.#space = new VirtualSpace(world.topology.regions, () => this.#wallMs);
+    this.#isFaithful = features.some((each) => supports(each as { readonly apiLevel?: number }, 'faithful-tests'));
+    this.#space = new (this.#isFaithful ? FaithfulSpace : VirtualSpace)(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: walking ? undefined : this.#space,
       standsIn: walking
         ? undefined
-        : (player) => mapsRegionOf(this.#judged.cluster.world)?.name ?? this.#regionNames.get(player),
+        : (player) =>
+            mapsRegionOf(this.#judged.cluster.world)?.name ??
+            this.#space.regionOf(player) ??
+            this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,
@@ -255,6 +262,7 @@ export class SimulatedGame implements Growth {
       rules: this.#rules,
       random: this.#random,
       walking: this.#isWalking,
+      hearsCalls: this.#isWalking || this.#isFaithful,
     };
     return new TestPlayer(surrounding, name, region);
   }

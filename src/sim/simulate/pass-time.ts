@@ -54,7 +54,7 @@ export interface PassingWorld {
   readonly cluster: Cluster;
   readonly time: VirtualTime;
   readonly erasures: ErasureWatch;
-  readonly space: Pick<VirtualSpace, 'holdsTurns'>;
+  readonly space: Pick<VirtualSpace, 'holdsTurns' | 'lingerMs'>;
 }
 
 /** Creatures got every turn for `afterMs`, and then one in `everyMs`. */
@@ -107,7 +107,7 @@ class Passage {
     const lastMs = this.#endMs - WHOLE_MS;
     // Primaries must notice arrivals and departures before the clocks jump.
     if (cluster.world.features.some(({ name }) => name === REGION_VISITS))
-      await this.#runUntil(Math.min(this.#endMs, this.#nowMs + 2 * COMPARE_MS));
+      await this.#runUntil(Math.min(this.#endMs, this.#nowMs + this.#world.space.lingerMs + 2 * COMPARE_MS));
     // A log without a leader reports no due work, and a jump of the wall clocks doesn't speed up its failover.
     if (time.failoverMs > 0 && lastMs > this.#beganMs)
       await this.#runUntil(Math.min(lastMs, this.#nowMs + time.failoverMs));

@@ -12,7 +12,8 @@ import {
   PLAY_CHARACTER,
 } from '../../client/characters.ts';
 import type { Carrier } from '../../client/facing.ts';
-import { type Position, positionOf } from '../../client/player.ts';
+import { HeardCalls } from '../../client/known-calls.ts';
+import { type Position, positionOf, refuseUnknown } from '../../client/player.ts';
 import { byPassword } from '../../client/proofs.ts';
 import type { ClientState } from '../../client/session.ts';
 import { type Shown, Watches } from '../../client/watches.ts';
@@ -43,6 +44,8 @@ export interface Surrounding {
   readonly rules: WatchedRules;
   readonly random: Random;
   readonly walking: boolean;
+  /** Whether a client refuses calls that gateways haven't described, as the shipped one does. */
+  readonly hearsCalls: boolean;
 }
 
 type Listener = (value: unknown) => void;
@@ -55,6 +58,7 @@ export class TestPlayer implements Carrier {
   readonly #o: Surrounding;
   readonly #client: SimulatedClient | WalkingClient;
   readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #heardCalls: HeardCalls | undefined;
   readonly #watches: Watches;
   readonly #nonces: Random;
   /** `Watches` listens to these pushes, and to the client's state. A test doesn't see them. */
@@ -67,10 +71,12 @@ export class TestPlayer implements Carrier {
     this.region = region;
     this.#o = surrounding;
     this.#nonces = random.split(`nonces of ${name} at ${judged.cluster.world.queue.nowMs}`);
+    this.#heardCalls = surrounding.hearsCalls ? new HeardCalls() : undefined;
     this.#client = new (surrounding.walking ? WalkingClient : SimulatedClient)({
       cluster: judged.cluster,
       random: random.split(name),
       region,
+      heardCalls: this.#heardCalls,
       pushed: (push, value) => this.#pushed(push, value),
       changed: (state) => this.#watchState(state),
       moved: (from, to) => story.happens(name, `loses the link to node ${from}, and has one to node ${to}`),
@@ -202,9 +208,10 @@ export class TestPlayer implements Carrier {
       listener(cause === undefined ? shown : rejected('faulty-call', String(cause)));
       time.notify();
     };
-    const refusal = refusedToPlayers(judged.workload.calls.get(call));
+    const reason = refusedToPlayers(judged.workload.calls.get(call));
+    const refusal = this.#refusalOf(call) ?? (reason === undefined ? undefined : rejected(reason));
     const stop = refusal === undefined ? this.#watches.watch(call, args, notify) : () => {};
-    if (refusal !== undefined) judged.workload.after(0, () => notify(rejected(refusal)));
+    if (refusal !== undefined) judged.workload.after(0, () => notify(refusal));
     // Time passes until the first result is there, even if the test waits for nothing else. A game that is over has none.
     time.untilTrue(() => hasResult, FIRST_MS_MAX).catch(() => false);
     return time.keepRunning(stop);
@@ -221,10 +228,18 @@ export class TestPlayer implements Carrier {
         if (cause === undefined) settle(outcome);
         else fail(cause);
       };
+      const refusal = this.#refusalOf(call);
       if (this.#client instanceof WalkingClient) this.#client.ask(call, args, options).then(answered, fail);
+      else if (refusal !== undefined) answered(refusal);
       else if (known === undefined) answered(rejected('unknown-call'));
       else this.#client.call({ call, kind: known.mode, promise: known.feature.promise, args, options }, answered);
     });
+  }
+
+  #refusalOf(call: string): Extract<Outcome<never>, { readonly kind: 'rejected' }> | undefined {
+    const calls = this.#heardCalls;
+    const outcome = calls === undefined || calls.get(call) !== undefined ? undefined : refuseUnknown(call, calls);
+    return outcome?.kind === 'rejected' ? outcome : undefined;
   }
 
   /** Begins or ends a watch. */

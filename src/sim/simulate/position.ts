@@ -67,10 +67,7 @@ export function positionIn(space: VirtualSpace, player: PlayerId): Position {
       if (from === undefined) throw new InvalidInputError('the player is on no map yet: call position.enter() first');
       space.stays.walk(player, from, groundOf(from, to));
     },
-    leave() {
-      space.stays?.leave(player);
-      space.stands(player, undefined);
-    },
+    leave: () => space.leave(player),
     get place() {
       return space.placeOf(player);
     },

@@ -4,12 +4,13 @@
 // differences. It keeps its gateway for as long as that one runs. And it doesn't pause before it reconnects, so that a
 // test's player misses no push.
 import type { Outcome } from '../../base/errors.ts';
+import { playerId } from '../../base/id.ts';
 import type { Random } from '../../base/random.ts';
 import type { BookLimits, Request } from '../../client/calls.ts';
 import { readFrames } from '../../client/gateway-socket.ts';
+import type { HeardCalls } from '../../client/known-calls.ts';
 import type { Proof } from '../../client/proofs.ts';
 import { ClientSession, type ClientState, type SessionEffect, type SessionOptions } from '../../client/session.ts';
-import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Scheduled } from '../machine/queue.ts';
@@ -25,8 +26,10 @@ type Settle = (outcome: Outcome<unknown>) => void;
 export interface SimulatedClientOptions {
   readonly cluster: Cluster;
   readonly random: Random;
-  /** The client connects to this region's gateway first. Its regional calls go to this region. */
+  /** The client connects to this region's gateway first. */
   readonly region: RegionPlan;
+  /** Gateways describe the world's calls to it. */
+  readonly heardCalls: HeardCalls | undefined;
   pushed(push: string, value: unknown): void;
   changed(state: ClientState): void;
   /** The client has left a dead gateway for another one. */
@@ -53,9 +56,14 @@ export class SimulatedClient {
   #skippedMs = 0;
 
   constructor(options: SimulatedClientOptions) {
+    const { heardCalls } = options;
     this.#o = options;
     this.#gateway = options.region.copies[0] ?? 0;
-    this.#session = new ClientSession({ ...sessionOptionsOf(options.random), urls: ['simulated'] });
+    this.#session = new ClientSession({
+      ...sessionOptionsOf(options.random),
+      urls: ['simulated'],
+      ...(heardCalls && { heardCalls }),
+    });
   }
 
   get state(): ClientState {
@@ -72,7 +80,7 @@ export class SimulatedClient {
   }
 
   call(request: Omit<Request, 'ticket'>, settle: Settle): void {
-    this.#session.stands((mapsRegionOf(this.#o.cluster.world) ?? this.#o.region).name);
+    this.#session.stands(this.#o.cluster.world.standsIn?.(playerId(this.#session.player)) ?? this.#o.region.name);
     this.#run(this.#session.call({ ...request, ticket: this.#ticketFor(settle) }, this.#nowMs));
   }
 

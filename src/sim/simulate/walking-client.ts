@@ -24,7 +24,7 @@ type Settle = (outcome: Outcome<unknown>) => void;
 export class WalkingClient {
   readonly shipped: Client;
   readonly #o: SimulatedClientOptions;
-  readonly #calls = new HeardCalls();
+  readonly #calls: HeardCalls;
   /** The names of the pushes that have come so far. */
   readonly #pushes = new Set<string>();
   #socket: VirtualSocket | undefined;
@@ -32,6 +32,7 @@ export class WalkingClient {
   constructor(options: SimulatedClientOptions) {
     const { cluster, region, random } = options;
     this.#o = options;
+    this.#calls = options.heardCalls ?? new HeardCalls();
     const urls = Array.from(new Set([...region.copies, ...cluster.regions.keys()]), (node) => `${ADDRESS}${node}`);
     const session = { ...sessionOptionsOf(random), urls, heardCalls: this.#calls };
     this.shipped = new Client(session, this.#calls, this.#socketClass(), clockOf(cluster.world.queue));
