@@ -49,7 +49,7 @@ import { ErasureWatch } from './erasure-watch.ts';
 import { FaithfulSpace } from './faithful-space.ts';
 import { GameGrowth, type Growth } from './growth.ts';
 import { positionIn } from './position.ts';
-import { describeThinning, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
+import { describeThinning, finishDueWork, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
 import { planPublish, type PublishOptions } from './published-code.ts';
 import { msOf, type Span, VirtualTime } from './virtual-time.ts';
 import { placeOf, type Region, regionOf, type Victim, type Zone } from './places.ts';
@@ -199,6 +199,8 @@ export class SimulatedGame implements Growth {
     await this.#untilServed('start');
     // The zones of a copied world may still have to get their tiles.
     await this.#growth.finishAll();
+    // A real primary lets nobody onto a map before its log has opened the maps.
+    if (this.#space.stays !== undefined) await finishDueWork(this.#judged.cluster, this.#time, this.#wallMs);
     this.#isNoting = true;
   }
 

@@ -15,6 +15,7 @@ import type { ShownRow } from '../../world/shown-rows.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { areRegionsLevel } from '../cluster/levels.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
 import type { MachineClock } from '../machine/queue.ts';
 import type { ErasureWatch } from './erasure-watch.ts';
@@ -84,6 +85,12 @@ export async function passWithWalkers(world: PassingWorld, ms: number): Promise<
   }
   await run(middleMs > 0 ? REMEMBERED_MS : ms);
   await world.erasures.finishNew();
+}
+
+/** Waits until the logs have done the work that is due by `nowMs`, and the regions have shown its results. */
+export async function finishDueWork(cluster: Cluster, time: VirtualTime, nowMs: number): Promise<void> {
+  const isDone = (machine: StateMachine): boolean => (machine.dueMs?.(FAR_MS) ?? FAR_MS) > nowMs;
+  await time.untilTrue(() => leadersOf(cluster).every(isDone) && areRegionsLevel(cluster), DO_MS_MAX, LOOK_MS);
 }
 
 class Passage {

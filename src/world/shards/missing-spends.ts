@@ -25,9 +25,9 @@ export function missingSpendsRefusal(features: readonly Feature[]): string | und
   const more = rules.length > NAMED_MAX ? `, and ${rules.length - NAMED_MAX} more` : '';
   return (
     `These rules may use players' goods without \`spends\`: ${rules.slice(0, NAMED_MAX).join(', ')}${more}. ` +
-    "They would fail for the players of a new shard, and a shard can't be removed. " +
+    "Those that read or take goods would fail for the players of a new shard, and a shard can't be removed. " +
     'Test them with simulate(world, { shards: 2 }). ' +
-    'Correct them as docs/scale/shards.md shows, and publish. To add the shard anyway, pass --accept-missing-spends.'
+    'Correct those that fail as docs/scale/shards.md shows, and publish. If none fails, pass --accept-missing-spends.'
   );
 }
 
