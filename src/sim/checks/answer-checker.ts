@@ -7,7 +7,7 @@
 import { isEqual } from '../../base/bytes.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
-import { askedCommand, decodeReply, isSessionRefusal, type Reply } from '../../wire/calls/command.ts';
+import { askedCommand, decodeReply, encodeReply, isSessionRefusal, type Reply } from '../../wire/calls/command.ts';
 import { carriedReply, LATE_PUSH } from '../../wire/economy/journeys.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
@@ -182,17 +182,23 @@ export class AnswerChecker {
     const place: LogPosition = { epoch: asked.epoch, sequence: reply.order };
     if (call.mode === 'query') log.read(call.name, place, asked);
     else if (!isSessionRefusal(reply)) {
-      // A player's answers travel with their rows, so another log of the region may have committed the command.
-      const committed = { epoch: 0, sequence: reply.order };
-      const isIn = (each: RegionHistory, at: LogPosition): boolean => isAnswerOf(each.decidedAt(at).entry, call, bytes);
-      const other = isIn(log, place)
-        ? undefined
-        : this.#logsOf(call.group).find((each) => each !== log && isIn(each, committed));
-      const at = this.#isDecided(other ?? log, call, { bytes, at: other === undefined ? place : committed });
-      if (other === undefined) log.acknowledged(call.name, asked.level, { at, nowUs: asked.nowUs });
-      this.#hasOneAnswer(other ?? log, call, { bytes, at });
       this.#ranInOneLog(call);
+      if (!isAnswerOf(log.decidedAt(place).entry, call, bytes) && this.#isMovedAnswer(call, reply)) {
+        call.mayHappen = true;
+        return;
+      }
+      const at = this.#isDecided(log, call, { bytes, at: place });
+      log.acknowledged(call.name, asked.level, { at, nowUs: asked.nowUs });
+      this.#hasOneAnswer(log, call, { bytes, at });
     }
+  }
+
+  /** A remembered answer moves between zones with its player, and gets a new position. Its first entry is committed. */
+  #isMovedAnswer(call: Call, reply: Reply): boolean {
+    const logs = this.#logsOf(call.group);
+    const isFirstIn = (log: RegionHistory): boolean =>
+      [...log.applied()].some((entry) => isAnswerOf(entry, call, encodeReply({ ...reply, order: entry.index })));
+    return logs.length > 1 && logs.some(isFirstIn);
   }
 
   /** Returns a region's own log and those of its zones. */
@@ -201,13 +207,11 @@ export class AnswerChecker {
   }
 
   #ranInOneLog({ group, name, session, number }: Call): void {
-    const runs = this.#logsOf(group).flatMap((log) => {
-      const at = log.appliedAt(session, number).find((place) => log.chain.holds(log.committed, place));
-      return at === undefined ? [] : [{ log: log.name, sequence: at.sequence }];
-    });
-    // A remembered answer looks like a new one if its repeat happens to get the same position.
-    if (new Set(runs.map(({ sequence }) => sequence)).size > 1)
-      this.#verdicts.broken('EO', `${name} (${session}.${number}) ran in ${runs.map(({ log }) => log).join(' and ')}`);
+    const runs = this.#logsOf(group).filter((log) =>
+      log.appliedAt(session, number).some((place) => log.chain.holds(log.committed, place)),
+    );
+    if (runs.length > 1)
+      this.#verdicts.broken('EO', `${name} (${session}.${number}) ran in ${runs.map((log) => log.name).join(' and ')}`);
   }
 
   #isOfStore(call: Call, part: StoredPart, asked: StoreAsking & Decoded): void {

@@ -26,7 +26,7 @@ const reply = (order: number, value: number): Uint8Array =>
   encodeReply({ kind: 'done', order, value: Uint8Array.of(value) });
 
 /** A group and a region. Each has applied two commands of a session, and replied with 1 and 2. */
-function judge(): { readonly truth: AnswerChecker; readonly verdicts: Verdicts } {
+function judge(zones: readonly RegionHistory[] = []): { readonly truth: AnswerChecker; readonly verdicts: Verdicts } {
   const verdicts = new Verdicts();
   const group = new LogHistory('economy', verdicts);
   const region = new RegionHistory({ name: 'eu', number: REGION, copies: [1, 2, 3] }, verdicts);
@@ -44,7 +44,11 @@ function judge(): { readonly truth: AnswerChecker; readonly verdicts: Verdicts }
   assert.equal(verdicts.first, undefined);
   return {
     truth: new AnswerChecker(
-      { groups: new Map([[GROUP, group]]), regions: new Map([[REGION, region]]), store: undefined },
+      {
+        groups: new Map([[GROUP, group]]),
+        regions: new Map([[REGION, region], ...zones.map((zone) => [REGION + 1, zone] as const)]),
+        store: undefined,
+      },
       verdicts,
     ),
     verdicts,
@@ -107,4 +111,17 @@ test('an answer that is older than what was known when its call began breaks the
   truth.answered(callTo(GROUP, 2), answer(GROUP, reply(2, 2)), 0);
   truth.answered({ ...callTo(GROUP, 1), notBefore: truth.known(GROUP) }, answer(GROUP, reply(1, 1)), 0);
   assert.equal(verdicts.first?.invariant, 'LIN');
+});
+
+test('only in a region with zones may an answer change its position, and never its value', () => {
+  const zone = new RegionHistory(
+    { name: 'eu-2', number: REGION + 1, zoneOf: REGION, copies: [1, 2, 3] },
+    new Verdicts(),
+  );
+  const brokenBy = (zones: readonly RegionHistory[], value: number): string | undefined => {
+    const { truth, verdicts } = judge(zones);
+    truth.answered(callTo(REGION, 1), answer(REGION, reply(2, value)), 0);
+    return verdicts.first?.invariant;
+  };
+  assert.deepEqual([brokenBy([zone], 1), brokenBy([zone], 2), brokenBy([], 1)], [undefined, 'TRUTH', 'TRUTH']);
 });
