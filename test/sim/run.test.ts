@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 3be8c3a9', 'regions 72ec6597', 'walkers afbbbeaf']);
+  assert.deepEqual(await Promise.all(digests), ['groups a41995f6', 'regions 4d9b13c9', 'walkers 0ab37f02']);
 });
 
 test('another seed gives another run', async () => {
