@@ -141,7 +141,7 @@ export class SimulatedGame implements Growth {
         ? undefined
         : (player) =>
             mapsRegionOf(this.#judged.cluster.world)?.name ??
-            this.#space.regionOf(player) ??
+            this.#space.regionOf(playerId(player)) ??
             this.#regionNames.get(player),
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
