@@ -1,6 +1,6 @@
 // Reads a map in Tiled's JSON format, and refuses by name what a world can't use.
 //
-// `node/data-imports.ts` calls it. A world keeps the result, so a change here never reaches a replay.
+// `node/code/data-imports.ts` calls it. A world keeps the result, so a change here never reaches a replay.
 // Only layers block, not the classes or properties of tiles: the same tile may be a wall, a roof or a secret passage.
 // Source: "JSON Map Format" in Tiled's manual, up to version 1.12.
 import { InvalidInputError } from '../../base/errors.ts';
