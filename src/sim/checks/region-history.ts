@@ -33,6 +33,8 @@ interface Acknowledged {
 export class RegionHistory extends LogHistory {
   /** The number of the region that players name. A zone has its region's. */
   readonly region: number;
+  /** What each node had on its disk when it last left the region. */
+  readonly leftDisks: Map<number, CopyDisk> = new Map();
   /** Every list of copies that placement has named, oldest first. A replacement changes the list within an epoch. */
   readonly #placed: { readonly epoch: number; readonly copies: readonly number[] }[];
   /** The highest epoch in which anything was answered. */
@@ -83,6 +85,12 @@ export class RegionHistory extends LogHistory {
     const { last, destroyed } = this.diskOf(node);
     this.disks.delete(node);
     this.diskOf(node).destroyed.push(...destroyed, last);
+  }
+
+  /** The copy has left the region, and its node sets the folder aside. */
+  leaves(node: number): void {
+    this.leftDisks.set(node, this.diskOf(node));
+    this.loses(node);
   }
 
   override writes(node: number, write: LogWrite): void {

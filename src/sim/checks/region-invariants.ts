@@ -17,7 +17,7 @@ import { decodeWith } from '../../wire/schema.ts';
 import { chatHeard } from '../../stock/chat.ts';
 import { haveMajorities } from './configurations.ts';
 import { textOf } from './epoch-chain.ts';
-import { writesIn } from './log-history.ts';
+import { type CopyDisk, writesIn } from './log-history.ts';
 import { RegionHistory } from './region-history.ts';
 import type { Verdicts } from './violation.ts';
 import { comparedMachine } from './watched-machine.ts';
@@ -262,12 +262,14 @@ export class RegionInvariants {
     if (history === undefined) return;
     const { epoch, last, isBlank } = promise;
     const disk = history.diskOf(node);
-    const isTrue =
-      epoch <= disk.hardState.term &&
-      (isBlank || !disk.isBlank) &&
+    const isTrueOf = (held: CopyDisk | undefined): boolean =>
+      held !== undefined &&
+      epoch <= held.hardState.term &&
+      (isBlank || !held.isBlank) &&
       // An ask that is repeated says what was so when the promise was given.
-      (disk.last.epoch >= epoch || history.chain.holds(disk.last, last));
-    if (isTrue) return;
+      (held.last.epoch >= epoch || history.chain.holds(held.last, last));
+    // The route still repeats a promise after its copy has left the region.
+    if (isTrueOf(disk) || isTrueOf(history.leftDisks.get(node))) return;
     const reported = `epoch ${epoch}, log up to ${textOf(last)}${isBlank ? ', blank' : ''}`;
     const had = `${disk.hardState.term}, ${textOf(disk.last)}${disk.isBlank ? ', blank' : ''}`;
     history.broken('MV', `${node} promises ${reported}; its disk has ${had}`);

@@ -254,7 +254,9 @@ export class RegionHost {
     }
     this.machines.delete(number);
     drive.wipe();
-    regionInvariants.histories.get(number)?.loses(this.node);
+    const history = regionInvariants.histories.get(number);
+    if (this.#left.has(number)) history?.leaves(this.node);
+    else history?.loses(this.node);
   }
 
   #addDrive({ name: region, number }: RegionPlan): void {
