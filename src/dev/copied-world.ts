@@ -10,27 +10,26 @@ import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';
 import { endOfState } from '../runtime/stored-log.ts';
-import { isInLog } from '../services/topology/beside-0.2.0.ts';
-import { holdersOf, isZone, namedRegions, zonesOf } from '../services/topology/growth.ts';
 import { logRules, type WorldCode } from '../services/topology/log-rules.ts';
 import { surroundingsOf } from '../services/topology/surroundings.ts';
-import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
+import type { Topology } from '../services/topology/topology.ts';
 import type { CopiedWorld } from '../sim/simulate/game.ts';
 import { accounts } from '../system/accounts.ts';
 import { placement } from '../system/placement.ts';
 import { SHARDS } from '../wire/economy/journeys.ts';
+import { TOPOLOGY_FEATURE } from '../wire/topology/topology-calls.ts';
 import { ZONES } from '../wire/zones/zones.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { KnownValues } from '../world/drawn-calls.ts';
 import type { FeatureRegistry, FeatureVersions } from '../world/feature-versions.ts';
-import type { Feature } from '../world/feature.ts';
+import type { Feature, Surroundings } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
-import { Placement } from '../world/placement/state.ts';
 import type { Table } from '../world/tables/table.ts';
+import { haveSameMoves, letterCountsIn } from '../world/zones/lost-moves.ts';
+import { copiedTopology } from './copied-topology.ts';
 
 /** Of one log: a larger one is thinned out. A simulated world with so much takes about two seconds of a processor. */
 const STATE_BYTES_MAX = 2_000_000;
-const MEMBERS = 3;
 /** Of each table, the newest: rows mostly refer to others of their time. */
 const ROWS_MAX = 5_000;
 /** Of each column, for arguments. */
@@ -63,29 +62,23 @@ export async function copiedWorld(
   const code = await codeOf(world);
   const logs = new Map<number, CopiedLog>();
   const { topology } = world;
-  const ofZones = changedLogs({ ...change, topology, logs: topology.regions.filter(isZone).map(({ name }) => name) });
-  const undivided = { ...topology, regions: namedRegions(topology) };
-  const changed = changedLogs({ ...change, topology: undivided, logs: withAllShards(topology, change.logs) });
-  for (const log of changed) {
-    // This log holds the real world's topology and witnesses, which the simulated nodes must not follow.
-    if (isInLog(world.topology) && log.plan.features.includes(placement.name)) continue;
-    const zones = ofZones.filter(({ number }) => zonesOf(topology, log.number).some((zone) => zone.number === number));
-    logs.set(log.number, await copyOf(log, zones, { code, topology, alive }));
+  const changed = changedLogs({ ...change, topology, logs: withZones(topology, withAllShards(topology, change.logs)) });
+  for (const family of Map.groupBy(changed, familyOf).values()) {
+    const members: OpenedLog[] = [];
+    for (const log of family) members.push(await opened(log, { code, topology, alive }));
+    for (const [number, copy] of copiesOf(members, code)) logs.set(number, copy);
   }
-  // Shards count each other's events and goods, so all keep their ledgers or none does.
-  const shards = changed.filter(({ plan }) => plan.features.includes(SHARDS));
-  const whole = shards.filter(({ number }) => logs.get(number)?.isWhole === true);
-  for (const log of whole.length < shards.length ? whole : [])
-    logs.set(log.number, await copyOf(log, [], { code, topology, alive, bytesMax: 0 }));
   const copies = [...logs.values()];
   const { digest } = world.own;
   const earlier = new Set(copies.flatMap(({ codes }) => codes).filter((each) => each !== '' && each !== digest));
   const rows = copies.flatMap(({ tables, isWhole }) =>
-    tables.map(({ size }) => ({ size, copied: isWhole ? size : Math.min(size, ROWS_MAX) })),
+    tables
+      .filter(({ name }) => !name.includes('$'))
+      .map(({ size }) => ({ size, copied: isWhole ? size : Math.min(size, ROWS_MAX) })),
   );
   return {
     world: {
-      topology: asSimulated(undivided, logs),
+      topology: copiedTopology(topology, logs),
       states: new Map([...logs].map(([number, { state }]) => [number, state])),
       wallMs: Math.max(systemClock.wallMs(), ...copies.map(({ timeMs }) => timeMs)),
       digest,
@@ -101,32 +94,73 @@ interface Copying {
   readonly code: WorldCode;
   readonly topology: Topology;
   readonly alive: () => void;
-  readonly bytesMax?: number;
 }
 
-async function opened(log: ChangedLog, { code, topology, alive }: Copying) {
+interface OpenedLog extends Pick<ChangedLog, 'plan' | 'number' | 'isRegion'> {
+  readonly whole: OpenMachine;
+  readonly here: Surroundings;
+  readonly timeMs: number;
+}
+
+function withZones({ regions }: Topology, logs: readonly string[]): readonly string[] {
+  const changed = regions.filter(({ name }) => logs.includes(name)).map(({ number, zoneOf }) => zoneOf ?? number);
+  return [
+    ...logs,
+    ...regions.filter(({ number, zoneOf }) => changed.includes(zoneOf ?? number)).map(({ name }) => name),
+  ];
+}
+
+/** Shards count each other's events and goods, and so do a region and its zones. Such logs are copied together. */
+function familyOf({ plan, number }: ChangedLog): number | string {
+  return plan.features.includes(SHARDS) ? SHARDS : (plan.zoneOf ?? number);
+}
+
+async function opened(log: ChangedLog, { code, topology, alive }: Copying): Promise<OpenedLog> {
   const { plan, number, isRegion } = log;
   const here = surroundingsOf(topology, number);
   const stored = await log.stored();
   const whole = new OpenMachine(logRules(plan, code), (rules) => createVersionedMachine(rules, here));
   replay(whole.ruled, { stored, isRegion, at: alive });
   alive();
-  return { whole, here, timeMs: stored === undefined ? 0 : endOfState(stored).timeMs };
+  return { plan, number, isRegion, whole, here, timeMs: stored === undefined ? 0 : endOfState(stored).timeMs };
 }
 
-/** The copy of a region also gets the rows of its `zones`, because the simulator runs it undivided. */
-async function copyOf(log: ChangedLog, zones: readonly ChangedLog[], copying: Copying): Promise<CopiedLog> {
-  const [{ plan }, { code, bytesMax = STATE_BYTES_MAX }] = [log, copying];
-  const { whole, here, timeMs } = await opened(log, copying);
-  const featureVersions = whole.ruled.featureVersions().filter(({ name, isAsleep }) => !isAsleep && name !== ZONES);
-  const codes = whole.ruled.featureVersions().map((each) => each.code);
-  const tables = [...whole.ownTables()];
-  for (const zone of zones) tables.push(...(await opened(zone, copying)).whole.ownTables());
+/** All logs of a family are copied whole, or none is. A thinned region gets the rows of its zones, which begin empty. */
+function copiesOf(family: readonly OpenedLog[], code: WorldCode): readonly (readonly [number, CopiedLog])[] {
+  if (family.every(mayStayWhole) && fitTogether(family))
+    return family.map((log) => [
+      log.number,
+      { ...described(log), state: log.whole.ruled.machine.snapshot(), isWhole: true },
+    ]);
+  const [region, ...zones] = family;
+  if (region?.isRegion === true) return [[region.number, thinned(region, zones, code)]];
+  return family.map((log) => [log.number, thinned(log, [], code)]);
+}
+
+/** Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows. */
+function mayStayWhole({ plan, whole }: OpenedLog): boolean {
   const bytes = [...whole.ruled.states().values()].reduce((sum, { length }) => sum + length, 0);
-  // Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows.
-  const hasAccounts = plan.features.includes(accounts.name);
-  if (bytes <= bytesMax && !hasAccounts && zones.length === 0)
-    return { state: whole.ruled.machine.snapshot(), featureVersions, codes, timeMs, isWhole: true, tables };
+  return bytes <= STATE_BYTES_MAX && !plan.features.includes(accounts.name);
+}
+
+/** Rows may move between zones while their logs are read one after the other. */
+function fitTogether(family: readonly OpenedLog[]): boolean {
+  const counted = family.map(({ number, whole }) => ({
+    log: number,
+    letters: letterCountsIn(whole.ruled.parts()) ?? [],
+  }));
+  return counted.every((one) => counted.every((other) => one === other || haveSameMoves(one, other)));
+}
+
+function described({ whole, timeMs }: OpenedLog): Omit<CopiedLog, 'state' | 'isWhole'> {
+  const all = whole.ruled.featureVersions();
+  const featureVersions = all.filter(({ name, isAsleep }) => !isAsleep && name !== ZONES && name !== TOPOLOGY_FEATURE);
+  return { featureVersions, codes: all.map(({ code }) => code), timeMs, tables: whole.ownTables() };
+}
+
+function thinned(log: OpenedLog, zones: readonly OpenedLog[], code: WorldCode): CopiedLog {
+  const [{ plan, here }, { featureVersions, codes, timeMs }] = [log, described(log)];
+  const tables = [log, ...zones].flatMap(({ whole }) => whole.ownTables());
   const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
     createVersionedMachine(rules, here),
   );
@@ -185,41 +219,8 @@ class OpenMachine {
  * that for data loss, and never elect a primary.
  */
 function savedEmpty(feature: Feature): Feature {
-  const save: Feature['save'] = (_state, writer) => new Placement().save(writer);
+  const save: Feature['save'] = (_state, writer) => feature.save(feature.create(new Map()), writer);
   return Object.create(feature, { save: { value: save } }) as Feature;
-}
-
-/** The same places in one process, whose logs begin with what was copied. More members than needed would show nothing more. */
-function asSimulated(real: Topology, logs: ReadonlyMap<number, CopiedLog>): Topology {
-  const { engines: _, tiles: _tiles, moves: _moves, ...topology } = real;
-  const begun = <Plan extends GroupPlan | RegionPlan>(plan: Plan): Plan => {
-    const featureVersions = logs.get(plan.number)?.featureVersions;
-    // A log that isn't copied begins with today's code, because the simulator lacks the code that it began with.
-    return featureVersions === undefined ? (omitted(plan, ['began']) as Plan) : { ...plan, began: featureVersions };
-  };
-  const groups = topology.groups.map(({ log: _outside, founders: _former, ...group }) => {
-    return begun({ ...group, members: group.members.slice(0, MEMBERS) });
-  });
-  return asUnlogged({ ...topology, groups, regions: topology.regions.map(begun) });
-}
-
-/** The copy founds a new world. It has no sites, no unfinished changes, and no nodes without logs. */
-function asUnlogged(topology: Topology): Topology {
-  if (!isInLog(topology)) return topology;
-  const groups = topology.groups
-    .filter(({ site }) => site === undefined)
-    .map((group) => omitted(group, ['wanted', 'admitted', 'isOpening']));
-  const regions = topology.regions.map((region) => omitted(region, ['wanted', 'admitted', 'site', 'wantedSite']));
-  const holders = new Set([...groups, ...regions].flatMap(holdersOf));
-  const nodes = topology.nodes
-    .filter(({ id }) => holders.has(id))
-    .map((node) => omitted(node, ['site', 'isDraining', 'replaces']));
-  const founded = omitted(topology, ['revision', 'highest', 'drained', 'store', 'storeWanted', 'storeChange']);
-  return { ...founded, nodes, groups, regions };
-}
-
-function omitted<Plan extends object, Key extends keyof Plan>(plan: Plan, keys: readonly Key[]): Omit<Plan, Key> {
-  return Object.fromEntries(Object.entries(plan).filter(([key]) => !keys.includes(key as Key))) as Omit<Plan, Key>;
 }
 
 function valuesIn(tables: readonly Table[]): KnownValues {

@@ -125,7 +125,7 @@ class Run implements Rehearsed {
     await this.#callUntil(CALLS, players);
     await this.#change;
     await this.#game.heal();
-    await this.#callUntil(CALLS + CALLS_AFTER, players);
+    await this.#callUntil(CALLS + CALLS_AFTER, players, CALLS_AFTER / PLAYERS);
     this.#game.check();
   }
 
@@ -180,9 +180,10 @@ class Run implements Rehearsed {
     return true;
   }
 
-  async #callUntil(calls: number, players: readonly object[]): Promise<void> {
+  /** Each player makes at least `eachMin` calls. Otherwise the others could make all while one waits for a zone. */
+  async #callUntil(calls: number, players: readonly object[], eachMin: number = 0): Promise<void> {
     const play = async (player: object, random: Random): Promise<void> => {
-      while (this.#calls < calls) {
+      for (let made = 0; this.#calls < calls || made < eachMin; made++) {
         this.#calls += 1;
         this.#o.alive();
         this.#steps = this.#steps.filter(({ atCall, act }) => atCall > this.#calls || !act());
