@@ -230,7 +230,9 @@ export interface Feature<
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
     options?: {
-      readonly spends?: (value: ToldIn<Theirs['parts'], 'event'>[Name]) => Spending & { readonly player: number };
+      readonly spends?: (
+        value: ToldIn<Theirs['parts'], 'event'>[Name],
+      ) => (Spending & { readonly player: number }) | Record<string, never>;
     },
   ): Feature<K, P, C, Q>;
   /**

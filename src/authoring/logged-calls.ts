@@ -122,7 +122,8 @@ export function takerOf(
   const options = optionsOf(o, `${o.name} on ${event.name}`);
   return taker(event, (state: FeatureState, value, context) => {
     const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
-    if (travel !== undefined && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
+    const needsGoods = travel !== undefined && (Object.keys(travel).length > 0 || !supports(o.plan, 'empty-spends'));
+    if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
     if (by !== undefined) bookedAs(context, by, value as Parameters<typeof bookedAs>[2]);
     runRule(state, context, options, (given) => run(given, value));
     // Nobody repeats an event as a player repeats a call. The log keeps an event that throws.

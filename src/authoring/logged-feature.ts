@@ -14,7 +14,7 @@ import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from 
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
-import { rulesWithoutSpends } from './rules-without-spends.ts';
+import { rulesWithoutSpends, uncheckedRules } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommands } from './turns.ts';
@@ -63,6 +63,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     tables: (state) => state.tables,
     ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
+    uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),

@@ -1,6 +1,6 @@
 // Finds the rules of a feature that may read or take players' goods without bringing them from other shards.
 //
-// From API level 3 it names every rule without `spends`. Below, it reads each rule's source, and leaves out harmless rules.
+// From API level 3 it reads only declarations. Below, it reads each rule's source, and leaves out harmless rules.
 // The result only warns an operator. `absent-goods.ts` catches the rules that really lack goods.
 import { supports } from '../base/api-level.ts';
 import type { FeaturePlan, Run } from './plan.ts';
@@ -17,12 +17,21 @@ const COMMENT_LINE = /^\s*\/\/.*$/gm;
 
 export function rulesWithoutSpends(feature: string, plan: FeaturePlan): readonly string[] {
   const rules = undeclaredRules(feature, plan);
-  return (supports(plan, 'declared-spends') ? rules : suspectsBySource(rules, plan)).map(({ name }) => name);
+  if (!supports(plan, 'declared-spends')) return suspectsBySource(rules, plan).map(({ name }) => name);
+  return rules.filter(({ canDeclare }) => canDeclare === true).map(({ name }) => name);
+}
+
+/** Names the rules that can't declare `spends`. Below API level 3, `rulesWithoutSpends` judges them too. */
+export function uncheckedRules(feature: string, plan: FeaturePlan): readonly string[] {
+  if (!supports(plan, 'declared-spends')) return [];
+  return undeclaredRules(feature, plan).flatMap(({ name, canDeclare }) => (canDeclare === true ? [] : name));
 }
 
 interface NamedRule {
   readonly name: string;
   readonly run: object;
+  /** Whether this kind of rule has the option `spends`. */
+  readonly canDeclare?: boolean;
   /** The event, if the rule handles one. */
   readonly event?: string;
 }
@@ -31,10 +40,10 @@ function undeclaredRules(feature: string, plan: FeaturePlan): readonly NamedRule
   const calls = Object.entries({ ...plan.commands, ...plan.requests }).filter(([, { spends }]) => spends === undefined);
   const handlers = plan.taken.filter(({ spends }) => spends === undefined || !supports(plan, 'spending-events'));
   return [
-    ...calls.map(([call, run]) => ({ name: `${feature}.${call}`, run })),
+    ...calls.map(([call, run]) => ({ name: `${feature}.${call}`, run, canDeclare: true })),
     ...Object.entries(plan.queries).map(([call, run]) => ({ name: `the query ${feature}.${call}`, run })),
     ...plan.due.map(({ at, run }) => ({ name: `${feature} at ${at}`, run })),
-    ...handlers.map(({ event, run }) => ({ name: `${feature} on ${event}`, run, event })),
+    ...handlers.map(({ event, run }) => ({ name: `${feature} on ${event}`, run, event, canDeclare: true })),
     ...plan.joined.map((run) => ({ name: `${feature} joined`, run })),
     ...plan.left.map((run) => ({ name: `${feature} left`, run })),
   ];

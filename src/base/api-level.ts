@@ -53,6 +53,8 @@ export const FIRST_LEVELS = {
   positions: 3,
   /** `shard add` judges rules by their `spends` alone, and doesn't read their source. */
   'declared-spends': 3,
+  /** An event handler that needs no goods may declare an empty `spends`, without a player. */
+  'empty-spends': 3,
   /** A log treats a hand-written `advance` alike, however many parameters it names. */
   'uniform-advance': 3,
   /** In `simulate`, placed players get a real world's sight, region edges, quitting and refusals. */

@@ -59,7 +59,7 @@ import { Journal } from '../runtime/journal.ts';
 import type { LogStep } from '../services/calls/operation.ts';
 import type { NodePorts, Storage } from '../services/node-role.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
-import { withChange } from '../services/changes/changes.ts';
+import { warningsOf, withChange } from '../services/changes/changes.ts';
 import { contradictionsOf, withAddressesOf, withEditsAt, withSettingsOf } from '../services/topology/file-edits.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
@@ -445,10 +445,11 @@ async function changeTopology(
 ): Promise<void> {
   const { wish: change, running, mayReturn, renewal, by = 'operator' } = asked;
   const facts = { running, code, mayReturn, renewal, isRevised: node.status().isRevised };
-  const answer = await node.changeTopology((now) => withChange(now, change, facts), {
+  const result = await node.changeTopology((now) => withChange(now, change, facts), {
     by: String(by),
     change: change.kind,
   });
+  const answer = result.kind === 'done' ? { ...result, warnings: warningsOf(change, facts) } : result;
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

@@ -45,7 +45,8 @@ import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from
 import { planChange } from './code/world-change.ts';
 import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
-import { findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
+import { uncheckedRuleWarnings } from '../world/shards/missing-spends.ts';
+import { addsShards, findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 import { isLogHere } from './publish/fetched-logs.ts';
 
 /**
@@ -257,7 +258,10 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
     : withFormerCode(reported, { own: file && remembered(file), stock: todaysStock(file?.features) });
   const world = planWorld({ ...options, here, former, own: given, file, entropy });
   const ported = given && movedBy(given.topology, here === undefined ? world.basePort - given.basePort : 0);
-  const notes = given && ported ? contradictionsOf(given.file, ported, world.topology) : [];
+  const notes = [
+    ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
+    ...(former && addsShards(former, world) ? uncheckedRuleWarnings(file?.features ?? []) : []),
+  ];
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);
   if (isTaken && reported !== undefined && file !== undefined) checkStartDuringUpgrade(reported, file);

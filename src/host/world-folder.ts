@@ -348,8 +348,12 @@ function sharded(world: World, count: number | undefined): World {
   };
 }
 
+export function addsShards(former: World, next: World): boolean {
+  return shardsOf(next.topology).length > Math.max(1, shardsOf(former.topology).length);
+}
+
 function refuseMissingSpends(former: World, next: World, { file, acceptsMissingSpends }: WorldPlanOptions): void {
-  const isAdding = shardsOf(next.topology).length > Math.max(1, shardsOf(former.topology).length);
+  const isAdding = addsShards(former, next);
   const refusal = isAdding && acceptsMissingSpends !== true ? missingSpendsRefusal(file?.features ?? []) : undefined;
   if (refusal !== undefined) throw new StartError(refusal);
 }

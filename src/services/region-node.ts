@@ -192,7 +192,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     standing: (region) => spaces().standing(region),
     isOverloaded: (region) => spaces().isOverloaded(region),
     isLand,
-    thingsNear: (region, place, metres) => spaces().sights.around(region, place, metres),
+    thingsNear: (region, place, search) => spaces().sights.around(region, place, search),
   };
 }
 

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, event, feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
 import { addShard } from '../../src/services/changes/added-shards.ts';
+import { warningsOf } from '../../src/services/changes/changes.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
 import { reasonOf } from '../support/asked-group.ts';
@@ -130,4 +131,67 @@ test('entries of release 0.2.0 keep their refusal', () => {
   const shards = new LinkedShards(world({ shop }), unrevisedMachine);
   shards.enter(1, SECOND);
   assert.equal(reasonOf(shards.hub.ask(1, 'shop.buy')), 'not-enough-gold');
+});
+
+const LEVEL_3 = { ...OPTIONS, apiLevel: 3 } as const;
+const NO_GOODS = { spends: () => ({}) };
+const letting = parts.commands({
+  rent: takes({}, (c) => c.houses.insert({ player: c.player, rentAt: c.now + 1_000, taxAt: 0 }), NO_GOODS),
+});
+
+test('at level 3, rules that could declare `spends` need consent, and the others get a warning', () => {
+  const features = world({ shop }, LEVEL_3);
+  const commands = ['buy', 'alms', 'helped', 'prize', 'count'].map((name) => `shop.${name}`);
+  assert.deepEqual(missingSpends(features), [...commands, 'shop on due', 'shop on fined']);
+  const facts = { running: [], code: { features: worldFeatures(features) } };
+  assert.match(
+    warningsOf({ kind: 'add-shard', shard: 'economy-2', nodes: null }, facts).join(),
+    /: the query shop.gold, the query shop.nothing, shop at houses.rentAt, shop at houses.taxAt\./,
+  );
+});
+
+test('at level 3, a world whose timer brings its gold gets a shard without consent', () => {
+  const rent = letting
+    .at('houses.rentAt', (c, { player }) => {
+      c.houses.delete(player);
+      return c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player);
+    })
+    .on(parts, 'due', (c, { player }) => charge(c, player), { spends: () => ({}) });
+  return simulate(world({ rent }, LEVEL_3), { shards: 2 }, async (game) => {
+    const ann = await game.player('ann');
+    await game.addShard();
+    await ann.rent.rent().orThrow();
+    await game.pass('5 s');
+    assert.equal((await ann.holdings.mine().orThrow()).gold, 95);
+  });
+});
+
+const UNCHECKED = {
+  timer: letting.at('houses.rentAt', (c, { player }) => charge(c, player)),
+  joined: letting.joined((c) => void c.holdings.of(c.player)?.gold),
+  left: letting.left((c) => void c.holdings.spend(c.player, 5)),
+};
+for (const [kind, rent] of Object.entries(UNCHECKED)) {
+  test(`a ${kind} rule fails loudly if its goods are in another shard`, async () => {
+    const played = simulate(world({ rent }, LEVEL_3), { shards: 2 }, async (game) => {
+      const ann = await game.player('ann');
+      await ann.rent.rent().orThrow();
+      ann.session.close();
+      await game.pass('30 s');
+    });
+    await assert.rejects(played, /needs goods that player \d+ has in another shard/);
+  });
+}
+
+test('a poor player outside the hub gets the reason of the rule only with `isAtMost`', () => {
+  const toll = (c: Parameters<typeof charge>[0], player: number) => c.holdings.spend(player, 101) && reject('too-poor');
+  const gate = parts.commands({
+    exact: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101 }) }),
+    atMost: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101, isAtMost: true }) }),
+  });
+  return simulate(world({ gate }, LEVEL_3), { shards: 2 }, async (game) => {
+    const ann = await game.player('ann');
+    assert.partialDeepStrictEqual(await ann.gate.exact(), { reason: 'not-enough-gold' });
+    assert.partialDeepStrictEqual(await ann.gate.atMost(), { reason: 'too-poor' });
+  });
 });

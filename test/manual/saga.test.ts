@@ -9,7 +9,12 @@ import { type AnyCalls, simulate } from 'bluemarble/test';
 
 const swords = feature('linearizable', { holdings }).commandsBy('service', {
   give: call(
-    { takes: { player: t.player }, returns: { item: t.int }, refuses: ['no-room'] },
+    {
+      takes: { player: t.player },
+      returns: { item: t.int },
+      refuses: ['no-room'],
+      spends: ({ player }) => ({ player }),
+    },
     ({ holdings }, { player }) => {
       if (holdings.room(player, { items: 1 }) !== undefined) return reject('no-room');
       return { item: holdings.make(player, 'sword') };

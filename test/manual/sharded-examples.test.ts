@@ -49,7 +49,9 @@ for (const { page, name, source } of worlds) {
     assert.match(source, /\bstock: \[/, "without options, a world has the demo's free gold");
     // Only level 2 searches a rule's source for goods that it takes without `spends`.
     assert.deepEqual(missingSpends(await loadListing(t, page, name, 2)), []);
-    await simulate(await loadListing(t, page, name, NEWEST_API_LEVEL), { shards: 3 }, async (game) => {
+    const newest = await loadListing(t, page, name, NEWEST_API_LEVEL);
+    assert.deepEqual(missingSpends(newest), [], '`shard add` needs no consent');
+    await simulate(newest, { shards: 3 }, async (game) => {
       await game.player('ann');
       assert.deepEqual(game.zoning().faults, []);
     });

@@ -90,13 +90,15 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   if (result.kind === 'refused') return result;
   if (result.kind === 'unavailable')
     return { kind: 'later', sentence: "The group that keeps the topology doesn't answer." };
-  const { isChanged, topology } = result;
+  const { isChanged, topology, warnings: ofCode = [] } = result;
   const risks = plannedRisks(topology);
   const drained = change.kind === 'drain-nodes' && question.mayReturn !== true ? change.nodes : [];
   // Keys end at once if the node had left before.
   const widest = topology.salts?.areNumbersKnown === true ? 'older-keys' : 'service-keys';
   const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings([widest]) : [];
-  const warnings = [...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended])];
+  const warnings = [
+    ...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended, ...ofCode]),
+  ];
   const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
 }

@@ -2,7 +2,7 @@
 //
 // The change names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
 import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
-import { missingSpendsRefusal } from '../../world/shards/missing-spends.ts';
+import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
 import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
@@ -47,6 +47,7 @@ export const addShard: ChangeKind<AddShard> = {
     const failing = acceptsMissingSpends === true ? undefined : code && missingSpendsRefusal(featuresNow(code));
     return membersFault(next, added, added.members) ?? late ?? failing ?? next;
   },
+  warnings: (code) => uncheckedRuleWarnings(featuresNow(code)),
   awaited: (now, { shard }) =>
     shardsOf(now).flatMap((plan) => (plan.name === shard ? (changeOf(now, plan) ?? []) : [])),
 };

@@ -9,7 +9,7 @@ import type { Topology } from '../topology/topology.ts';
 export interface ChangeFacts {
   /** The names of the nodes that run and answer. */
   readonly running: readonly string[];
-  /** The code that the node runs, with which a new log begins. Only `edit` gets it. */
+  /** The code that the node runs, with which a new log begins. `awaited` doesn't get it. */
   readonly code?: WorldCode;
   /** Whether all nodes run 0.3.0 or later, and so can read what that release adds to a topology. */
   readonly isRevised?: boolean | undefined;
@@ -26,6 +26,8 @@ export interface ChangeKind<Change> {
    * more.
    */
   edit(now: Topology, change: Change, facts: ChangeFacts): Topology | string;
+  /** Returns warnings about the world's code. They don't stop the change. */
+  warnings?(code: WorldCode): readonly string[];
   /** Returns a clause for each unfinished step. Returns a sentence instead if a later change has undone this one. */
   awaited(now: Topology, change: Change, facts: ChangeFacts): readonly string[] | string;
 }

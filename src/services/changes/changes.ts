@@ -52,6 +52,11 @@ export function withChange(now: Topology, change: TopologyChange, facts: ChangeF
   return kindOf(change.kind).edit(now, change, facts);
 }
 
+/** See `ChangeKind.warnings`. */
+export function warningsOf(change: TopologyChange, { code }: ChangeFacts): readonly string[] {
+  return (code && kindOf(change.kind).warnings?.(code)) ?? [];
+}
+
 /** See `ChangeKind.awaited`. */
 export function awaitedBy(now: Topology, change: TopologyChange, facts: ChangeFacts): readonly string[] | string {
   return kindOf(change.kind).awaited(now, change, facts);

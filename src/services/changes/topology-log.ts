@@ -59,7 +59,12 @@ export interface ChangeAuthor {
 }
 
 export type EditResult =
-  | { readonly kind: 'done'; readonly topology: Topology; readonly isChanged: boolean }
+  | {
+      readonly kind: 'done';
+      readonly topology: Topology;
+      readonly isChanged: boolean;
+      readonly warnings?: readonly string[];
+    }
   | { readonly kind: 'refused'; readonly sentence: string }
   /** The group `world` didn't answer, so the change may have been made or not. Asking again is safe. */
   | { readonly kind: 'unavailable' };

@@ -14,7 +14,7 @@ import { nearestFirst } from '../../world/space/nearest-frames.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
-import { Things } from '../../world/space/things.ts';
+import { type ThingSearch, Things } from '../../world/space/things.ts';
 import { PlacedThings } from './placed-things.ts';
 import { ThingsOutbox } from './things-outbox.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -152,8 +152,8 @@ export class Sights {
   }
 
   /** See `Things.around`. */
-  around(region: number, place: Place, metres?: number): readonly Thing[] {
-    return this.#own.get(region)?.things.around(place, metres) ?? [];
+  around(region: number, place: Place, search?: ThingSearch): readonly Thing[] {
+    return this.#own.get(region)?.things.around(place, search) ?? [];
   }
 
   /** All that a region here shows, for the dashboard. */

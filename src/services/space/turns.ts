@@ -25,6 +25,7 @@ import type { VersionedMachine } from '../../world/group-machine.ts';
 import type { MetRule, WantedLook } from '../../world/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';
 import { Cells, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
+import type { ThingSearch } from '../../world/space/things.ts';
 import { findPlayers, type PlayerPlaces, playersNear } from './find-players.ts';
 
 const LOOK_MS = 100;
@@ -42,8 +43,8 @@ const APART = 1.2;
 export interface SeenSpace extends PlayerPlaces {
   /** Where all players of the region stand. */
   people(region: number): readonly Place[];
-  /** Returns at least the things in sight, and those within `metres`. Players who are close mostly share one list. */
-  thingsNear(region: number, place: Place, metres?: number): readonly Thing[];
+  /** Returns at least the things that `search` asks for, or else those in sight. Close players mostly share one list. */
+  thingsNear(region: number, place: Place, search?: ThingSearch): readonly Thing[];
   isOverloaded?(region: number): boolean;
   /** While it's true, no creature gets a turn. */
   readonly holdsTurns?: boolean;
@@ -181,7 +182,7 @@ export class Turns {
     const people = this.#space.people(region);
     const farthest = Math.max(...rules.map(({ metres }) => metres));
     const crowd = new Crowd(people, farthest * APART);
-    const lists = new Set(people.map((place) => this.#space.thingsNear(region, place, farthest)));
+    const lists = new Set(rules.flatMap((rule) => people.map((place) => this.#space.thingsNear(region, place, rule))));
     const [known, met] = [turning.met, new Set<string>()];
     const meetings = new Map<string, Meeting>();
     for (const thing of new Set([...lists].flat())) {

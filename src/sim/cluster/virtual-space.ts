@@ -15,6 +15,7 @@ import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
+import type { ThingSearch } from '../../world/space/things.ts';
 import type { Cluster } from './cluster.ts';
 import { VirtualStays } from './virtual-stays.ts';
 import { isInRegionOf, logAt, type ZonedTopology } from './virtual-zones.ts';
@@ -147,9 +148,9 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     return [...this.#places.keys()].flatMap((player) => this.seenAt(region, player) ?? []);
   }
 
-  thingsNear(region: number, place: Place, metres: number = 0): readonly Thing[] {
+  thingsNear(region: number, place: Place, search?: ThingSearch): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.placeIn(row), Math.max(SIGHT_METRES, 2 * metres)),
+      this.#isNear(place, this.placeIn(row), Math.max(SIGHT_METRES, 2 * (search?.metres ?? 0))),
     );
     return rows.map((row) => ({
       of: row.of,

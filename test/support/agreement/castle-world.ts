@@ -44,7 +44,8 @@ const shop = feature('linearizable', {
   .commandsBy('operator', { close: () => null })
   .requests({
     toll: takes({}, ({ holdings: goods, player }) => (goods.spend(player, 60) ? reject('too-poor') : 'paid'), {
-      spends: () => ({ gold: 60 }),
+      // Without `isAtMost`, a poor player's shard would refuse before the rule could give its own reason.
+      spends: () => ({ gold: 60, isAtMost: true }),
     }),
   })
   .queries({
