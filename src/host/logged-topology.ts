@@ -5,7 +5,7 @@
 import { StartError } from '../adapters/node/start-error.ts';
 import { changedParts } from '../services/changes/topology-parts.ts';
 import { isInLog } from '../services/topology/beside-0.2.0.ts';
-import { highestOf } from '../services/topology/growth.ts';
+import { highestOf, wasChanged } from '../services/topology/growth.ts';
 import { parseTopology, type Topology } from '../services/topology/topology.ts';
 import { withKeptTopology } from './topology-file.ts';
 
@@ -57,7 +57,7 @@ export function namedHere(
   found: PlacedWorld | undefined,
   only: readonly string[] | undefined,
 ): readonly string[] | undefined {
-  if (found === undefined || only === undefined) return only ?? found?.here;
+  if (found === undefined || only === undefined || hasFirstNodes(found.topology)) return only ?? found?.here;
   const { here, topology } = found;
   const near = withNeighbours(topology, here ?? only);
   if (here !== undefined) return near.filter((name) => here.includes(name) || only.includes(name));
@@ -70,8 +70,13 @@ export function hereAtStart(
   named: readonly string[],
   latest: Topology,
 ): readonly string[] {
-  if (found === undefined) return withNeighbours(latest, named);
+  if (found === undefined) return hasFirstNodes(latest) ? named : withNeighbours(latest, named);
   return nodesHere({ topology: found.topology, here: named }, latest) ?? named;
+}
+
+/** Until a world changes, `--only` can't be outdated. So it names exactly the nodes that start. */
+function hasFirstNodes(topology: Topology): boolean {
+  return !wasChanged(topology) && (topology.retired ?? []).length === 0;
 }
 
 /** Returns these nodes, as far as the topology has them, with all others at their hosts. */

@@ -40,6 +40,12 @@ test('an old --only starts the nodes that the topology puts on its machine', () 
   assert.deepEqual(namedHere({ folder: '', topology: GROWN, here: ['global-1', 'gate'] }, ONLY), ['global-1', 'gate']);
 });
 
+test('in a world that has not changed, --only starts no other node of its machine', () => {
+  const topology = { ...FOUNDED, revision: 1 };
+  assert.deepEqual(hereAtStart(undefined, ['global-1'], topology), ['global-1']);
+  assert.deepEqual(namedHere({ folder: '', topology, here: ONLY }, ['global-1']), ['global-1']);
+});
+
 test("a start takes the topology that a node has kept, and finds a drained node's folder", (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'bm-mapped-'));
   t.after(() => rmSync(folder, { recursive: true }));

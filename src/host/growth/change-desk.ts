@@ -14,6 +14,7 @@ import { problemsOf } from '../../wire/status/troubles.ts';
 import type { ChangeAnswer } from '../../wire/topology/change-answer.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
+import { isLogMove } from '../repair/move-log.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
@@ -83,6 +84,8 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  // The move raises the revision without the log, which would undo even the change of a gateway.
+  if (isLogMove(view.inHand)) return { kind: 'later', sentence: `Nothing was changed yet, because ${view.inHand}.` };
   const staffSalt = world.topology().salts?.staff ?? '';
   const ask = (): Promise<EditResult | undefined> => askOwnNode(world, change, view, question);
   const result = await (change.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());

@@ -52,6 +52,11 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   return { done: true, text: `${work}: \`bluemarble status\` shows it until it is done` };
 }
 
+/** Whether the work that a supervisor has in hand is the move of a log. */
+export function isLogMove(work: string | undefined): boolean {
+  return /the log of \S+ moves /.test(work ?? '');
+}
+
 interface LogMove {
   readonly group: GroupPlan;
   readonly to: LogHome;
@@ -78,6 +83,9 @@ async function carry(world: ChangeableWorld, way: LogMove): Promise<string> {
     }
     await members.open(fault === undefined ? to : (group.log ?? 'embedded'));
     if (fault !== undefined) return `${stays}: ${fault}`;
+    // The raised revision would overwrite any change that a node makes before it has that revision.
+    const { topology } = home.world();
+    for (const { name } of topology.nodes) world.nodeControl(name)?.notify({ kind: 'topology', topology });
     const isLed = await pauseUntil(clock, LED_MS_MAX, async () => (await leaderOf(world, group.name)) !== undefined);
     const pause = formatDuration(clock.monotonicMs() - beganMs);
     return `the log of ${group.name} is ${placeOf(to)} now; ${isLed ? `nobody was answered for ${pause}` : 'it has no leader yet'}`;

@@ -42,6 +42,7 @@ const CHANGES_WAITING_MAX = 256;
 const FILE_AUTHOR: ChangeAuthor = { by: 'operator', change: 'topology-file' };
 const NOT_UPGRADED =
   "The topology can't change until all nodes have run this release together. `bluemarble status` names the others.";
+const TOO_LARGE = 'This change is too large for one step. Make it in smaller steps.';
 const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
 const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 const JOIN = { name: RULES_JOIN, shape: joinRules };
@@ -182,8 +183,7 @@ export class TopologyLog {
       const parts = changedParts(next, withFounding(now));
       if (parts.length === 0) return { kind: 'done', topology: now, isChanged: hasWritten };
       const signed = withAuthor(parts, author);
-      if (firstPage(signed).length < signed.length)
-        return { kind: 'refused', sentence: 'This change is too large for one step. Make it in smaller steps.' };
+      if (firstPage(signed).length < signed.length) return { kind: 'refused', sentence: TOO_LARGE };
       const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
       hasWritten ||= kind === 'done' || kind === 'uncertain';
       if (kind !== 'done') continue;
@@ -274,8 +274,9 @@ export class TopologyLog {
     const edited = this.#edited(base, (now) => withEditsAt(self, file, now));
     if (typeof edited === 'string') logger.log('error', 'topology-file-differs', { text: edited });
     const parts = typeof edited === 'string' ? [] : changedParts(edited, withFounding(base));
-    if (parts.length > 0) {
-      const signed = withAuthor(parts, FILE_AUTHOR);
+    const signed = withAuthor(parts, FILE_AUTHOR);
+    if (firstPage(signed).length < signed.length) logger.log('error', 'topology-file-differs', { text: TOO_LARGE });
+    else if (parts.length > 0) {
       const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
       if (kind !== 'done' && kind !== 'rejected') return undefined;
       // This write or another one has made a revision.

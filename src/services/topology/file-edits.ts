@@ -5,6 +5,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { highestOf, holdersOf, wasChanged } from './growth.ts';
 import { replaceNode } from './replacement.ts';
+import { withRevocationsOf } from './revocations.ts';
 import { withShardsOf } from './shards.ts';
 import { findNode, type GroupPlan, type NodePlan, type RegionPlan, type Topology } from './topology.ts';
 
@@ -38,7 +39,6 @@ export function withEditsAt(self: NodeId, file: Topology, now: Topology): Topolo
       ...taken<Partial<NodePlan>>({}, sameNode(own, node), OF_GATEWAY),
       ...(isLeaving(node) && { isDraining: true }),
     })),
-    groups: edited.groups.map((group) => taken(group, sameLog(own.groups, group), ['log'])),
   };
 }
 
@@ -81,7 +81,7 @@ export function withReplacementsOf(file: Topology, now: Topology): Topology {
   }
   return topology === now || all.some((id) => findNode(topology, id))
     ? now
-    : { ...topology, retired: all, ...(file.revoked && { revoked: file.revoked }) };
+    : withRevocationsOf(file, { ...topology, retired: all });
 }
 
 /** Returns a sentence for each way in which the file, called `name`, contradicts the world. Each says what to do. */
@@ -119,6 +119,10 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ...say(
       ofFile.filter((log) => sameLog(logs, log) === undefined),
       (log) => `${name} can't add ${log}. Run \`bluemarble shard add\`, \`site add\` or \`zone split\`.`,
+    ),
+    ...say(
+      world.groups.filter((group) => group.log !== 'etcd' && sameLog(file.groups, group)?.log === 'etcd'),
+      (group) => `${name} can't move the log of ${group}. Run \`bluemarble move-log ${group} etcd\`.`,
     ),
     ...say(
       world.regions.filter((region) => differs(region, sameLog(file.regions, region), ['westLon', 'eastLon'])),

@@ -22,6 +22,14 @@ export function withRevoked(topology: Topology, names: readonly string[]): Topol
   return { ...topology, revoked: [...others, ...names.map((name) => ({ name, below }))] };
 }
 
+/** Adds the revocations of `other`, which may be outdated. No certificate becomes valid again. */
+export function withRevocationsOf(other: Topology, topology: Topology): Topology {
+  const later = (other.revoked ?? []).filter(({ name, below }) => below > validGeneration(topology, name));
+  if (later.length === 0) return topology;
+  const kept = (topology.revoked ?? []).filter(({ name }) => later.every((each) => each.name !== name));
+  return { ...topology, revoked: [...kept, ...later] };
+}
+
 /** Revokes the certificate of a replaced node that has changed its machine. On the same machine, its successor uses it. */
 export function withMovedRevoked(before: Topology, after: Topology, name: string): Topology {
   const [from, to] = [before, after].map(({ nodes }) => nodes.find((node) => node.name === name)?.host);

@@ -44,3 +44,12 @@ test('a split names its zone, also if that stays as a spare', async () => {
   const empty = await answerChange(emptyWorld({ isSpare: true }), question);
   assert.match(empty.kind === 'refused' ? empty.sentence : '', /No cell has moved.* eu-105 stays as a spare/);
 });
+
+test('even the change of a gateway waits while a log moves', async () => {
+  const world = emptyWorld();
+  const nodes = topology.nodes.map((node) => (node.name === 'eu' ? { ...node, isGateway: true as const } : node));
+  const view = { ...(await world.view()), inHand: 'the log of economy moves into etcd' };
+  const moving = { ...world, topology: () => ({ ...topology, nodes }), view: () => Promise.resolve(view) };
+  const answer = await answerChange(moving, { kind: 'wish', wish: { kind: 'drain-nodes', nodes: ['eu'] } });
+  assert.match(answer.kind === 'later' ? answer.sentence : JSON.stringify(answer), /^Nothing was changed yet/);
+});

@@ -69,3 +69,12 @@ test("a file changes a group's settings, but not its members, and the node says 
   assert.match(JSON.stringify(line), /run `bluemarble members auth`/);
   assert.deepEqual(world.failures, []);
 });
+
+test('a node whose file has too many edits for one entry says so, and follows the log', async () => {
+  const world = await newWorld();
+  const added = gatewayPlans(10, 300).map((plan) => ({ ...plan, url: `wss://${'a'.repeat(120)}.test/${plan.id}` }));
+  await restart(world, nodeId(1), { ...world.topology, nodes: [...world.topology.nodes, ...added] });
+  await untilAll(world, 'all follow the log', ({ nodes }) => nodes.length === 9);
+  assert.match(JSON.stringify(world.lines.find(({ event }) => event === 'topology-file-differs')), /smaller steps/);
+  assert.deepEqual(world.failures, []);
+});
