@@ -6,6 +6,7 @@ import { Checkpoints } from '../../src/runtime/checkpoints.ts';
 import type { CopyStorage } from '../../src/runtime/copy-journal.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { isOfStore } from '../../src/services/calls/group-calls.ts';
+import type { NodeProbe } from '../../src/services/node-probe.ts';
 import type { NodePorts } from '../../src/services/node-role.ts';
 import { startWorldNode, type WorldNode } from '../../src/services/node.ts';
 import type { StudioCode } from '../../src/services/topology/log-rules.ts';
@@ -51,6 +52,7 @@ export class SeedWorld {
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
   readonly #portsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
+  readonly #probe: NodeProbe;
   #seed = 0;
   /** Only a world whose own features need the store pays for its gossip. */
   readonly #hasStore: boolean;
@@ -61,7 +63,9 @@ export class SeedWorld {
     own: readonly Feature[] = [],
     studio?: StudioCode,
     portsOf?: (id: NodeId) => Partial<NodePorts>,
+    probe: NodeProbe = {},
   ) {
+    this.#probe = probe;
     this.#portsOf = portsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);
     const hasOtherVersions = catalogueOf(own) !== undefined || setupOf(own)?.stock.includes('wilds') === true;
@@ -113,6 +117,7 @@ export class SeedWorld {
         },
       },
       '1.2.3',
+      this.#probe,
     );
     this.nodes.set(id, node);
   }

@@ -17,10 +17,16 @@ async function smallWorldGroup(): Promise<SiteWorld> {
   const smaller = groups.map((group) =>
     group.name === 'world' ? { ...group, members: MEMBERS, founders: MEMBERS } : group,
   );
-  const world = new SiteWorld({ ...rest, groups: smaller });
+  const world = new SiteWorld({ ...rest, groups: smaller }, [], undefined, undefined, { keepsTopologyFile: true });
   await world.until('eu has a primary', () => world.primaryOf('eu') === REGION);
   await world.level();
   return world;
+}
+
+/** Puts the topology into the log, as the end of an upgrade from 0.2.0 does. */
+async function moveIntoLog(world: SiteWorld): Promise<void> {
+  world.node(nodeId(1)).adopt({ ...world.topology, revision: 1 });
+  await world.until('the members have it', () => MEMBERS.every((id) => world.node(id).topology().revision === 1));
 }
 
 function isBetween(
@@ -41,7 +47,7 @@ test(
       (node) => node === REGION,
       (node) => !former.includes(node),
     );
-    await world.addNodes(1);
+    await moveIntoLog(world);
     await world.until('another copy serves', () => [13, 14].includes(world.primaryOf('eu') ?? 0));
     assert.equal(world.node(REGION).topology().revision, undefined);
   },
@@ -50,7 +56,7 @@ test(
 test('witnesses that never learn of the new topology keep their say', { skip: untilNight }, async () => {
   const world = await smallWorldGroup();
   world.isolate([4, 5, 10, 11, 12, REGION].map(nodeId));
-  await world.addNodes(1);
+  await moveIntoLog(world);
   const untilMs = world.clock.monotonicMs() + 20_000;
   await world.until('a mandate would have ended', () => world.clock.monotonicMs() > untilMs, 200);
   assert.equal(world.primaryOf('eu'), REGION);
@@ -58,7 +64,7 @@ test('witnesses that never learn of the new topology keep their say', { skip: un
 
 test('regions of a world with panels go on while `world` has no leader', { skip: untilNight }, async () => {
   const world = await smallWorldGroup();
-  await world.addNodes(1);
+  await moveIntoLog(world);
   await world.clock.live(3_000);
   world.network.drops = (from, to) => MEMBERS.includes(from) && MEMBERS.includes(to);
   const untilMs = world.clock.monotonicMs() + 15_000;
