@@ -51,6 +51,17 @@ async function walk(page: Page, key: string, isThere: (x: number, y: number) => 
   await page.keyboard.up(key);
 }
 
+/** A player whose gateway dies with the primary returns to their saved place, so each try walks to the door first. */
+async function openDoor(page: Page): Promise<void> {
+  await waitUntil('the door opens', async () => {
+    await walk(page, 'ArrowRight', (x) => x > 5.5);
+    await page.evaluate(`document.querySelector('[role=status]').replaceChildren()`);
+    await page.keyboard.press('Space');
+    await page.getByRole('status').getByText(/\w/).waitFor();
+    return (await page.getByRole('status').innerText()) === 'toggle: done';
+  });
+}
+
 test('the test of the game with a map passes', (t) => {
   assert.match(run(followPage(t), ...PROGRAM, 'run', 'world.test.ts'), /pass 1\n.*fail 0\n/s);
 });
@@ -62,14 +73,15 @@ test(
     const folder = followPage(t);
     const { world, basePort } = await upSmall(t, '--world', join(folder, 'world.ts'), '--json');
     await until(world, allUp);
-    const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
+    // The page begins at the gateway that dies with the primary.
+    const gateways = (): string => [5, 4].map((at) => urlOf(basePort + at)).join(',');
+    const served = await openGamePage({ folder: join(folder, 'page'), port: 0, gateways });
     t.after(() => served.close());
     const { page, errors } = await openWindow(await openBrowser(t), served.address);
     await page.getByRole('status').getByText('You are in the town.').waitFor();
     await walk(page, 'ArrowRight', (x) => x > 5.5);
-    await page.keyboard.press('Space');
-    await page.getByRole('status').getByText('toggle: done').waitFor();
     await order(world, { kind: 'kill', nodes: ['primary:east'] });
+    await openDoor(page);
     await waitUntil('the wolf has caught the player', async () => Number((await find(page, GOLD))?.[0]) < 3);
     assert.deepEqual(errors, []);
   },
