@@ -107,7 +107,7 @@ test('a skipped query is a faulty call for its player, and works for others', as
       const [ann, bob] = [await game.player('ann'), await game.player('bob')];
       skipInReads(new Set([skipKey('smith.owner', await ann.smith.owner().orThrow())]));
       // The simulator throws this for `faulty-call`, and not for `bad-arguments`.
-    await assert.rejects(ann.smith.owner().orThrow(), { name: 'RuleError' });
+      await assert.rejects(ann.smith.owner().orThrow(), { name: 'RuleError' });
       assert.equal((await bob.smith.owner()).kind, 'done');
     },
   );

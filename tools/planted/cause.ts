@@ -9,7 +9,8 @@ import type { PlantedFault } from './fault.ts';
 import { loadPlanted, type Simulator } from './load-planted.ts';
 
 /** Planted text isn't type-checked. After a rename it may crash, and any run would seem to find it. */
-const BROKEN_TEXT = /ReferenceError|is not defined|is not a function|is not a constructor|Cannot read properties of undefined/;
+const BROKEN_TEXT =
+  /ReferenceError|is not defined|is not a function|is not a constructor|Cannot read properties of undefined/;
 
 export type Cause = 'the fault' | 'the unchanged code' | 'the missing safeguards';
 
