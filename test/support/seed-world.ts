@@ -52,7 +52,6 @@ export class SeedWorld {
   readonly failures: unknown[] = [];
   readonly lines: LogLine[] = [];
   readonly #portsOf: ((id: NodeId) => Partial<NodePorts>) | undefined;
-  readonly #probe: NodeProbe;
   #seed = 0;
   /** Only a world whose own features need the store pays for its gossip. */
   readonly #hasStore: boolean;
@@ -63,9 +62,7 @@ export class SeedWorld {
     own: readonly Feature[] = [],
     studio?: StudioCode,
     portsOf?: (id: NodeId) => Partial<NodePorts>,
-    probe: NodeProbe = {},
   ) {
-    this.#probe = probe;
     this.#portsOf = portsOf;
     this.topology = withOwnFeatures({ ...seedTopology({ world: 'seed' }), ...tuned }, own);
     const hasOtherVersions = catalogueOf(own) !== undefined || setupOf(own)?.stock.includes('wilds') === true;
@@ -117,9 +114,13 @@ export class SeedWorld {
         },
       },
       '1.2.3',
-      this.#probe,
+      this.probe(),
     );
     this.nodes.set(id, node);
+  }
+
+  protected probe(): NodeProbe {
+    return {};
   }
 
   #openCopy(place: string): CopyStorage {

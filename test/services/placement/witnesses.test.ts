@@ -11,13 +11,20 @@ import { beforeSite, SiteWorld } from '../../support/site-world.ts';
 
 const MEMBERS: readonly NodeId[] = [1, 2, 3].map(nodeId);
 
+/** Its topology stays outside the log, as while a node of 0.2.0 runs. */
+class UpgradingWorld extends SiteWorld {
+  protected override probe() {
+    return { keepsTopologyFile: true };
+  }
+}
+
 /** Eight global nodes, of which three hold the group `world`. The others are a majority of panel 0. */
 async function smallWorldGroup(): Promise<SiteWorld> {
   const { groups, ...rest } = beforeSite();
   const smaller = groups.map((group) =>
     group.name === 'world' ? { ...group, members: MEMBERS, founders: MEMBERS } : group,
   );
-  const world = new SiteWorld({ ...rest, groups: smaller }, [], undefined, undefined, { keepsTopologyFile: true });
+  const world = new UpgradingWorld({ ...rest, groups: smaller });
   await world.until('eu has a primary', () => world.primaryOf('eu') === REGION);
   await world.level();
   return world;
