@@ -57,7 +57,10 @@ export const FIRST_LEVELS = {
   'empty-spends': 3,
   /** A log treats a hand-written `advance` alike, however many parameters it names. */
   'uniform-advance': 3,
-  /** In `simulate`, placed players get a real world's sight, region edges, quitting and refusals. */
+  /**
+   * In `simulate`, placed players get a real world's sight, region edges, quitting and refusals.
+   * An error in `joined` or `left` fails the test.
+   */
   'faithful-tests': 3,
   /** Refuses convergent columns that allow more than they can hold, and `add` for a row that `t.id` hasn't numbered. */
   'strict-tables': 3,

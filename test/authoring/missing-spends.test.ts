@@ -178,6 +178,9 @@ for (const [kind, rent] of Object.entries(UNCHECKED)) {
       await ann.rent.rent().orThrow();
       ann.session.close();
       await game.pass('30 s');
+      // At her first `joined`, she had no holdings in any shard.
+      await game.player('ann');
+      await game.pass('3 s');
     });
     await assert.rejects(played, /needs goods that player \d+ has in another shard/);
   });

@@ -31,6 +31,7 @@ import { VISITS } from '../../wire/accounts/visit-calls.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
+import type { Fault } from '../../world/entry-work.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
 import { isSetup } from '../../world/world-setup.ts';
@@ -57,7 +58,7 @@ import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
 import { warn } from './this-process.ts';
-import { WatchedRules } from './watched-rules.ts';
+import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 
 /** Long after even a region has its first primary. */
@@ -114,6 +115,10 @@ export class SimulatedGame implements Growth {
   /** What ends each cut, by region. */
   readonly #cuts = new Map<string, () => void>();
   readonly #warnings = new Set<string>();
+  /** The errors of rules without a caller, until the test gets them. */
+  readonly #unasked: unknown[] = [];
+  /** If set, it gets those errors instead, and the game goes on. */
+  onUnasked: ((fault: Fault) => void) | undefined;
   readonly #beganMs: number;
   /** The studio's features that decide now. */
   #published: NamedFeatures;
@@ -155,7 +160,7 @@ export class SimulatedGame implements Growth {
         if (push === MOVED_PUSH) this.#space.stands(playerId(player), JSON.parse(value) as Place);
       },
       failed: (fault) => {
-        if (this.#rules.failed(fault)) this.#story.happens('world', `${fault.at} threw ${String(fault.cause)}`);
+        if (this.#rules.failed(fault)) this.#noteUnasked(fault);
       },
     });
     this.#space.follow(this.#judged.cluster);
@@ -509,9 +514,18 @@ export class SimulatedGame implements Growth {
     return this.#story.addTo(new Error(describeViolation(first)));
   }
 
-  /** What due work or the taking of an event threw. */
+  #noteUnasked(fault: Fault): void {
+    const sentence = `${fault.at} threw ${String(fault.cause)}`;
+    // Tests for 0.2.0 pass although `joined` or `left` throws.
+    if (isVisitRule(fault.at) && !this.#isFaithful && this.onUnasked === undefined) return this.#warnOnce(sentence);
+    this.#story.happens('world', sentence);
+    if (this.onUnasked === undefined) this.#unasked.push(fault.cause);
+    else this.onUnasked(fault);
+  }
+
+  /** Throws the next error of a timer, an event handler, `joined` or `left`. */
   #throwUnasked(): void {
-    const cause = this.#rules.takeUnasked();
+    const cause = this.#unasked.shift();
     if (cause !== undefined) throw this.#story.addTo(cause);
   }
 

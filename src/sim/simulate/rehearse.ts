@@ -64,6 +64,13 @@ export async function rehearse(rehearsal: Rehearsal): Promise<Rehearsed> {
   // A copied log may hold events that are on their way to regions.
   const game = new SimulatedGame(before.features, { seed, regions: true, copy });
   const run = new Run(rehearsal, game);
+  // The run goes on after a timer's error. Otherwise an old fault would hide a new one.
+  const failedRules = new Set<string>();
+  game.onUnasked = ({ at, cause }) => {
+    // Later errors of a rule may quote other rows in each run, and would then look new.
+    if (!failedRules.has(at)) run.failed('the world', cause);
+    failedRules.add(at);
+  };
   try {
     await game.start();
     await run.play();

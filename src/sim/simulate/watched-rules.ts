@@ -4,6 +4,7 @@
 // error: the log answers `faulty-call` alone.
 import type { Outcome } from '../../base/errors.ts';
 import { RuleError } from '../../base/rule-guard.ts';
+import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
@@ -26,8 +27,6 @@ export class WatchedRules {
   readonly #thrown = new Map<string, unknown>();
   /** Of the rule that ran last: what a log reports was thrown there, or right behind it. */
   #lastEntry = '';
-  /** Thrown at what nobody asked for, such as due work, and not handed over yet. */
-  readonly #unasked: unknown[] = [];
   /** Each copy throws its own, and perhaps again and again. */
   readonly #reported = new Set<string>();
 
@@ -77,18 +76,18 @@ export class WatchedRules {
     }) as Feature;
   };
 
-  /** What logs report. True for news of something that no player asked for: the caller of a call is thrown its error. */
+  /** Notes a fault that a log reports. Returns `true` if it's new, and has no caller who gets the error. */
   failed({ at, cause }: Fault): boolean {
     if (isError(cause)) cause.stack = withoutOurs(cause.stack);
     // A value that can't be sent is noticed only after the rule.
-    if (this.#calls.has(at)) {
+    if (this.#calls.has(at) && !isVisitRule(at)) {
       this.#keep(at, this.#lastEntry, cause);
       this.#thrown.set(`${at} ${LATEST}`, cause);
+      return false;
     }
     const what = `${at}: ${String(cause)}`;
-    if (this.#calls.has(at) || this.#reported.has(what)) return false;
+    if (this.#reported.has(what)) return false;
     this.#reported.add(what);
-    this.#unasked.push(cause);
     return true;
   }
 
@@ -101,11 +100,6 @@ export class WatchedRules {
     return new PausedCallError(
       `${call} was not tried, since it threw several times in a row for this player: await game.pass('10 s') first`,
     );
-  }
-
-  /** Hands over each error once that no caller was told. */
-  takeUnasked(): unknown {
-    return this.#unasked.shift();
   }
 
   #run<Result>(call: string, entry: string, rule: () => Result): Result {
@@ -127,6 +121,11 @@ export class WatchedRules {
     this.#thrown.set(key, cause);
     if (this.#thrown.size > KEPT_MAX) this.#thrown.delete(this.#thrown.keys().next().value ?? '');
   }
+}
+
+/** `joined` and `left` are commands, but the log calls them itself. */
+export function isVisitRule(at: string): boolean {
+  return at.endsWith(`.${JOINED}`) || at.endsWith(`.${LEFT}`);
 }
 
 function mapped<Call>(
