@@ -18,10 +18,12 @@ interface OldNode {
   /** It sends these over each new link. */
   readonly opening: readonly PeerMessage[];
   readonly knowsClocks?: boolean;
+  readonly sendsTopology?: boolean;
   readonly folders?: PeerFolders;
 }
 
-async function meet(t: TestContext, dialler: string, { opening, knowsClocks = true, ...more }: OldNode) {
+async function meet(t: TestContext, dialler: string, node: OldNode) {
+  const { opening, knowsClocks = true, sendsTopology = knowsClocks, ...more } = node;
   const released = (await import(join(sourcesOf('a7ee562'), 'src/adapters/node/peers.ts'))) as {
     openPeers: typeof openPeers;
   };
@@ -50,7 +52,10 @@ async function meet(t: TestContext, dialler: string, { opening, knowsClocks = tr
     lost() {},
     received(_from, frame) {
       const message = decodePeerMessage(frame);
-      seen.byOld.push(message.kind);
+      const kind = message.kind === 'link' ? message.news.kind : message.kind;
+      seen.byOld.push(kind);
+      if (sendsTopology && kind === 'map-asked')
+        send({ kind: 'link', news: { kind: 'map-piece', at: 0, isLast: true, bytes: new Uint8Array(2) } });
       if (knowsClocks && message.kind === 'clock-asked') send({ ...message, kind: 'clock', wallMs: 1 });
     },
   });
@@ -77,6 +82,7 @@ const HEARD: Readonly<Record<string, OldNode>> = {
 };
 const REFUSED: Readonly<Record<string, OldNode>> = {
   'announces the rules of 418a08b under a later name': announcing('1.0.0', LOG_RULES.slice(0, 2)),
+  'announces nothing and tells only the time, like 418a08b in a program': { opening: [WORK], sendsTopology: false },
   'neither announces nor answers, like 8791e2f': { opening: [WORK], knowsClocks: false },
 };
 
@@ -92,7 +98,7 @@ for (const dialler of ['new', 'old']) {
     test(`the ${dialler} node dials: a node gets no link if it ${what}`, async (t) => {
       const { byNew, byOld, causes } = await meet(t, dialler, node);
       await waitUntil('the node is refused', () => /too-old|before 0\.2\.0/.test(causes.join()));
-      assert.deepEqual([byNew, byOld.filter((kind) => kind !== 'clock-asked')], [[], []]);
+      assert.deepEqual([byNew, byOld.filter((kind) => kind !== 'clock-asked' && kind !== 'map-asked')], [[], []]);
     });
   }
 }

@@ -3,6 +3,7 @@
 // `peers.ts` calls it for each connection that it dials or accepts.
 import type { Socket } from 'node:net';
 
+import type { NodeId } from '../../../base/id.ts';
 import type { Handshake, HandshakeRefusal, HandshakeStep } from './peer-handshake.ts';
 import { ReleaseCheck } from './release-check.ts';
 
@@ -17,6 +18,8 @@ export type Introduction =
       readonly kind: 'refused';
       readonly cause: HandshakeRefusal | 'too-slow' | 'closed';
       readonly reply: Uint8Array | undefined;
+      /** The other node, if it had proved who it is. */
+      readonly node?: NodeId;
     };
 
 /** Ends a connection, after words that say why if there are any. */
@@ -44,7 +47,7 @@ export function introduce(socket: Socket, handshake: Handshake, ended: (introduc
     socket.off('end', hungUp);
     socket.off('close', closed);
     if (introduction.kind === 'refused') dismiss(socket, introduction.reply);
-    ended(introduction);
+    ended(check === undefined ? introduction : { ...introduction, node: check.node });
   };
   const read = (chunk: Uint8Array): void => {
     const step = (check ?? handshake).receive(chunk);

@@ -119,6 +119,8 @@ interface Peer {
   wasThere: boolean;
   /** Since when there is no link. */
   soughtSinceMs: number;
+  /** Its own call was refused for its release, and no link has stood since. */
+  isTooOld?: boolean;
 }
 
 class TcpPeers implements Peers {
@@ -320,8 +322,10 @@ class TcpPeers implements Peers {
     const heard = (spoken: Socket): void => {
       introduce(spoken, this.#handshake(undefined), (introduction) => {
         this.#unproved.delete(socket);
-        if (introduction.kind === 'proved') this.#join(spoken, introduction, false);
-        else this.#refuse(introduction.cause, from);
+        if (introduction.kind === 'proved') return this.#join(spoken, introduction, false);
+        this.#refuse(introduction.cause, from);
+        const peer = introduction.node === undefined ? undefined : this.#peers.get(introduction.node);
+        if (peer !== undefined && introduction.cause === 'too-old') peer.isTooOld = true;
       });
     };
     this.#wire.accept(socket, heard, (cause) => this.#refuse(cause, from));
@@ -359,7 +363,9 @@ class TcpPeers implements Peers {
       if (!peer.dialled) return;
       peer.failures += 1;
       if (this.#isOnDemand && !this.#closed) this.#listener?.missed?.(peer.id);
-      this.#missed(peer, obstacleTo(peer, { cause: introduction.cause, errors, isConnected }));
+      // While its own call is being checked, an old node hangs up on this one.
+      const cause = peer.isTooOld === true && introduction.node !== undefined ? 'too-old' : introduction.cause;
+      this.#missed(peer, obstacleTo(peer, { cause, errors, isConnected }));
       this.#redialLater(peer, performance.now() - begunMs);
     });
   }
@@ -434,6 +440,7 @@ class TcpPeers implements Peers {
     peer.link = link;
     peer.stood = true;
     peer.wasThere = true;
+    peer.isTooOld = false;
     peer.failures = 0;
     clearTimeout(peer.redial);
     this.#options.logger.log(this.#isOnDemand ? 'debug' : 'info', 'peer-up', { peer: peer.id, dialled });

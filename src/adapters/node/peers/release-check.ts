@@ -2,13 +2,13 @@
 //
 // `peer-introduction.ts` runs it. All those releases send the same hello, so their first frames decide.
 // - A node that can be upgraded alone announces its rules as soon as its link is up.
-// - Any other node is asked for the time. If it answers without an announcement, it's accepted.
-// - Release 8791e2f neither announces nor answers.
-// Invariant: until the node is accepted, it gets only that question, and none of its frames is delivered.
+// - Any other node is asked for the time. Release 8791e2f doesn't answer.
+// - A node that answers is asked once for its topology. Only 0.2.0 knows that question, or any other `link` message.
+// Invariant: until the node is accepted, it gets only those questions, and none of its frames is delivered.
 import { InvalidInputError } from '../../../base/errors.ts';
 import { encodeFrames, FrameReader } from '../../../wire/peers/frame.ts';
 import { areRulesTooOld } from '../../../wire/peers/oldest-release.ts';
-import { decodePeerMessage, encodePeerMessage, type PeerMessage } from '../../../wire/peers/peer.ts';
+import { decodePeerMessage, encodePeerMessage, linkFrame, type PeerMessage } from '../../../wire/peers/peer.ts';
 import { systemClock } from '../clock.ts';
 import type { HandshakeStep } from './peer-handshake.ts';
 import { QUEUE_BYTES_MAX } from './peer-link.ts';
@@ -27,10 +27,16 @@ export class ReleaseCheck {
   readonly #kinds = new Set<PeerMessage['kind'] | 'empty'>();
   #heldBytes = 0;
   #frames = 0;
+  /** How many frames had arrived when the node was asked for its topology. */
+  #framesAtQuestion: number | undefined;
   #isTooOld = false;
 
   constructor(proved: Proved) {
     this.#proved = proved;
+  }
+
+  get node(): Proved['node'] {
+    return this.#proved.node;
   }
 
   receive(chunk: Uint8Array): HandshakeStep {
@@ -43,10 +49,14 @@ export class ReleaseCheck {
       return refused('garbage');
     }
     if (this.#isTooOld) return refused('too-old');
-    if (this.#kinds.has('release') || this.#kinds.has('clock')) return this.#accepted();
+    if (this.#kinds.has('release') || this.#kinds.has('link')) return this.#accepted();
     if (this.#heldBytes > HELD_BYTES_MAX) return refused('garbage');
     // The first frame may precede an announcement, or refuse this node's folder.
-    if (this.#frames <= 1) return { kind: 'pending' };
+    if (this.#frames <= 1 || this.#framesAtQuestion !== undefined) return { kind: 'pending' };
+    if (this.#kinds.has('clock')) {
+      this.#framesAtQuestion = this.#frames;
+      return { kind: 'pending', reply: encodeFrames([linkFrame({ kind: 'map-asked' })]) };
+    }
     const question = encodePeerMessage({ kind: 'clock-asked', askedMs: systemClock.monotonicMs() });
     return { kind: 'pending', reply: encodeFrames([question]) };
   }
@@ -56,9 +66,10 @@ export class ReleaseCheck {
     return this.#frames === 1 && this.#kinds.has('incarnations') ? this.#accepted() : undefined;
   }
 
-  /** Whether the node keeps sending, but nothing that release 8791e2f lacks. */
+  /** Whether the node keeps sending, but doesn't know the last question. */
   get isUnanswered(): boolean {
-    return this.#frames >= UNANSWERED_FRAMES_MIN && !this.#kinds.has('clock-asked') && !this.#kinds.has('link');
+    if (this.#framesAtQuestion !== undefined) return this.#frames - this.#framesAtQuestion >= UNANSWERED_FRAMES_MIN;
+    return this.#frames >= UNANSWERED_FRAMES_MIN && !this.#kinds.has('clock-asked');
   }
 
   #note(frame: Uint8Array): void {
