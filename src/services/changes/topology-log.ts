@@ -23,7 +23,7 @@ import {
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
-import { contradictionsOf, withAddressesOf, withEditsAt } from '../topology/file-edits.ts';
+import { contradictionsOf, withAdditionsOf, withAddressesOf, withEditsAt } from '../topology/file-edits.ts';
 import { withHistory } from '../topology/lineage.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { highestOf, spreadPollMs } from '../topology/growth.ts';
@@ -43,6 +43,7 @@ const FILE_AUTHOR: ChangeAuthor = { by: 'operator', change: 'topology-file' };
 const NOT_UPGRADED =
   "The topology can't change until all nodes have run this release together. `bluemarble status` names the others.";
 const TOO_LARGE = 'This change is too large for one step. Make it in smaller steps.';
+const NOT_RECORDED = "The log rejects the edits of this node's topology file. Make the change with a command.";
 const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
 const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 const JOIN = { name: RULES_JOIN, shape: joinRules };
@@ -97,6 +98,10 @@ export class TopologyLog {
   #changesWaiting = 0;
   /** A topology from outside the log, until the log is known to have its edits. */
   #unrecorded: Topology | undefined;
+  /** Only a start brings edited settings. A topology that is given later may just have outdated ones. */
+  #isStartRecorded = false;
+  /** The revision from which the log has last rejected the file's edits. */
+  #rejectedFrom: number | undefined;
   #isFollowing = false;
   /** The highest revision that another node has named. */
   #hinted = 0;
@@ -265,27 +270,42 @@ export class TopologyLog {
     return this.#adopt(logged) ? latest : undefined;
   }
 
+  /** Returns the parts that the file changes, or a sentence that says why the log can't take them. */
+  #editsOf(file: Topology, logged: Topology): readonly TopologyPart[] | string {
+    const { revision = 0 } = logged;
+    // The log doesn't follow the features of known logs.
+    const base = withHistory(logged, { ...this.#o.topology(), revision });
+    const edited = this.#edited(base, (now) =>
+      this.#isStartRecorded ? withAdditionsOf(file, now) : withEditsAt(this.#o.self, file, now),
+    );
+    if (typeof edited === 'string') return edited;
+    const parts = changedParts(edited, withFounding(base));
+    if (parts.length === 0) return parts;
+    // No other change came first, so the log would reject the same write for ever.
+    if (this.#rejectedFrom === revision) return NOT_RECORDED;
+    const signed = withAuthor(parts, FILE_AUTHOR);
+    return firstPage(signed).length < signed.length ? TOO_LARGE : signed;
+  }
+
   /** Writes the file's edits into the log, and adopts the result. Returns like `#catchUp`. */
   async #record(file: Topology, logged: Topology): Promise<number | undefined> {
-    const { logger, self } = this.#o;
+    const { logger } = this.#o;
     const from = logged.revision ?? 0;
-    // The log doesn't follow the features of known logs.
-    const base = withHistory(logged, { ...this.#o.topology(), revision: from });
-    const edited = this.#edited(base, (now) => withEditsAt(self, file, now));
-    if (typeof edited === 'string') logger.log('error', 'topology-file-differs', { text: edited });
-    const parts = typeof edited === 'string' ? [] : changedParts(edited, withFounding(base));
-    const signed = withAuthor(parts, FILE_AUTHOR);
-    if (firstPage(signed).length < signed.length) logger.log('error', 'topology-file-differs', { text: TOO_LARGE });
+    const parts = this.#editsOf(file, logged);
+    if (typeof parts === 'string') logger.log('error', 'topology-file-differs', { text: parts });
     else if (parts.length > 0) {
-      const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts: signed });
-      if (kind !== 'done' && kind !== 'rejected') return undefined;
-      // This write or another one has made a revision.
+      const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts });
+      // Settings are written once. Otherwise, two nodes with different files could undo each other without end.
+      if (kind === 'done') this.#isStartRecorded = true;
+      else if (kind === 'rejected') this.#rejectedFrom = from;
+      else return undefined;
       const latest = await this.#catchUp();
       this.#hintAll();
       return latest;
     }
     if (!this.#adopt(logged)) return undefined;
     this.#unrecorded = undefined;
+    this.#isStartRecorded = true;
     for (const text of file.revision === undefined ? contradictionsOf('the file', file, this.#o.topology()) : [])
       logger.log('warn', 'topology-file-differs', { text });
     return from;

@@ -78,3 +78,26 @@ test('a node whose file has too many edits for one entry says so, and follows th
   assert.match(JSON.stringify(world.lines.find(({ event }) => event === 'topology-file-differs')), /smaller steps/);
   assert.deepEqual(world.failures, []);
 });
+
+test("an outdated topology that a running node is given doesn't undo a later setting", async () => {
+  const world = await newWorld();
+  const late = nodeId(3);
+  const others = [...world.nodes.keys()].filter((id) => id !== late);
+  const setDrift = async (leaseDriftPerMille: number): Promise<Topology> => {
+    const node = world.node(nodeId(1));
+    void node.changeTopology((now) => ({
+      ...now,
+      groups: now.groups.map((group, at) => (at === 0 ? { ...group, leaseDriftPerMille } : group)),
+    }));
+    await liveUntil(world, 'it is set', () => node.topology().groups[0]?.leaseDriftPerMille === leaseDriftPerMille);
+    return node.topology();
+  };
+  for (const other of others) world.network.cut(late, other);
+  const outdated = await setDrift(10);
+  await setDrift(20);
+  assert.equal(world.node(late).adopt(outdated)?.revision, 2);
+  for (const other of others) world.network.mend(late, other);
+  await untilAll(world, 'all have caught up', ({ revision = 0 }) => revision >= 3);
+  assert.equal(world.node(late).topology().groups[0]?.leaseDriftPerMille, 20);
+  assert.deepEqual(world.failures, []);
+});
