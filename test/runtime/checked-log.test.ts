@@ -69,6 +69,17 @@ test('a replay is checked against all earlier runs of the node', () => {
   assert.throws(() => start(disk, 6).play('shop.wave', 'shop.wave', 'shop.pay'), /entry 4 /);
 });
 
+test('entries that a release before 0.2.0 applied replay unchecked, and those after them are checked', () => {
+  const disk = new VirtualDisk();
+  const first = start(disk, 5);
+  first.play('shop.wave');
+  // That release recorded nothing for entry 3.
+  first.apply(4, 'shop.ask');
+  first.checked.close();
+  assert.doesNotThrow(() => start(disk.killed(), 5).play('shop.wave', 'shop.ask', 'shop.ask'));
+  assert.throws(() => start(disk.killed(), 6).play('shop.wave', 'shop.ask', 'shop.ask'), /entry 4 /);
+});
+
 test('a replay from a checkpoint is checked from there on', () => {
   const disk = new VirtualDisk();
   const first = start(disk, 5);

@@ -1,6 +1,6 @@
 // Files of the audit log after an erasure: without the player's texts, with all lines and moves.
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
@@ -57,4 +57,11 @@ test('older files of the audit log forget what an erased player wrote, and keep 
   assert.deepEqual(linesHere().at(-1), linesBefore.at(-1));
   assert.equal(hasErasures(folder), false);
   assert.deepEqual([...forgetErased(folder)], []);
+
+  // 0.2.0 saved its progress without the list of files, so one more pass checks them all.
+  const progress = join(folder, 'forgotten.json');
+  writeFileSync(progress, readFileSync(progress, 'utf8').replace(/,"files":\[.*?\]/, ''));
+  assert.equal(hasErasures(folder), true);
+  assert.deepEqual([...forgetErased(folder)], []);
+  assert.deepEqual([hasErasures(folder), saved()], [false, after]);
 });
