@@ -35,13 +35,13 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     const state = tables.create(needed);
     return Object.assign(state, o.methods?.(state.reading as never));
   });
-  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & { readonly apiLevel: number }>({
+  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & { readonly authoredLevel: number }>({
     ...ofState,
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
-    // `simulate` reads it.
-    apiLevel: plan.apiLevel,
+    // `simulate` reads it. With the name `apiLevel`, `world()` would take this feature for its options.
+    authoredLevel: plan.apiLevel,
     version: tables.version,
     drawsChance: true,
     ...placesSeen(plan),

@@ -138,7 +138,9 @@ export class SimulatedGame implements Growth {
     this.#isWalking = walking;
     this.#hasRegions = regions || walking || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
-    this.#isFaithful = features.some((each) => supports(each as { readonly apiLevel?: number }, 'faithful-tests'));
+    this.#isFaithful = features.some(({ authoredLevel = API_LEVEL }: Feature & { readonly authoredLevel?: number }) =>
+      supports({ apiLevel: authoredLevel }, 'faithful-tests'),
+    );
     this.#space = new (this.#isFaithful ? FaithfulSpace : VirtualSpace)(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: walking ? undefined : this.#space,
