@@ -13,7 +13,8 @@ const MANUAL =
 /** What a shell runs as one of our commands, up to whatever ends it there. */
 const IN_SHELL =
   /(?:^|[|;&] *|\$\()(?:sudo )?(?:(?:npx |npm run (?:-s )?)?bluemarble(?: --)?|npm start --|npm run (?=sim))((?: (?:[^ '"#|;&>)\n]+|'[^']*'|"[^"]*"))*)/gm;
-const IN_TEXT = /\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]*)&?\\?`/g;
+/** After a slash, it's a pattern that searches messages. */
+const IN_TEXT = /(?<!\/)\\?`(?:npx |npm run )?bluemarble(?: --)? ([a-z-]+[^`\\&]*)&?\\?`/g;
 /** A page may leave out the program's name. `node` is also the command of Node.js. */
 const BARE = /`((?!node (?:--|bin))[a-z-]+ (?:[^`\n]* )?--[a-z][^`\n]*)`/g;
 const LONE_OPTION = /`(--[a-z-]+)` is (?:the|an) option of `(?:bluemarble )?([a-z -]+)`/g;

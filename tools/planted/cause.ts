@@ -33,12 +33,16 @@ export async function causeOf(
   return (await fails(unguarded)) ? 'the missing safeguards' : 'the fault';
 }
 
-/** Returns another fault whose changes are all among this fault's own. A run that finds it would count for both. */
+/**
+ * Returns a smaller fault whose changes are all among this fault's own. A run that finds it would count for both.
+ * Two faults may make the same change to shared code, and search it in different kinds of world.
+ */
 export function faultWithin(fault: PlantedFault, all: readonly PlantedFault[]): PlantedFault | undefined {
   const own = fault.changes.filter(({ isSafeguard }) => isSafeguard !== true);
   return all.find(
     ({ name, changes }) =>
       name !== fault.name &&
+      changes.length < own.length &&
       changes.every(({ file, from, to }) =>
         own.some((each) => each.file === file && each.from === from && each.to === to),
       ),

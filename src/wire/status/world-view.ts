@@ -1,7 +1,7 @@
 // Defines the types of a supervisor's view of the running world.
 //
-// `host/status/view.ts` builds the view from the nodes' reports once a second. The live screen, `bluemarble status
-// --json` and the dashboard read it. All times are in milliseconds.
+// `host/status/view.ts` builds the view from the nodes' reports once a second. The live screen,
+// `bluemarble status --json` and the dashboard read it. All times are in milliseconds.
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
 

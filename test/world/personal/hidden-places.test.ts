@@ -121,7 +121,7 @@ test('without the code of a removed feature, `status`, `erasures` and the refusa
   const log = afterWinter(world({ winter: wall() }));
   const clock = new VirtualClock();
   const troubles = new Troubles(clock);
-  log.failed = failedFeatures({ doors: { clock, logger: memoryLogger() }, troubles } as unknown as NodeSetting);
+  log.failed = failedFeatures({ ports: { clock, logger: memoryLogger() }, troubles } as unknown as NodeSetting);
   log.loseFirstCode();
   const reply = decodeReply(log.read(serviceQuery(FIND, { player: 1, from: null })));
   const problems = problemsOf({ nodes: [], troubles: troubles.list().map((each) => ({ ...each, node: 'global-1' })) });

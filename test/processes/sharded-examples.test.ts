@@ -1,4 +1,6 @@
 // The manual's examples keep working with shards and zones, at the API level of a new project.
+//
+// It needs its own process, because the import hooks of `bluemarble/register` stay.
 import assert from 'node:assert/strict';
 import { cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +16,7 @@ import type { Feature } from '../../src/world/feature.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
 import { PAGES, readPage } from '../support/manual.ts';
 import { studioFolder } from '../support/studio-folder.ts';
-import shop from './shop.ts';
+import shop from '../manual/shop.ts';
 
 const NAMES = ['ann', 'bob', 'cid', 'dan'];
 
