@@ -112,8 +112,9 @@ test("a gateway's folder serves players, can't operate the world, and is revoked
   await certify();
   await joined();
   assert.match(await askForKey(kept), /was revoked/);
-  assert.equal(await resume(addressOf('gate'), signedIn(first.data).token), 'done');
   valueOf(await client.call('holdings.mine', null));
+  // This takes over ann's session, so it comes after her last call.
+  assert.equal(await resume(addressOf('gate'), signedIn(first.data).token), 'done');
 
   // A machine that stored data could make keys too. Issued keys outlast its drain.
   const program = await done('keys add store --may holdings.give --gold-a-day 100');

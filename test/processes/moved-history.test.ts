@@ -46,7 +46,7 @@ test('a replacement and a drain take the history along, and `export` has it or s
   await until(first.world, isWhole);
   await waitUntil('the replacement has the history', () => hasGreeting(join(fourth.data, 'spare')));
   assert.match((await lost.run('kill', 'west')).err, /certificate of global-3 was revoked/);
-  assert.match(await done('audit topology'), /topology.repair/);
+  assert.match(await done('audit topology'), /topology.replace-node by /);
 
   const fifth = await joining('127.0.0.5', '--add', 'more@127.0.0.5');
   await done('node add more --kind region --host 127.0.0.5');

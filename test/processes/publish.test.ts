@@ -18,7 +18,7 @@ test('a file that does not fit on the disk is refused, and the former one is who
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   writeFileSync(join(folder, 'world.json'), '{"former":true}\n');
   const code = `
-    import { publishJson } from '${ADAPTERS}process-files.ts';
+    import { publishJson } from '${ADAPTERS}files/process-files.ts';
     try {
       publishJson(${JSON.stringify(folder)}, 'world.json', { text: 'x'.repeat(100_000) });
       process.stdout.write('it was taken');
