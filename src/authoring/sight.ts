@@ -7,7 +7,8 @@ import { playerId } from '../base/id.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../wire/spot.ts';
 import type { NearPlayer } from '../wire/space/turns.ts';
-import type { Tell } from '../world/feature.ts';
+import type { Surroundings, Tell } from '../world/feature.ts';
+import { isRevised } from '../world/revision.ts';
 import { MOVED_PUSH } from '../world/shown-rows.ts';
 import { mustBeSpeed, straightWalk } from '../world/space/straight-walk.ts';
 import { lacksPositions } from './positions.ts';
@@ -59,6 +60,7 @@ export interface OwnSight extends Sight {
 export interface Seen {
   readonly nowMs: number;
   readonly tell: Tell;
+  readonly here?: Surroundings;
   /** Where the caller stood. */
   readonly at?: Place;
   readonly player?: number;
@@ -100,17 +102,20 @@ const withoutPlaces = (): never => {
     'no table of this feature has a place: add a column t.place, and its rules can ask who is near',
   );
 };
-const withoutCaller = (): never => {
+const withoutCaller = ({ here }: Seen): never => {
+  // Entries before the revision keep their replies.
+  const advice = isRevised(here)
+    ? ". For a helper, import positions, and write feature('regional', { positions })"
+    : '';
   throw new InvalidInputError(
-    'no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself',
+    `no table of this feature has a place, and no command names isNear: write ({ isNear }) => … in the command itself${advice}`,
   );
 };
 /** A feature without positions gets these methods. */
-const NO_SIGHT: Omit<OwnSight, 'standsAt' | 'placeOf'> = {
+const NO_SIGHT: Omit<OwnSight, 'isNear' | 'standsAt' | 'placeOf'> = {
   near: withoutPlaces,
   walk: withoutPlaces,
   move: withoutPlaces,
-  isNear: withoutCaller,
 };
 
 /**
@@ -123,7 +128,7 @@ export type Reach = 'all' | 'caller' | 'none' | 'undeclared';
 export function sightWithin(reach: Reach, entry: () => Seen): Omit<OwnSight, 'standsAt'> {
   const placeOf: Sight['placeOf'] = (player) => placeIn(entry(), player, reach);
   if (reach === 'undeclared') return { ...NO_SIGHT, isNear: () => lacksPositions('isNear'), placeOf };
-  if (reach === 'none') return { ...NO_SIGHT, placeOf };
+  if (reach === 'none') return { ...NO_SIGHT, isNear: () => withoutCaller(entry()), placeOf };
   const sight = sightOf(entry);
   if (reach === 'all') return { ...sight, placeOf };
   return {

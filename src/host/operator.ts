@@ -281,7 +281,7 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
   const who = from === upTo ? `player ${from}, if there is one,` : `players ${from} to ${upTo}`;
   const [lives, is] = from === upTo ? ['lives', 'is'] : ['live', 'are'];
   const text = done
-    ? `${who} ${lives} in ${shard}, which has ${count} players now`
+    ? `${who} ${lives} in ${shard}, which has ${count} ${count === 1 ? 'player' : 'players'} now`
     : `${who} ${is} still moving to ${shard}. Some wait for a shard that doesn't answer`;
   return { kind: 'acted', deeds: [{ node: 'players', done, text }] };
 }

@@ -56,6 +56,8 @@ import { SkipDesk } from './hangs/skip-desk.ts';
 import { hangText } from './status/hanging-rules.ts';
 
 const LOOK_EVERY_MS = 1_000;
+/** A ready node learns the primaries with its next heartbeat. The first screen waits this long for them. */
+const FIRST_PRIMARIES_MS = 2_000;
 /** A start that nobody watches fails once an entry has hung for so long. */
 const UNWATCHED_HANG_MS_MAX = 10_000;
 const STALE_MS = 5_000;
@@ -442,7 +444,10 @@ export class Run {
     this.#looks = repeat(this.#ports.clock, LOOK_EVERY_MS, async () => {
       const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
       if (!isWatched && (await near.isEnough())) this.#show.ownNodes(this.#supervisor.facts, watch.upMs);
-      else this.#show.view(await this.#look(watch));
+      else {
+        const view = await this.#look(watch);
+        if (view.upMs >= FIRST_PRIMARIES_MS || view.regions.every(({ isSought }) => !isSought)) this.#show.view(view);
+      }
     });
     return watch;
   }

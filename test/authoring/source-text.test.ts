@@ -80,3 +80,11 @@ test('a hand-written `advance` with a rest parameter runs in an idle log, and ge
     assert.ok(orders.size > 0 && !orders.has(undefined), [...orders].join());
   });
 });
+
+test('at level 2, a helper without positions fails with the same advice', () => {
+  const stall = bare.commands({ buy: (context) => isAtStall(context) });
+  return simulate(world({ stall }, { apiLevel: 2, stock: [] }), {}, async (game) => {
+    const ann = await game.player('ann');
+    await assert.rejects(async () => ann.stall.buy(), /write feature\('regional', \{ positions \}\)/);
+  });
+});

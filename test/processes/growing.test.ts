@@ -97,7 +97,7 @@ test('a world grows and shrinks under players, and starts again by its first fil
   await order(again, { kind: 'replace', node: 'more-1' });
   await until(again, (view) => isCalm(view) && view.inHand === undefined && view.troubles.length === 0);
   await end(again, 'SIGTERM');
-  assert.match(await again.err, /small\.json lacks.*node drain/);
+  assert.match(await again.err, /small\.json lacks\. You needn't update the file/);
 
   const restored = up(t, join(world.folder, '..', 'restored'), '--backup', join(world.folder, '..', 'backup'));
   await until(restored, isCalm);

@@ -61,11 +61,11 @@ export async function runChange(change: TopologyChange, options: ChangeOptions, 
   const { report, code } = await makeChange(change, options, ports);
   if (options.isJson || code === 0) printResult(ports.terminal, options.isJson, report, [report.text]);
   if (code !== 0) ports.terminal.note(`${report.text}\n`);
-  for (const note of [...(report.risks ?? []), ...(report.warnings ?? [])]) ports.terminal.note(`${note}\n`);
+  for (const note of report.risks ?? []) ports.terminal.note(`${note}\n`);
   return code;
 }
 
-/** Sends the change and waits for it. It prints only the progress, and returns the result with its exit code. */
+/** Sends the change and waits for it. It prints only warnings and progress, and returns the result with its exit code. */
 export async function makeChange(change: TopologyChange, options: ChangeOptions, ports: ChangePorts): Promise<Ended> {
   const { folder, waitMs } = options;
   const end = (report: ChangeReport, code: number): Ended => ({ report, code });

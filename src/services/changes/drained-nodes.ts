@@ -71,7 +71,9 @@ export const cancelDrain: ChangeKind<CancelDrain> = {
     for (const name of nodes) {
       const plan = now.nodes.find((node) => node.name === name);
       if (plan === undefined && now.drained?.includes(name) !== true) return noSuchNode(now, name);
-      if (plan === undefined || isDrained(now, plan))
+      if (plan === undefined)
+        return `It's too late: ${name} has left the world. Add it again with \`bluemarble node add\`.`;
+      if (isDrained(now, plan))
         return `It's too late: ${name} holds nothing any more. When it has left, add it again with \`bluemarble node add\`.`;
     }
     const staying = now.nodes.filter(({ name, isDraining }) => isDraining === true && nodes.includes(name));

@@ -4,7 +4,14 @@
 import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
-import { RETURN_MS_MAX, type ZoneSplit, withZoneMerged, withZoneSplit, zoneOfSplit } from './zone-edits.ts';
+import {
+  noCellThere,
+  RETURN_MS_MAX,
+  type ZoneSplit,
+  withZoneMerged,
+  withZoneSplit,
+  zoneOfSplit,
+} from './zone-edits.ts';
 import { plainName } from './log-members.ts';
 import { tileClauses } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
@@ -58,5 +65,5 @@ function noTiles({ from, around, map = null }: ZoneSplit): string {
   return around === null
     ? `No cell has moved, because ${from} found no players outside one smallest cell or map within ${RETURN_MS_MAX / 1_000} s. ` +
         'If players are still reconnecting, repeat the command. To move one place whole, name it with --at or --map.'
-    : `No cell has moved, because ${from} has none at that place. \`bluemarble status\` lists its zones.`;
+    : noCellThere(from);
 }

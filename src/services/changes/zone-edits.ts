@@ -9,6 +9,8 @@ import type { Atlas } from '../../world/maps/atlas.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
 import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
+import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
+import { tilesAround } from './tile-choice.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
@@ -19,7 +21,7 @@ import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
 /** A client notices a silent gateway, reconnects and enters again within this time. */
 export const RETURN_MS_MAX = 20_000;
 
-const ZONE_COPIES = 3;
+export const ZONE_COPIES = 3;
 
 export interface ZoneSplit {
   /** The name of the region or zone that gives tiles away. */
@@ -57,14 +59,9 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
   const source = now.regions.find(({ name, isSpare }) => name === change.from && isSpare !== true);
   const region = source && regionOf(now, source);
   if (source === undefined || region === undefined) return noSuchLog(now, change.from);
-  const { features, faults } = zonedFeatures(featuresNow(code), region.features);
-  if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
-  const obstacle = mapSplitFault(source, change, featuresNow(code));
-  if (obstacle !== undefined) return obstacle;
-  const [busy] = movingZones(now, region.number);
-  if (busy !== undefined) return stillMoving(busy);
-  if (region.wantedSite !== undefined)
-    return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
+  const fault = splitFault(now, source, change, code);
+  if (fault !== undefined) return fault;
+  const { features } = zonedFeatures(featuresNow(code), region.features);
   const down = now.nodes.find(({ name }) => name === change.on && !running.includes(name));
   if (down !== undefined) return `${down.name} doesn't run. Start it first, or name another node.`;
   const free = freeNodes(now, region, running);
@@ -85,6 +82,29 @@ export function withZoneSplit(now: Topology, change: ZoneSplit, { code, running 
     began: featureVersionsOf(features, (code.studio?.live ?? code.studio)?.digest),
   };
   return { ...now, regions: [...now.regions, zone] };
+}
+
+/** Returns a sentence if `source` can't be split like this, whichever node would run the zone. */
+export function splitFault(now: Topology, source: RegionPlan, change: ZoneSplit, code: WorldCode): string | undefined {
+  const region = regionOf(now, source) ?? source;
+  const { faults } = zonedFeatures(featuresNow(code), region.features);
+  if (faults.length > 0) return `${region.name} can't have zones: ${faults.join('. ')}.`;
+  const obstacle = mapSplitFault(source, change, featuresNow(code));
+  if (obstacle !== undefined) return obstacle;
+  const [busy] = movingZones(now, region.number);
+  if (busy !== undefined) return stillMoving(busy);
+  if (region.wantedSite !== undefined)
+    return `${region.name} is being handed to site ${region.wantedSite}. Split it when \`bluemarble status\` shows that this is finished.`;
+  const { around } = change;
+  const { number: log, sightMetres = DEFAULT_SIGHT_METRES } = source;
+  const ground = { log, owners: tileOwnersOf(now, region.number), sightMetres, places: [] };
+  return around !== null && tilesAround(ground, around, around.metres).length === 0
+    ? noCellThere(source.name)
+    : undefined;
+}
+
+export function noCellThere(log: string): string {
+  return `No cell has moved, because ${log} has none at that place. \`bluemarble status\` lists its zones.`;
 }
 
 /**

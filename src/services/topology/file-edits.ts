@@ -86,39 +86,50 @@ export function withReplacementsOf(file: Topology, now: Topology): Topology {
 
 /** Returns a sentence for each way in which the file, called `name`, contradicts the world. Each says what to do. */
 export function contradictionsOf(name: string, file: Topology, world: Topology): readonly string[] {
-  const say = (plans: readonly { readonly name: string }[], sentence: (first: string) => string): readonly string[] =>
-    plans.slice(0, 1).map((plan) => {
-      const more = plans.length > 1 ? ` The same holds for ${plans.length - 1} more.` : '';
-      return sentence(plan.name) + more;
-    });
   const logs = [...world.groups, ...world.regions];
   const ofFile = [...file.groups, ...file.regions];
   const namesIn = (topology: Topology, log: GroupPlan | RegionPlan): string =>
     (log.wanted ?? holdersOf(log)).map((id) => findNode(topology, id)?.name).join();
+  // Commands may have made these differences, and the advice must not undo their work.
+  const mayBeOld = wasChanged(world);
+  const toApply = (command: string): string =>
+    `${mayBeOld ? "That's fine if the file is only old. Otherwise" : 'To apply the file,'} run \`bluemarble ${command}\`.`;
+  const namesDrained = (log: GroupPlan | RegionPlan): boolean =>
+    holdersOf(log).some((id) => !findNode(world, id) && world.drained?.includes(findNode(file, id)?.name ?? ''));
   return [
     ...say(
       unknownNodes(world, file),
-      (node) => `The world keeps ${node}, which ${name} lacks. To remove it, run \`bluemarble node drain ${node}\`.`,
+      (node) =>
+        `The world keeps ${node}, which ${name} lacks. ` +
+        (mayBeOld ? "You needn't update the file." : toApply(`node drain ${node}`)),
     ),
     ...say(
       unknownNodes(file, world).filter((node) => world.drained?.includes(node.name) !== true),
-      (node) => `${name} can add only gateways with new IDs, so ${node} isn't added. Run \`bluemarble node add\`.`,
+      (node, { kind, host, site }) =>
+        `${name} can add only gateways with new IDs, so ${node} isn't added. ` +
+        `Run \`bluemarble node add ${node}${flagsOf({ kind, host, site })}\`.`,
     ),
     ...say(
       world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
-      (node) => `${node} has another address or kind in ${name}, which the world ignores. ${ADD_AND_DRAIN}`,
+      (node) =>
+        `${node} has another address or kind in ${name}, which the world ignores. ` +
+        'To move a node, add a new one and drain the old one: see docs/operate/grow.md.',
     ),
     ...say(
-      world.nodes.filter((node) => differs(node, { ...node, ...sameNode(file, node) }, OF_GATEWAY)),
-      (node) => `The world ignores url and playersMax of ${node} in ${name}. Run \`bluemarble node set ${node}\`.`,
+      file.nodes.filter((node) => differs({ ...sameNode(world, node), ...node }, sameNode(world, node), OF_GATEWAY)),
+      (node, { url, playersMax }) =>
+        `The world ignores url and playersMax of ${node} in ${name}. ` +
+        toApply(`node set ${node}${flagsOf({ url, 'players-max': playersMax })}`),
     ),
     ...say(
-      logs.filter((log) => ofFile.some((own) => own.name === log.name && namesIn(file, own) !== namesIn(world, log))),
-      (log) => `${log} runs on other nodes than ${name} says. To change them, run \`bluemarble members ${log}\`.`,
+      ofFile
+        .filter((own) => logs.some((log) => own.name === log.name && namesIn(file, own) !== namesIn(world, log)))
+        .filter((own) => !namesDrained(own)),
+      (log, own) => `${log} runs on other nodes than ${name} says. ${toApply(`members ${log} ${namesIn(file, own)}`)}`,
     ),
     ...say(
       ofFile.filter((log) => sameLog(logs, log) === undefined),
-      (log) => `${name} can't add ${log}. Run \`bluemarble shard add\`, \`site add\` or \`zone split\`.`,
+      (log) => `${name} can't add ${log}. Commands add shards, sites and zones: see docs/operate/grow.md.`,
     ),
     ...say(
       world.groups.filter((group) => group.log !== 'etcd' && sameLog(file.groups, group)?.log === 'etcd'),
@@ -131,7 +142,20 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
   ];
 }
 
-const ADD_AND_DRAIN = 'To move a node, run `bluemarble node add`, and then `bluemarble node drain`.';
+/** Returns the sentence about the first plan, followed by the names of the others. */
+function say<Plan extends { readonly name: string }>(
+  [first, ...others]: readonly Plan[],
+  sentence: (name: string, plan: Plan) => string,
+): readonly string[] {
+  const more = others.length === 0 ? '' : ` The same holds for ${others.map(({ name }) => name).join(', ')}.`;
+  return first === undefined ? [] : [sentence(first.name, first) + more];
+}
+
+function flagsOf(values: Readonly<Record<string, string | number | undefined>>): string {
+  return Object.entries(values)
+    .map(([flag, value]) => (value === undefined ? '' : ` --${flag} ${value}`))
+    .join('');
+}
 
 /** Returns the nodes of `one` whose names `other` lacks. */
 function unknownNodes(one: Topology, other: Topology): readonly NodePlan[] {

@@ -7,7 +7,7 @@ import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } fro
 import type { Atlas } from '../../world/maps/atlas.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
-import { type Ground, shareOf } from './tile-choice.ts';
+import { type Ground, shareOf } from '../changes/tile-choice.ts';
 
 /** Sixteen tiles of this size hold all plots of instances. */
 const BLOCK_SHIFT = 24;

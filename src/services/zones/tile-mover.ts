@@ -34,7 +34,7 @@ import { featuresNow } from '../topology/log-rules.ts';
 import type { RegionPlan } from '../topology/topology.ts';
 import { choosePlots } from './plot-choice.ts';
 import { ReturningPlayers } from './returning-players.ts';
-import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from './tile-choice.ts';
+import { allTiles, type Ground, halfOfPlayers, shareOf, tilesAround } from '../changes/tile-choice.ts';
 import {
   atlasIn,
   movingZones,

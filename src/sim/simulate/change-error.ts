@@ -13,14 +13,17 @@ const TEST_WORDS: readonly (readonly [RegExp, string])[] = [
   [/`?--(at|map|members|site)\b(?: [\w-]+`|`)?/g, 'the option `$1`'],
 ];
 
+export const HEAL_AND_REPEAT = 'The change may be lost. Await game.heal(), and then repeat this call.';
+
 /** A method such as `game.split` or `game.publish` couldn't change the world. The message says what to do. */
 export class ChangeError extends Error {
   override readonly name = 'ChangeError';
   /**
    * `bad-arguments` and `refused` mean that the change has no effect. `unfinished` means that too much of the world is
-   * down. The change may then go on after `game.heal()`.
+   * down. The change may be lost, so repeat the call after `game.heal()`. `abandoned` means that the change began but
+   * came to nothing. A split that finds nothing to move leaves a spare zone and its node.
    */
-  readonly reason: 'bad-arguments' | 'refused' | 'unfinished';
+  readonly reason: 'bad-arguments' | 'refused' | 'unfinished' | 'abandoned';
 
   constructor(reason: ChangeError['reason'], sentence: string) {
     super(TEST_WORDS.reduce((text, [command, method]) => text.replaceAll(command, method), sentence));

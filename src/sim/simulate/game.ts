@@ -45,7 +45,7 @@ import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
-import { ChangeError } from './change-error.ts';
+import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
 import { ErasureWatch } from './erasure-watch.ts';
 import { FaithfulSpace } from './faithful-space.ts';
 import { GameGrowth, type Growth } from './growth.ts';
@@ -394,7 +394,8 @@ export class SimulatedGame implements Growth {
     const isOver = (): boolean => this.#code.refusal !== undefined || areLogsOpen(cluster);
     const isInTime = await this.#time.untilTrue(isOver, SERVE_MS_MAX);
     const why =
-      this.#code.refusal ?? (isInTime ? undefined : `no log took the changed rules within ${SERVE_MS_MAX / 1_000} s`);
+      this.#code.refusal ??
+      (isInTime ? undefined : `no log took the changed rules within ${SERVE_MS_MAX / 1_000} s. ${HEAL_AND_REPEAT}`);
     if (why !== undefined) throw this.#story.addTo(new ChangeError(isInTime ? 'refused' : 'unfinished', why));
     this.#story.happens('world', 'the changed rules decide');
   }

@@ -6,17 +6,17 @@ import { ASK_DEADLINE_MS } from '../../services/calls/route.ts';
 import { awaitedBy, parseChange, type TopologyChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/changes/topology-log.ts';
 import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
-import { zoneOfSplit } from '../../services/changes/zone-edits.ts';
-import { freeNodes } from '../../services/topology/free-nodes.ts';
+import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';
+import { freeNodes, usableNodes } from '../../services/topology/free-nodes.ts';
 import { isZone } from '../../services/topology/growth.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
-import { movePlayers, whereLives } from '../../wire/economy/shard-calls.ts';
+import { auditShards, movePlayers, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { JudgedWorld } from '../judged-world.ts';
-import { ChangeError } from './change-error.ts';
+import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
 import type { Group, Region, Zone } from './places.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -27,6 +27,7 @@ const LOOK_MS = 20;
 const AGAIN_MS = 500;
 const DEFAULT_KM = 10;
 const MOVE = { name: `${SHARDS}.move`, shape: movePlayers };
+const AUDIT = { name: `${SHARDS}.audit`, shape: auditShards };
 const WHERE = { name: `${SHARDS}.where`, shape: whereLives };
 
 /** The options of `game.split`. Without `at` and `map`, the zone takes about half of the players. */
@@ -53,6 +54,8 @@ export interface NodeOptions {
 
 /** The options of `game.addShard`. */
 export interface ShardOptions {
+  /** The next shard's name, such as `economy-3`. Without it, the call reuses the newest shard if that has no players. */
+  readonly name?: Group;
   /** Its global nodes. The default is those of the first shard. */
   readonly members?: readonly string[];
   /** Adds the shard although rules without `spends` may fail for its players. */
@@ -79,7 +82,7 @@ export interface Growth {
   /** Moves a part of a region into a new zone, and returns the zone's name. The default region is `eu`. */
   split(region?: Region | Zone, options?: SplitOptions): Promise<Zone>;
   /** Gives all of a zone back to its region. */
-  merge(zone: Zone): Promise<void>;
+  merge(zone: string): Promise<void>;
   /** Adds a shard to the economy, and returns its name. It takes some of the new players. */
   addShard(options?: ShardOptions): Promise<Group>;
   /** Moves a player's goods to this shard. */
@@ -109,6 +112,8 @@ export interface GrowingGame {
 export class GameGrowth implements Growth {
   readonly #o: GrowingGame;
   #splits = 0;
+  /** The nonces of unfinished splits, by their arguments. A repeated call continues its split. */
+  readonly #unfinishedSplits = new Map<string, number>();
 
   constructor(game: GrowingGame) {
     this.#o = game;
@@ -130,29 +135,41 @@ export class GameGrowth implements Growth {
     this.#mustHaveRegions();
     const around =
       at === undefined ? null : { lat: at.lat, lon: at.lon, metres: Math.round((km ?? DEFAULT_KM) * 1_000) };
-    const change = {
-      kind: 'split-zone',
-      from,
-      on: on ?? null,
-      around,
-      map: map ?? null,
-      nonce: ++this.#splits,
-    } as const;
-    const source = this.#now.regions.find(({ name }) => name === from);
-    if (on === undefined && source !== undefined && freeNodes(this.#now, source, this.#running).length === 0) {
-      const site = source.site === undefined ? {} : { site: source.site };
-      await this.addNode(`zone-node-${change.nonce}`, { kind: 'region', ...site });
+    const key = JSON.stringify([from, on, around, map]);
+    const nonce = this.#unfinishedSplits.get(key) ?? ++this.#splits;
+    this.#unfinishedSplits.delete(key);
+    const change = { kind: 'split-zone', from, on: on ?? null, around, map: map ?? null, nonce } as const;
+    this.#parsed(change);
+    try {
+      await this.#addNodeFor(change);
+      await this.#make(`splits ${from}`, change);
+    } catch (cause) {
+      if (cause instanceof ChangeError && cause.reason === 'unfinished') this.#unfinishedSplits.set(key, nonce);
+      throw cause;
     }
-    await this.#make(`splits ${from}`, change);
     return zoneOfSplit(this.#now, change)?.name as Zone;
   }
 
-  merge(zone: Zone): Promise<void> {
+  /** Adds a node if the split lacks nothing but a free one. */
+  async #addNodeFor(change: ZoneSplit): Promise<void> {
+    const now = this.#now;
+    const source = now.regions.find(({ name, isSpare }) => name === change.from && isSpare !== true);
+    if (change.on !== null || source === undefined || zoneOfSplit(now, change) !== undefined) return;
+    if (freeNodes(now, source, this.#running).length > 0) return;
+    const fault = splitFault(now, source, change, this.#o.judged.cluster.world);
+    if (fault !== undefined) throw this.#error('refused', fault);
+    if (usableNodes(now, source, this.#running).length + 1 < ZONE_COPIES)
+      throw this.#error('refused', `A zone needs ${ZONE_COPIES} running region nodes. Await game.heal() first.`);
+    const site = source.site === undefined ? {} : { site: source.site };
+    await this.addNode(`zone-node-${change.nonce}`, { kind: 'region', ...site });
+  }
+
+  merge(zone: string): Promise<void> {
     return this.#make(`merges ${zone}`, { kind: 'merge-zone', zone });
   }
 
-  async addShard({ members, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
-    const shard = `economy-${shardsOf(this.#now).filter(({ isOpening }) => isOpening !== true).length + 1}` as const;
+  async addShard({ name, members, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
+    const shard = name ?? (await this.#nextShard());
     const change = {
       kind: 'add-shard',
       shard,
@@ -161,6 +178,23 @@ export class GameGrowth implements Growth {
     } as const;
     await this.#make(`adds the shard ${shard}`, change);
     return shard;
+  }
+
+  /** Chooses as `shard add` does, so a repeated call adds no second shard. */
+  async #nextShard(): Promise<Group> {
+    this.#o.mustLive();
+    const { cluster } = this.#o.judged;
+    const shards = shardsOf(this.#now);
+    const newest = shards.slice(1).at(-1);
+    if (newest === undefined) return 'economy-2';
+    const players = (): number | undefined => {
+      if (newest.isOpening === true) return 0;
+      const machine = cluster.globals.get(cluster.leaderOf(newest.number) ?? 0)?.machines.get(newest.number);
+      return machine && serviceValue(AUDIT, machine.query(serviceQuery(AUDIT, null), 0, 0))?.residents;
+    };
+    if (!(await this.#o.time.untilTrue(() => players() !== undefined, STALLED_MS, LOOK_MS)))
+      throw this.#unfinished([`${newest.name} doesn't answer`]);
+    return `economy-${shards.length + (players() === 0 ? 0 : 1)}`;
   }
 
   async moveToShard({ session: { player } }: Parameters<Growth['moveToShard']>[0], shard: Group): Promise<void> {
@@ -260,7 +294,7 @@ export class GameGrowth implements Growth {
   async #follow(awaited: () => readonly string[] | string): Promise<void> {
     const progress = (): string => `${this.#now.revision} ${String(awaited())}`;
     for (let steps = awaited(); steps.length > 0; steps = awaited()) {
-      if (typeof steps === 'string') throw this.#error('refused', steps);
+      if (typeof steps === 'string') throw this.#error('abandoned', steps);
       const before = progress();
       if (!(await this.#o.time.untilTrue(() => progress() !== before, STALLED_MS, LOOK_MS)))
         throw this.#unfinished(steps);
@@ -274,7 +308,7 @@ export class GameGrowth implements Growth {
 
   #unfinished(steps: readonly string[]): ChangeError {
     const sentence = `The change has made no progress for ${STALLED_MS / 1_000} s: ${steps.join('; ')}.`;
-    return this.#error('unfinished', `${sentence} If nodes are down or cut off, await game.heal() first.`);
+    return this.#error('unfinished', `${sentence} ${HEAL_AND_REPEAT}`);
   }
 
   #error(reason: ChangeError['reason'], sentence: string): ChangeError {

@@ -17,6 +17,15 @@ test("a file never moves a group's log, because its entries would stay behind", 
   assert.match(contradictionsOf('my.json', inEtcd, FIRST).join(), /bluemarble move-log auth etcd/);
 });
 
+test('advice has whole commands, names every node, and drains none because of an old file', () => {
+  const fewer = { ...FIRST, nodes: FIRST.nodes.slice(3) };
+  assert.match(
+    contradictionsOf('my.json', FIRST, fewer).join(),
+    /`bluemarble node add global-1 --kind global --host 127.0.0.1`. The same holds for global-2, global-3\./,
+  );
+  assert.doesNotMatch(contradictionsOf('my.json', fewer, { ...FIRST, revision: 2 }).join(), /drain/);
+});
+
 test("a file that brings a replacement keeps the world's later revocations", () => {
   const file = withRevoked(replaceNode(FIRST, nodeId(2)).topology, ['global-2']);
   const edited = withEditsAt(nodeId(1), file, withRevoked({ ...FIRST, revision: 3 }, ['gate']));

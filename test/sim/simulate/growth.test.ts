@@ -44,6 +44,22 @@ test('things move into a zone and back, through the death of its primary', async
   game.check();
 });
 
+test('a refused split leaves nothing behind, and a repeat continues an unfinished one', async () => {
+  const game = await simulate(woods);
+  const split = (): Promise<string> => game.split('eu', { at: PARIS, km: 1 });
+  await game.addNode('eu-2', { kind: 'region' });
+  game.cut('eu');
+  game.cut('asia');
+  await assert.rejects(split(), failsWith('unfinished', /repeat this call/));
+  await game.heal();
+  const zone = await split();
+  const before = game.topology;
+  await assert.rejects(split(), failsWith('refused', /none at that place/));
+  assert.deepEqual([game.topology, before.zones], [before, [zone]]);
+  await game.merge(zone);
+  await assert.rejects(game.split(), failsWith('abandoned', /stays as a spare/));
+});
+
 test('a split divides the players, and shows that a scan finds only the rows of one zone', async () => {
   const game = await simulate(world({ camp }, { stock: [] }));
   const [ann, ben] = [await game.player('ann'), await game.player('ben')];
@@ -105,7 +121,9 @@ test('a player moves to a new shard, and trades with one who stayed', async () =
   const game = await simulate(board);
   const [ann, ben] = [await game.player('ann'), await game.player('ben')];
   const shard = await game.addShard();
+  assert.equal(await game.addShard(), shard);
   await game.moveToShard(ann, shard);
+  assert.deepEqual([await game.addShard(), await game.addShard({ name: 'economy-4' })], ['economy-3', 'economy-4']);
   game.kill(`leader of ${shard}`);
   await ann.trade.give({ to: ben.session.player, gold: 30, items: [] }).orThrow();
   await game.heal();

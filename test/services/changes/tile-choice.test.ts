@@ -4,7 +4,7 @@ import test from 'node:test';
 
 import { Random } from '../../../src/base/random.ts';
 import { TileOwners, type ZoneTile } from '../../../src/base/zone-tiles.ts';
-import { allTiles, halfOfPlayers, shareOf, tilesAround } from '../../../src/services/zones/tile-choice.ts';
+import { allTiles, halfOfPlayers, shareOf, tilesAround } from '../../../src/services/changes/tile-choice.ts';
 import { METRE, PARIS } from '../../support/world-walker.ts';
 
 const [REGION, ZONE] = [103, 105];
