@@ -325,7 +325,7 @@ class Run {
         `${GROWTH_MS_MAX} ms after all faults ended, ${growth.unfinished()}: ${progress.picture()}`,
       );
     }
-    const lost = growth.hasLostDisk ? undefined : lostHistory(this.#cluster);
+    const lost = lostHistory(this.#cluster.world, growth.lost);
     if (lost !== undefined) progress.broken('HISTORY', lost);
     this.#mark('all changes are finished');
   }

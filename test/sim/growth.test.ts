@@ -1,10 +1,30 @@
 // Simulated worlds whose operator changes the topology.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { nodeId } from '../../src/base/id.ts';
 import { planOf } from '../../src/cli/world-file.ts';
-import { calmPlan, type Fault, type GrowthStep, type Plan } from '../../src/sim/plan/plan.ts';
+import type { TopologyChange } from '../../src/services/changes/changes.ts';
+import { lostHistory } from '../../src/sim/checks/settled-topology.ts';
+import { NodeFolders } from '../../src/sim/cluster/node-folders.ts';
+import { calmPlan, type Fault, type GrowthKind, type GrowthStep, type Plan } from '../../src/sim/plan/plan.ts';
 import { stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
+import { COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
+
+const CHANGE_OF_STEP: Readonly<Record<GrowthKind, TopologyChange['kind']>> = {
+  'add-gateway': 'add-nodes',
+  'add-global': 'add-nodes',
+  'add-region': 'add-nodes',
+  'drain-global': 'drain-nodes',
+  'drain-region': 'drain-nodes',
+  'replace-global': 'replace-node',
+  'replace-region': 'replace-node',
+  'group-members': 'set-members',
+  'region-copies': 'set-members',
+  'add-shard': 'add-shard',
+  'add-site': 'add-site',
+  split: 'split-zone',
+};
 
 function planWith(growth: readonly GrowthStep[], faults: readonly Fault[], hasRegions: boolean): Plan {
   return {
@@ -21,6 +41,33 @@ test('every seed changes its topology, and all kinds of steps occur', () => {
   const plans = Array.from({ length: 200 }, (_, seed) => planOf({ seed, chaosMs: undefined }, stockWorld));
   assert.ok(plans.every(({ growth = [] }) => growth.length > 0));
   assert.equal(new Set(plans.flatMap(({ growth = [] }) => growth.map(({ kind }) => kind))).size, 12);
+});
+
+// A seed accepts a refusal, so only these tests notice a step that is always refused.
+for (const kind of Object.keys(CHANGE_OF_STEP) as GrowthKind[]) {
+  test(`the step ${kind} finishes its change in one of a few calm worlds`, async () => {
+    const plan = { ...planWith([{ kind, atMs: 1_000 }], [], /region|site|split/.test(kind)), chaosMs: 1_500 };
+    for (const seed of [1, 2, 3, 4]) {
+      const { what, changes } = await runPlan({ ...plan, seed }, stockWorld);
+      assert.equal(what, '');
+      if (changes[CHANGE_OF_STEP[kind]] === 1) return;
+    }
+    assert.fail('no world made the change');
+  });
+}
+
+test('a replaced node excuses only the audit history that its disk had', () => {
+  const folders = new NodeFolders();
+  const world = { plan: planWith([], [], false), topology: stockWorld.topology, folders };
+  const [log, replaced] = [world.topology.groups[0]?.name ?? '', nodeId(99)];
+  folders.auditLogsOf(nodeId(1)).open(log)(markOf(RESUMED, 20, 0));
+  const lostAfter = (upTo: number): string | undefined => {
+    folders.auditLogsOf(replaced).open(log)(markOf(COVERED, upTo, 0));
+    return lostHistory(world, new Set([replaced]));
+  };
+  assert.equal(lostAfter(10), `no node has the audit history of ${log} from 11 to 20`);
+  assert.equal(lostAfter(20), undefined);
+  assert.match(lostHistory(world, new Set()) ?? '', /from 1 to 20/, 'a drained node excuses nothing');
 });
 
 test('groups finish their changes while the nodes that make them die, and the run repeats exactly', async () => {

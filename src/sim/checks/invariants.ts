@@ -50,6 +50,8 @@ interface Member {
   group: RaftGroup | undefined;
   /** When it was looked at. */
   seen: Standing;
+  /** Whether the node's own topology leaves it out of the group. */
+  isOut?: boolean;
 }
 
 /** Nothing is as before: there is a look at all of it. */
@@ -98,11 +100,15 @@ export class Invariants {
       this.#configurations.set(number, new Configurations(founders, history, verdicts));
       for (const node of members) this.hosts(node, number);
     }
+  }
+
+  /** The node has learnt this topology, so it may delete the groups that it doesn't hold there. */
+  adopted(node: number, topology: Topology): void {
     for (const plan of topology.groups) {
-      for (const [node, members] of this.#members) {
-        const disk = members.get(plan.number)?.history.diskOf(node);
-        if (disk !== undefined) disk.hasLeft ||= holdersOf(plan).every((id) => id !== node);
-      }
+      const member = this.#of(node).get(plan.number);
+      if (member === undefined) continue;
+      member.isOut = holdersOf(plan).every((id) => id !== node);
+      member.history.diskOf(node).hasLeft ||= member.isOut;
     }
   }
 
@@ -181,6 +187,10 @@ export class Invariants {
       const member = members.get(group);
       if (member === undefined) continue;
       member.history.writes(node, write);
+      // A node that is called back finishes a deletion that it has begun, and only then opens the group again.
+      if (write.entries.length > 0 && member.isOut === false && this.#open[node]?.has(group) === true) {
+        member.history.diskOf(node).hasLeft = false;
+      }
       for (const entry of write.entries) {
         if (entry.kind !== 'configuration') continue;
         this.#look(member);

@@ -28,7 +28,7 @@ export interface CopyDisk {
   hardState: HardState;
   /** It misses what it once had, or had nothing yet. */
   isBlank: boolean;
-  /** A topology has taken the log away from the node, which may delete its entries since then. */
+  /** A topology has taken the log away from the node, which may delete its entries until it has rejoined. */
   hasLeft: boolean;
   last: LogPosition;
   /** Ends of logs that were lost with a disk: they were there when they were counted. */

@@ -1,6 +1,7 @@
 // What a region promises beside what every log does: what it sets aside, who serves, and how safe and how new answers are.
 //
 // `region-invariants.ts` feeds one per region, and `answer-checker.ts` asks it of each answer.
+import { majority } from '../../base/quorum.ts';
 import type { LogWrite } from '../../protocols/raft/messages.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import { schemaOf } from '../../wire/columns.ts';
@@ -80,6 +81,12 @@ export class RegionHistory extends LogHistory {
     return this.copies.every((node) => !this.diskOf(node).isBlank);
   }
 
+  /** Whether the node holds nothing of this log, or most copies are filled without it. */
+  canSpare(node: number): boolean {
+    const filled = this.copies.filter((copy) => !this.diskOf(copy).isBlank);
+    return filled.every((copy) => copy !== node) || filled.length > majority(this.copies.length);
+  }
+
   /** The disk of a copy is gone, or was set aside as damaged. */
   loses(node: number): void {
     const { last, destroyed } = this.diskOf(node);
@@ -91,6 +98,11 @@ export class RegionHistory extends LogHistory {
   leaves(node: number): void {
     this.leftDisks.set(node, this.diskOf(node));
     this.loses(node);
+  }
+
+  /** Whether the folder that the node set aside when it left had this promise. */
+  promisedBeforeLeaving(node: number, epoch: number): boolean {
+    return epoch <= (this.leftDisks.get(node)?.hardState.term ?? 0);
   }
 
   override writes(node: number, write: LogWrite): void {

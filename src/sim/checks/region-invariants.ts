@@ -218,7 +218,8 @@ export class RegionInvariants {
         promises(message.epoch);
         return;
       case 'status-report':
-        promises(message.at.promised);
+        // A report may have waited for its link while the copy left the region.
+        if (!history.promisedBeforeLeaving(node, message.at.promised)) promises(message.at.promised);
     }
   }
 

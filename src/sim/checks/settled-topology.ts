@@ -2,11 +2,13 @@
 //
 // `nemesis/growth.ts` and `run.ts` call it. It looks at the logs and nodes themselves, and doesn't trust the topology's
 // word that a change is finished.
+import { nodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { uncovered } from '../../wire/staff/audit-spans.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { World } from '../cluster/setting.ts';
 import { topologyOfNodes } from '../cluster/shipped-node.ts';
 
 /** Returns a clause about the first difference, or `undefined` if there is none. */
@@ -45,11 +47,18 @@ function unsettledLog(cluster: Cluster, { groups, regions }: Topology): string |
   return undefined;
 }
 
-/** Returns a clause about a part of a log's audit history that no node of the world has any more. */
-export function lostHistory({ world }: Cluster): string | undefined {
+/**
+ * Returns a clause about a part of a log's audit history that no node of the world has any more. It excuses only the
+ * parts that were on the disks of the `replaced` nodes.
+ */
+export function lostHistory(
+  world: Pick<World, 'plan' | 'topology' | 'folders'>,
+  replaced: ReadonlySet<number>,
+): string | undefined {
   const topology = topologyOfNodes(world);
+  const nodes = [...topology.nodes.map(({ id }) => id), ...[...replaced].map(nodeId)];
   for (const { name } of logsOf(topology)) {
-    const extents = topology.nodes.map(({ id }) => world.folders.auditLogsOf(id).extentOf(name));
+    const extents = nodes.map((id) => world.folders.auditLogsOf(id).extentOf(name));
     const kept = extents.flatMap(({ end, gaps }) => uncovered({ after: 0, upTo: end }, gaps));
     const [lost] = uncovered({ after: 0, upTo: Math.max(...extents.map(({ end }) => end)) }, kept);
     if (lost !== undefined) return `no node has the audit history of ${name} from ${lost.after + 1} to ${lost.upTo}`;

@@ -244,6 +244,7 @@ export class Cluster {
       this.world.note?.(node, `has topology ${later.revision}: ${unfinishedChanges(later).join('; ') || 'settled'}`);
       this.#supervise(before);
     }
+    this.world.invariants.adopted(node, later);
     this.regions.get(node)?.adopt(later);
   }
 

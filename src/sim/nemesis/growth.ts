@@ -39,9 +39,9 @@ export class Growth {
     return this.#finished;
   }
 
-  /** Whether a node was replaced. Only its disk may have had a part of the audit history. */
-  get hasLostDisk(): boolean {
-    return this.#lost.size > 0;
+  /** The nodes that were replaced, and whose disks are gone. */
+  get lost(): ReadonlySet<number> {
+    return this.#lost;
   }
 
   schedule(): void {
@@ -114,7 +114,10 @@ export class Growth {
   /** Repeats the change until a node answers. Returns whether it was accepted. */
   async #request(change: TopologyChange, random: Random): Promise<boolean> {
     const { note } = this.#cluster.world;
-    if (change.kind === 'replace-node') this.#loseMachine(change.id);
+    if (change.kind === 'replace-node') {
+      while (!this.#canSpare(change.id)) await this.#pause(AGAIN_MS);
+      this.#loseMachine(change.id);
+    }
     for (let tries = 0; ; tries++) {
       const result = await this.#operator.request(change, random.pick(this.#operator.askable));
       if (result.kind === 'unavailable') {
@@ -125,6 +128,12 @@ export class Growth {
       if (result.kind === 'done' && (result.isChanged || tries > 0)) this.#accepted.add(change);
       return result.kind === 'done';
     }
+  }
+
+  /** A region whose copies are mostly blank waits for a forced promotion, which this operator never makes. */
+  #canSpare(node: number): boolean {
+    const { histories } = this.#cluster.world.regionInvariants;
+    return this.#topology.regions.every(({ number }) => histories.get(number)?.canSpare(node) !== false);
   }
 
   #loseMachine(node: number): void {

@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { ByteWriter } from '../../../src/base/bytes.ts';
 import { nodeId } from '../../../src/base/id.ts';
 import { decodeMessage, MessageEncoder } from '../../../src/protocols/raft/codec.ts';
-import type { Entry, Message, Recovered } from '../../../src/protocols/raft/messages.ts';
+import type { Entry, LogWrite, Message, Recovered } from '../../../src/protocols/raft/messages.ts';
+import { MARK_NONE } from '../../../src/runtime/journal-group.ts';
+import { writeRecord } from '../../../src/runtime/journal-record.ts';
+import { segmentName } from '../../../src/runtime/journal-recovery.ts';
+import type { RaftGroup } from '../../../src/runtime/raft-group.ts';
 import { emptyRecovered } from '../../../src/runtime/journal.ts';
 import { Invariants } from '../../../src/sim/checks/invariants.ts';
 import { LogHistory, type Quorum } from '../../../src/sim/checks/log-history.ts';
@@ -93,6 +98,28 @@ test('a start must find what was on disk', () => {
   const found: Recovered = { ...emptyRecovered(), hardState: { term: 2, votedFor: undefined } };
   invariants.recovered(1, new Map([[GROUP, found]]), WHOLE);
   assert.equal(verdicts.first?.invariant, 'FORGET');
+});
+
+test('a member that has left may delete its log, but not after it has rejoined', () => {
+  const { topology } = fiveReplicas;
+  const without = { ...topology, groups: topology.groups.map((plan) => ({ ...plan, members: plan.members.slice(1) })) };
+  const broken = (stage: 'left' | 'called back' | 'rejoined'): string | undefined => {
+    const { invariants, verdicts } = members();
+    const store = (write: LogWrite): void => {
+      const writer = new ByteWriter();
+      writeRecord(writer, 1, [{ kind: 'write', group: GROUP, write }]);
+      invariants.durable(1, segmentName(1), writer.view());
+    };
+    invariants.adopted(1, without);
+    if (stage !== 'left') invariants.adopted(1, topology);
+    // A node that is called back has closed the group, and is still deleting it.
+    if (stage !== 'called back') invariants.lives(1, new Map([[GROUP, { node: { commit: 0 } } as RaftGroup]]));
+    store({ entries: [entry(3, 3)] });
+    noneIn(verdicts);
+    store({ reset: MARK_NONE, healUntil: 3, entries: [] });
+    return verdicts.first?.invariant;
+  };
+  assert.deepEqual([broken('left'), broken('called back'), broken('rejoined')], [undefined, undefined, 'CQ']);
 });
 
 test('a damaged disk may lack entries, but forgets no vote', () => {

@@ -76,3 +76,21 @@ test('a restarted copy may find its uncommitted end replaced in a later epoch, b
   assert.equal(verdictAfter(2, 5, 5, 5), 'FORGET');
   assert.equal(verdictAfter(2, 4), 'FORGET');
 });
+
+test('a region can spare any one disk, unless most of its copies would be blank', () => {
+  const { history } = region();
+  const spare = (): number[] => [1, 2, 3].filter((node) => history.canSpare(node));
+  for (const node of [1, 2, 3]) history.writes(node, { healUntil: 0, entries: [] });
+  assert.deepEqual(spare(), [1, 2, 3]);
+  history.loses(3);
+  assert.deepEqual(spare(), [3]);
+});
+
+test('a copy that has left may report only a promise that its disk had, and a lost disk excuses none', () => {
+  const { history } = region();
+  history.leaves(3);
+  history.loses(2);
+  assert.equal(history.promisedBeforeLeaving(3, 2), true);
+  assert.equal(history.promisedBeforeLeaving(3, 3), false);
+  assert.equal(history.promisedBeforeLeaving(2, 2), false);
+});
