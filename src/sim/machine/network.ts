@@ -336,7 +336,6 @@ export class Network {
     for (const direction of link.directions) {
       const end = direction === there ? other : one;
       direction.held = [];
-      direction.lastArrivalUs = 0;
       const stand = (): void => {
         if (!link.joined || link.generation !== generation) return;
         if (direction.standing) end.listener?.lost(direction.from);
@@ -346,8 +345,8 @@ export class Network {
       // The dialled end is up first; what it sends at once finds the other one up.
       const afterUs = direction === there ? 0 : this.#delayUs(direction);
       this.#o.queue.after(afterUs, () => end.life.take('up', stand));
+      direction.lastArrivalUs = this.#o.queue.nowUs + afterUs;
     }
-    back.lastArrivalUs = this.#o.queue.nowUs + this.#delayUs(back);
   }
 
   #drop(link: Link): void {
