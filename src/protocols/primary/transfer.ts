@@ -38,7 +38,8 @@ export function sendParts(s: CopyState, node: NodeId, progress: Progress): void 
 
 /** The driver brought the state that some replica needs. */
 export function provideState(s: CopyState, outgoing: NonNullable<CopyState['outgoing']>): void {
-  if (!s.isPrimary) return;
+  // If the log no longer continues this state, its receivers would ask for it again and again.
+  if (!s.isPrimary || outgoing.mark.sequence < s.log.base) return;
   invariant(outgoing.parts.length > 0, 'a state has at least one part');
   s.outgoing = outgoing;
   for (const [node, progress] of s.progress) {
@@ -58,10 +59,10 @@ export function isStateWanted(s: CopyState): boolean {
 
 /** The log must keep what follows a state that is on its way, or its receiver would need the next one. */
 export function neededByTransfers(s: CopyState): number {
-  if (s.outgoing === undefined) return Number.POSITIVE_INFINITY;
   const sinceMs = s.nowMs - SILENT_HEARTBEATS_MAX * s.options.heartbeatMs;
   const isTaken = [...s.progress.values()].some(({ mode, heardMs }) => mode === 'state' && heardMs >= sinceMs);
-  if (isTaken) return s.outgoing.mark.sequence;
+  // The driver may still be packing the state.
+  if (isTaken) return s.outgoing?.mark.sequence ?? s.log.base;
   s.outgoing = undefined;
   return Number.POSITIVE_INFINITY;
 }
