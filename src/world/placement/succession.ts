@@ -89,14 +89,14 @@ export function succeeded(
     epoch: sought.epoch,
     primary,
     start,
-    isBegun: region.isBegun || start.sequence > 0,
+    isBegun: region.isBegun || start.sequence > (isRevised ? region.appointments.length : 0),
     search: null,
     appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),
   };
 }
 
 function choose(
-  { copies, primary, start, isBegun }: SoughtRegion,
+  { copies, primary, start, isBegun, appointments }: SoughtRegion,
   { cause, to, sinceMs, promises }: Search,
   hasFailed: (node: NodeId) => boolean,
   { nowMs, isRevised }: { readonly nowMs: number; readonly isRevised: boolean },
@@ -112,8 +112,10 @@ function choose(
   const isComplete = ({ node, isBlank, last }: CopyPromise): boolean =>
     node === primary && !isBlank && !hasFailed(node) && comparePositions(last, start) >= 0;
   // A log that isn't begun has served nobody, so a blank copy lacks nothing. Older entries needed all copies for that.
-  // An entry after the first would show that placement has lost the beginning.
-  const isUnused = isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= 1);
+  // Each primary writes one empty entry. A further entry would show that placement has lost the beginning.
+  const emptyEntries = Math.max(1, appointments.length);
+  const isUnused =
+    isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
   const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
   const mayBeBlank = isNew || present.some(isComplete);
   const sound = present.filter(({ node, isBlank }) => (mayBeBlank || !isBlank) && !hasFailed(node));

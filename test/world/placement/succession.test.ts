@@ -236,3 +236,22 @@ test('blank copies replace a failed primary only while its log has served nobody
   assert.equal(heir({ heard: { epoch: 2, sequence: 2 } }), undefined);
   assert.equal(heir({ isRevised: false }), undefined, 'old entries replay as they were decided');
 });
+
+/** Elects a primary among blank copies whose logs end at `sequence`. */
+function electAmongBlank(region: SoughtRegion, sequence: number): SoughtRegion | undefined {
+  const last = { epoch: sequence === 0 ? 0 : region.epoch, sequence };
+  const asked = region.copies.reduce(
+    (sofar, node, at) => promised(sofar, { node, last, heard: last, isBlank: at !== 2 }),
+    search(region, { cause: 'failed', to: null }, 0),
+  );
+  return succeeded(asked, (node) => node === region.copies[2], 0);
+}
+
+test('a region that has served nobody survives several primaries, but not a forgotten entry', () => {
+  let region = { ...new Drill(0, succeeded).region, copies: [6, 7, 8].map(nodeId) } as SoughtRegion;
+  for (const emptyEntries of [0, 1, 2]) {
+    region = electAmongBlank(region, emptyEntries) ?? assert.fail(`no primary after ${emptyEntries} entries`);
+    assert.equal(region.isBegun, false);
+  }
+  assert.equal(electAmongBlank(region, 4), undefined);
+});
