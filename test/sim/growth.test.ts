@@ -61,6 +61,8 @@ test('a replaced node excuses only the audit history that its disk had', () => {
   const world = { plan: planWith([], [], false), topology: stockWorld.topology, folders };
   const [log, replaced] = [world.topology.groups[0]?.name ?? '', nodeId(99)];
   folders.auditLogsOf(nodeId(1)).open(log)(markOf(RESUMED, 20, 0));
+  assert.equal(lostHistory(world, new Set()), undefined, 'the other members have skipped nothing');
+  for (const id of world.topology.groups[0]?.members ?? []) folders.auditLogsOf(id).open(log)(markOf(RESUMED, 20, 0));
   const lostAfter = (upTo: number): string | undefined => {
     folders.auditLogsOf(replaced).open(log)(markOf(COVERED, upTo, 0));
     return lostHistory(world, new Set([replaced]));

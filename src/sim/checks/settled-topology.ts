@@ -57,10 +57,15 @@ export function lostHistory(
 ): string | undefined {
   const topology = topologyOfNodes(world);
   const nodes = [...topology.nodes.map(({ id }) => id), ...[...replaced].map(nodeId)];
-  for (const { name } of logsOf(topology)) {
-    const extents = nodes.map((id) => world.folders.auditLogsOf(id).extentOf(name));
-    const kept = extents.flatMap(({ end, gaps }) => uncovered({ after: 0, upTo: end }, gaps));
-    const [lost] = uncovered({ after: 0, upTo: Math.max(...extents.map(({ end }) => end)) }, kept);
+  for (const plan of logsOf(topology)) {
+    const { name } = plan;
+    const extents = nodes.map((id) => ({ id, ...world.folders.auditLogsOf(id).extentOf(name) }));
+    const last = Math.max(...extents.map(({ end }) => end));
+    // A holder marks each span that it skips. So it has applied the entries after its last line, and they had no lines.
+    const kept = extents.flatMap(({ id, end, gaps }) =>
+      uncovered({ after: 0, upTo: confirmedOf(plan).includes(id) ? last : end }, gaps),
+    );
+    const [lost] = uncovered({ after: 0, upTo: last }, kept);
     if (lost !== undefined) return `no node has the audit history of ${name} from ${lost.after + 1} to ${lost.upTo}`;
   }
   return undefined;
