@@ -121,6 +121,7 @@ test(
   { skip: untilNight },
   async () => {
     const world = await smallWorldGroup();
+    await moveIntoLog(world);
     const wanted = [10, 11, 12].map(nodeId);
     const isWorld = ({ name }: { readonly name: string }): boolean => name === 'world';
     await world.change((now) => ({
