@@ -91,7 +91,7 @@ function read(file: string, judge: (json: unknown) => Topology): Topology {
  * history of the world fills is left out.
  */
 export function printTopology(topology: Topology, own: readonly Feature[] = []): string {
-  const { world, nodes, groups, regions, store } = withAllFeatures(topology, own);
+  const { world, nodes, groups, regions, store, operatorPort } = withAllFeatures(topology, own);
   const plans = {
     nodes,
     groups: groups.map(({ founders: _, ...group }) => group),
@@ -102,6 +102,7 @@ export function printTopology(topology: Topology, own: readonly Feature[] = []):
     return `  "${name}": [\n${lines.join(',\n')}\n  ]`;
   });
   if (store !== undefined) lists.push(`  "store": ${JSON.stringify(store)}`);
+  if (operatorPort !== undefined) lists.push(`  "operatorPort": ${operatorPort}`);
   return `{\n  "world": ${JSON.stringify(world)},\n${lists.join(',\n')}\n}\n`;
 }
 
