@@ -247,7 +247,9 @@ export class Region {
     const goesOn = isHandedOver && spareMm >= 0;
     const stands = (goesOn ? last?.follower.stateAt(nowMs).track : undefined) ?? standing(place, nowMs);
     const isStranger = last === undefined && (found?.lastLog ?? null) === null;
-    const isSeen = this.#isNew(nowMs) || kept !== undefined || (spawn !== undefined && isStranger);
+    // A new primary trusts arrivals, except a walk that contradicts what it has seen itself.
+    const isTrusted = this.#isNew(nowMs) && (isLeap || last === undefined);
+    const isSeen = isTrusted || kept !== undefined || (spawn !== undefined && isStranger);
     // Players who are here and come on foot from afar were moved by a rule.
     const ownMs = isSeen ? 0 : !isLeap && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
     const unseenMs = kept === undefined && here === undefined ? (inRegion?.unseenMs ?? ownMs) : ownMs;
