@@ -19,6 +19,7 @@ import { addActivity, describeItems, describeRequests, describeStacks } from '..
 import { type EconomyActivity, economyScopeOf } from '../world/checks/economy-replay.ts';
 import { isConvergent } from '../world/convergent/feature.ts';
 import { troubleOf } from './all-cores.ts';
+import { ignoreKilledPromises } from './killed-promises.ts';
 import { isClone } from './version.ts';
 import { SimProgress } from './sim-progress.ts';
 import { type Result, seedsOnAllCores } from './sim-worker.ts';
@@ -72,6 +73,7 @@ interface Tally {
 
 /** Returns the exit code. */
 export async function runSeeds(options: SeedsOptions, terminal: Terminal): Promise<number> {
+  ignoreKilledPromises();
   const world = await loadWorld(options);
   // A failing seed has a picture: better refused now than after all seeds have run.
   mustTakeFiles(options.out);

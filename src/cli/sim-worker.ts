@@ -4,6 +4,7 @@
 import { isMainThread, parentPort } from 'node:worker_threads';
 import type { Verdict } from '../sim/run.ts';
 import { onAllCores, troubleOf } from './all-cores.ts';
+import { ignoreKilledPromises } from './killed-promises.ts';
 import { loadWorld, planOf, type WorldFiles } from './world-file.ts';
 
 export interface SeedTask extends WorldFiles {
@@ -36,5 +37,6 @@ async function runSeed(task: SeedTask): Promise<Result> {
 
 if (!isMainThread && parentPort !== null) {
   const port = parentPort;
+  ignoreKilledPromises();
   port.on('message', (task: SeedTask) => void perform(task).then((result) => port.postMessage(result)));
 }

@@ -240,3 +240,15 @@ test('one seed is told in full, and wrong words are refused with exit code 2', a
   assert.equal(noWorld.code, 2);
   assert.match(noWorld.err, /does not exist/);
 });
+
+test("a node that is killed inside an async function doesn't end the simulator, but another rejection does", () => {
+  const exitCodeAfter = (error: string): number | null => {
+    const source = `
+      import { ignoreKilledPromises } from '${import.meta.resolve('../../src/cli/killed-promises.ts')}';
+      import { Killed } from '${import.meta.resolve('../../src/sim/machine/process.ts')}';
+      ignoreKilledPromises();
+      Promise.reject(new ${error}());`;
+    return spawnSync(process.execPath, ['--input-type=module', '-e', source]).status;
+  };
+  assert.deepEqual([exitCodeAfter('Killed'), exitCodeAfter('TypeError')], [0, 1]);
+});

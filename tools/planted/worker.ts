@@ -1,6 +1,7 @@
 // Looks for planted faults, one after the other, in a worker thread: `search.ts` hands them over.
 import { parentPort } from 'node:worker_threads';
 import { troubleOf } from '../../src/cli/all-cores.ts';
+import { ignoreKilledPromises } from '../../src/cli/killed-promises.ts';
 import { withGrowth } from '../../src/sim/plan/growth-plan.ts';
 import type { Plan } from '../../src/sim/plan/plan.ts';
 import { scenarios } from '../../test/sim/steps/all.ts';
@@ -33,6 +34,7 @@ export type SoughtOrTrouble =
   | ({ readonly kind: 'sought' } & Sought)
   | { readonly kind: 'trouble'; readonly sentence: string };
 
+if (parentPort !== null) ignoreKilledPromises();
 parentPort?.on('message', (task: PlantedTask) => void perform(task).then((result) => parentPort?.postMessage(result)));
 
 async function perform(task: PlantedTask): Promise<SoughtOrTrouble> {
