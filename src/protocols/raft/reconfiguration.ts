@@ -128,6 +128,8 @@ function hasCaughtUp(s: RaftState, node: NodeId): boolean {
   const isHeard = s.nowMs - progress.heardMs < s.electionMsMin;
   const isNear = isHeard && progress.state !== 'snapshot' && s.log.lastIndex - progress.match <= PROMOTION_LAG_MAX;
   progress.nearSinceMs = isNear ? (progress.nearSinceMs ?? s.nowMs) : undefined;
+  // A former member has deleted its log. It gives no vote until it has those entries again.
+  if (progress.match < s.membershipIndex) return false;
   return isNear && s.nowMs - (progress.nearSinceMs ?? s.nowMs) >= PROMOTION_AFTER_MS;
 }
 
