@@ -241,7 +241,8 @@ test('blank copies replace a failed primary only while its log has served nobody
 function electAmongBlank(region: SoughtRegion, sequence: number): SoughtRegion | undefined {
   const last = { epoch: sequence === 0 ? 0 : region.epoch, sequence };
   const asked = region.copies.reduce(
-    (sofar, node, at) => promised(sofar, { node, last, heard: last, isBlank: at !== 2 }),
+    (sofar, node, at) =>
+      promised(sofar, { region: 1, epoch: region.epoch + 1, node, last, heard: last, isBlank: at !== 2 }),
     search(region, { cause: 'failed', to: null }, 0),
   );
   return succeeded(asked, (node) => node === region.copies[2], 0);
