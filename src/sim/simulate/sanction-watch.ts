@@ -9,6 +9,8 @@ import type { VirtualTime } from './virtual-time.ts';
 
 /** An election ends within this time. After it, the operator's call returns even if a log still lacks the sanction. */
 const SPREAD_MS_MAX = 5_000;
+/** A client learns within this time that its gateway has closed the link. A call before that would be `uncertain`. */
+const CLOSE_MS = 5;
 
 interface ReadableLog {
   read(request: Uint8Array): Uint8Array;
@@ -34,6 +36,7 @@ export class SanctionWatch {
     if (leader === undefined || latest === undefined) return;
     const isSpread = (): boolean => this.#doLogsKnow(latest, leader) && this.#doGatewaysKnow(latest, leader);
     await this.#time.untilTrue(isSpread, SPREAD_MS_MAX);
+    if (latest.kind === 'signed-out' || latest.kind === 'ended') await this.#time.untilTrue(() => false, CLOSE_MS);
   }
 
   /** Returns the latest change, or `undefined` if there is no new one. */
