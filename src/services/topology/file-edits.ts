@@ -105,9 +105,13 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ),
     ...say(
       unknownNodes(file, world).filter((node) => world.drained?.includes(node.name) !== true),
-      (node, { kind, host, site }) =>
-        `${name} can add only gateways with new IDs, so ${node} isn't added. ` +
-        `Run \`bluemarble node add ${node}${flagsOf({ kind, host, site })}\`.`,
+      (node, { kind, host, site }) => {
+        const where = `${host}${flagsOf({ site })}`;
+        return (
+          `${name} can add only gateways with new IDs, so ${node} isn't added. ` +
+          `Run \`bluemarble node add ${node} --kind ${kind} --host ${where}\`.`
+        );
+      },
     ),
     ...say(
       world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
