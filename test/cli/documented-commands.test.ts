@@ -83,7 +83,12 @@ test('each command of the manual and of messages is one that the program takes',
     return [...text.matchAll(IN_TEXT)].map(({ 1: words = '', index }) => ({
       isMessage: !/^\s*(?:\/\/|\/?\*)/.test(text.slice(text.lastIndexOf('\n', index) + 1, index)),
       where: path,
-      words: wordsOf(words.replace('${option}', '').replaceAll(/\$\{[^}]*\}/g, '1')),
+      words: wordsOf(
+        words
+          .replace('${option}', '')
+          .replace('--kind ${kind}', '--kind region')
+          .replaceAll(/\$\{[^}]*\}/g, '1'),
+      ),
     }));
   });
   assert.ok(named.length > 200, `${named.length} commands are named`);
