@@ -86,7 +86,7 @@ test('each command of the manual and of messages is one that the program takes',
       words: wordsOf(
         words
           .replace('${option}', '')
-          .replace('--kind ${kind}', '--kind region')
+          .replace('--kind ${kind} --host ${where}', '--kind region --host 127.0.0.1')
           .replaceAll(/\$\{[^}]*\}/g, '1'),
       ),
     }));
