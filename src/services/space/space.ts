@@ -67,7 +67,7 @@ export interface SpaceOptions {
   /** Carries a message to a gateway; it may be lost. */
   toGateway(gateway: NodeId, message: SpaceMessage): void;
   /** Carries a message to the primary of another region or zone; it may be lost. */
-  toRegion(region: number, message: SpaceMessage): void;
+  toRegion(region: number, message: SpaceMessage, primary?: NodeId): void;
 }
 
 export class Space {
@@ -280,7 +280,7 @@ export class Space {
       case 'roll-call':
         return this.#edges?.roll.named(message.from, message.stays, nowMs);
       case 'ask-place':
-        return this.#findPlace(message);
+        return this.#findPlace(from, message);
       case 'place-found': {
         const { gateway, player, epoch, place, allowedMm, lastLog } = message;
         const entry = { kind: 'enter', player, epoch, place, allowedMm: allowedMm ?? undefined } as const;
@@ -309,12 +309,13 @@ export class Space {
     });
   }
 
-  #findPlace({ from, ...entry }: ZoneMessageOf<'ask-place'>): void {
+  /** Only the node that asked gets the answer. A later primary would admit an entry that the gateway never sent it. */
+  #findPlace(asker: NodeId, { from, ...entry }: ZoneMessageOf<'ask-place'>): void {
     const { keptAt, spawnFor, toRegion } = this.#options;
     const { player, place } = entry;
     const [kept, spawn] = [keptAt?.(playerId(player), place) ?? null, spawnFor?.(place) ?? null];
     const lastLog = this.#edges?.roll.lastLogOf(player) ?? null;
-    toRegion(from, { ...entry, kind: 'place-found', kept, spawn, lastLog });
+    toRegion(from, { ...entry, kind: 'place-found', kept, spawn, lastLog }, asker);
   }
 
   /** Players who appear elsewhere than they wanted, such as at a spawn point, are told that they stand there. */

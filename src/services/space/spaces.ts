@@ -359,7 +359,7 @@ export class Spaces {
       keptAt: (player, place) => options.keptAt?.(number, player, place),
       mapLog: () => (this.presences.mapsRegion?.number === region.number ? options.mapLog?.(number) : undefined),
       toGateway: (gateway, message) => this.#send(gateway, number, message),
-      toRegion: (region, message) => this.#toPrimary(region, message),
+      toRegion: (region, message, primary) => this.#toPrimary(region, message, primary),
     });
   }
 
@@ -385,8 +385,7 @@ export class Spaces {
     else this.presences.received(region, message);
   }
 
-  #toPrimary(region: number, message: SpaceMessage): void {
-    const primary = this.#primaries.get(region);
+  #toPrimary(region: number, message: SpaceMessage, primary = this.#primaries.get(region)): void {
     if (primary !== undefined) this.#send(primary, region, message);
   }
 
