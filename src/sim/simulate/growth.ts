@@ -12,7 +12,7 @@ import { isZone } from '../../services/topology/growth.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { auditShards, movePlayers, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { JudgedWorld } from '../judged-world.ts';
@@ -183,18 +183,21 @@ export class GameGrowth implements Growth {
   /** Chooses as `shard add` does, so a repeated call adds no second shard. */
   async #nextShard(): Promise<Group> {
     this.#o.mustLive();
-    const { cluster } = this.#o.judged;
     const shards = shardsOf(this.#now);
     const newest = shards.slice(1).at(-1);
     if (newest === undefined) return 'economy-2';
-    const players = (): number | undefined => {
-      if (newest.isOpening === true) return 0;
-      const machine = cluster.globals.get(cluster.leaderOf(newest.number) ?? 0)?.machines.get(newest.number);
-      return machine && serviceValue(AUDIT, machine.query(serviceQuery(AUDIT, null), 0, 0))?.residents;
-    };
+    const players = (): number | undefined =>
+      newest.isOpening === true ? 0 : this.#readLeader(newest.number, AUDIT, null)?.residents;
     if (!(await this.#o.time.untilTrue(() => players() !== undefined, STALLED_MS, LOOK_MS)))
       throw this.#unfinished([`${newest.name} doesn't answer`]);
     return `economy-${shards.length + (players() === 0 ? 0 : 1)}`;
+  }
+
+  /** Returns `undefined` while the group has no leader. */
+  #readLeader<Args, Value>(group: number, call: ServiceCall<Args, Value>, args: Args): Value | undefined {
+    const { cluster } = this.#o.judged;
+    const machine = cluster.globals.get(cluster.leaderOf(group) ?? 0)?.machines.get(group);
+    return machine && serviceValue(call, machine.query(serviceQuery(call, args), 0, 0));
   }
 
   async moveToShard({ session: { player } }: Parameters<Growth['moveToShard']>[0], shard: Group): Promise<void> {
@@ -205,8 +208,7 @@ export class GameGrowth implements Growth {
       throw this.#error('refused', `There is no shard "${shard}". Name one that \`game.addShard()\` has returned.`);
     this.#begin(`moves player ${player} to ${shard}`);
     const hasArrived = (): boolean => {
-      const machine = cluster.globals.get(cluster.leaderOf(to) ?? 0)?.machines.get(to);
-      const home = machine && serviceValue(WHERE, machine.query(serviceQuery(WHERE, { player }), 0, 0));
+      const home = this.#readLeader(to, WHERE, { player });
       return shards.length === 1 || (home?.isKnown === true && home.log === 0);
     };
     const body = serviceCommand(MOVE, { from: player, upTo: player, to });
