@@ -38,7 +38,7 @@ export function sendParts(s: CopyState, node: NodeId, progress: Progress): void 
 
 /** The driver brought the state that some replica needs. */
 export function provideState(s: CopyState, outgoing: NonNullable<CopyState['outgoing']>): void {
-  // If the log no longer continues this state, its receivers would ask for it again and again.
+  // If the entries after this state are compacted, a receiver can't catch up from it.
   if (!s.isPrimary || outgoing.mark.sequence < s.log.base) return;
   invariant(outgoing.parts.length > 0, 'a state has at least one part');
   s.outgoing = outgoing;

@@ -66,7 +66,7 @@ export interface SpaceOptions {
   mapLog?(): MapLog | undefined;
   /** Carries a message to a gateway; it may be lost. */
   toGateway(gateway: NodeId, message: SpaceMessage): void;
-  /** Carries a message to the primary of another region or zone; it may be lost. */
+  /** Sends a message to another region or zone, by default to its current primary. The message may be lost. */
   toRegion(region: number, message: SpaceMessage, primary?: NodeId): void;
 }
 

@@ -89,6 +89,7 @@ export function succeeded(
     epoch: sought.epoch,
     primary,
     start,
+    // Each earlier primary may have written one empty entry without serving anybody.
     isBegun: region.isBegun || start.sequence > (isRevised ? region.appointments.length : 0),
     search: null,
     appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),

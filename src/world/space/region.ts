@@ -247,7 +247,7 @@ export class Region {
     const goesOn = isHandedOver && spareMm >= 0;
     const stands = (goesOn ? last?.follower.stateAt(nowMs).track : undefined) ?? standing(place, nowMs);
     const isStranger = last === undefined && (found?.lastLog ?? null) === null;
-    // A new primary trusts arrivals, except a walk that contradicts what it has seen itself.
+    // A new primary accepts any place, unless it already knows the player and they arrive on foot.
     const isTrusted = this.#isNew(nowMs) && (isLeap || last === undefined);
     const isSeen = isTrusted || kept !== undefined || (spawn !== undefined && isStranger);
     // Players who are here and come on foot from afar were moved by a rule.
