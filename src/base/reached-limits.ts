@@ -21,6 +21,15 @@ export type Limit =
   | 'link-queue'
   | 'relayed-pushes'
   | 'edge-players'
+  | 'shown-gold'
+  | 'unfilled-stacks'
+  | 'delayed-requests'
+  | 'carried-items'
+  | 'refund-kinds'
+  | 'staff-players'
+  | 'rate-limits'
+  | 'split-cells'
+  | 'removed-maps'
   | 'stored-reason'
   | 'chat-history'
   | 'ended-sagas'
@@ -63,6 +72,13 @@ export function lastWithin<Item>(items: readonly Item[], max: number, limit: Lim
   if (items.length <= max) return items;
   noteLimit(limit, at);
   return items.slice(items.length - max);
+}
+
+/** Returns the amount up to `max`, and notes the limit if it's larger. */
+export function amountWithin(amount: number, max: number, limit: Limit): number {
+  if (amount <= max) return amount;
+  noteLimit(limit);
+  return max;
 }
 
 /** Cuts a text that logs store, and notes the limit. It adds no dots, because old entries must replay alike. */

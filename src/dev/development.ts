@@ -231,9 +231,10 @@ export class Development {
   }
 
   #showOnce(key: string, news: News): void {
-    if (this.#shown.has(key) || this.#shown.size >= SHOWN_MAX) return;
+    if (this.#shown.has(key) || this.#shown.size > SHOWN_MAX) return;
     this.#shown.add(key);
-    this.#o.notify(news);
+    const text = `This save caused over ${SHOWN_MAX} different errors and warnings. Further ones are hidden until you save again`;
+    this.#o.notify(this.#shown.size > SHOWN_MAX ? { kind: 'warning', text } : news);
   }
 }
 

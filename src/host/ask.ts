@@ -6,7 +6,7 @@ import { askControl } from '../adapters/node/processes/control.ts';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { type SagaAction, SAGAS_TOLD_MAX } from '../wire/calls/saga-calls.ts';
-import type { LockedName } from '../stock/locks.ts';
+import { type LockedName, NAMES_SHOWN_MAX } from '../stock/locks.ts';
 import { askRemoteSupervisor } from './machines/far-world.ts';
 import { paintLine, printResult } from './lines.ts';
 import type { Answer, Question } from './operator.ts';
@@ -35,6 +35,10 @@ export async function askAndShow(question: Question, options: AskOptions, termin
   const shown = answer && shownOf(answer, question, terminal);
   if (shown === undefined) return refuse(answer, terminal);
   printResult(terminal, options.isJson, shown.json, shown.lines);
+  if (answer?.kind === 'locks' && answer.locks.length >= NAMES_SHOWN_MAX)
+    terminal.note(
+      `This lists the ${NAMES_SHOWN_MAX} locks with the longest queues. To see another one, give its name.\n`,
+    );
   return shown.isDone === false ? EXIT_NOT_DONE : 0;
 }
 
@@ -148,8 +152,7 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
     Map.groupBy(sagas, ({ feature }) => feature)
       .values()
       .some(({ length }) => length >= SAGAS_TOLD_MAX);
-  if (isLong && !options.isJson)
-    terminal.note(`This lists ${SAGAS_TOLD_MAX} sagas of each feature. To see another one, give its name.\n`);
+  if (isLong) terminal.note(`This lists ${SAGAS_TOLD_MAX} sagas of each feature. To see another one, give its name.\n`);
   return 0;
 }
 

@@ -32,6 +32,23 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'relayed-pushes':
     'A relay got over 4 MiB of pushes in a second, so players who have just connected may miss some. Send less',
   'edge-players': 'Over 20,000 players stood just beyond the edges of a region or zone, so it shows no further ones',
+  'shown-gold':
+    'Gold from other shards took a player above the most gold, so answers show only the most. Nothing is lost',
+  'unfilled-stacks':
+    'A player has over 64 unfilled stacks, so another shard counts the rest as full and may say bag-full. Use fewer kinds',
+  'delayed-requests':
+    "256 requests waited for a player's items in another shard, so a further one ran without them. Send fewer at once",
+  'carried-items':
+    'A command under way between shards came to need over 16 items, and got only 16. Name fewer in spends',
+  'refund-kinds':
+    'An undo gave back a loss with over 16 kinds of refunds. A player in another shard keeps the rest: see `bluemarble who`',
+  'staff-players':
+    'A staff call named over 100 players, so its record and the check for own players cover only 100. Split the call',
+  'rate-limits':
+    'A gateway tracked 100,000 rate limits, so the oldest ended early. Look for a flood of log-ins, or add gateways',
+  'split-cells': 'A split chose over 256 cells, and moves only 256. Split the region again for the rest',
+  'removed-maps':
+    "Over 256 maps were removed, so a new map may take the oldest one's place. Delete stored places on removed maps",
   'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
   'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',

@@ -6,6 +6,7 @@
 // 1. A name has one holder, and each grant has a higher token than all before it.
 // 2. A lock gets all its names or none, and waits in all their queues at once. It never holds one name while it waits
 //    for another, so locks can't deadlock.
+import { firstWithin } from '../base/reached-limits.ts';
 import {
   call,
   type ContextOf,
@@ -27,7 +28,7 @@ const LOCKS_OF_A_PLAYER_MAX = 8;
 const LOCKS_OF_A_NAME_MAX = 1_000;
 const LOCK_MS_MAX = 60_000;
 /** An operator sees at most this many names. */
-const NAMES_SHOWN_MAX = 100;
+export const NAMES_SHOWN_MAX = 100;
 const NEXT_SHOWN_MAX = 10;
 
 const name = t.text(1, 64);
@@ -122,7 +123,12 @@ const calls = keeper
       ({ asked }, { name }) => {
         const some = name === null ? new Set(Array.from(asked, ({ names }) => names).flat()) : [name];
         const queues = Array.from(some, (each) => ({ name: each, waiting: asked.countBy('name', each) - 1 }));
-        const longest = queues.sort((a, b) => b.waiting - a.waiting).slice(0, NAMES_SHOWN_MAX);
+        const longest = firstWithin(
+          queues.sort((a, b) => b.waiting - a.waiting),
+          NAMES_SHOWN_MAX,
+          'listed-rows',
+          'locks',
+        );
         return longest.flatMap((queue) => {
           const [first, ...others] = asked.by('name', queue.name, { max: 1 + NEXT_SHOWN_MAX });
           if (first === undefined) return [];

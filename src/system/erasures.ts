@@ -7,6 +7,7 @@
 // 4. An erasure covers all characters of the account. Each has its own row, and all are due at the same time.
 //    Later characters can neither ask for it nor cancel it.
 // Guarantee: linearizable, in the log of `accounts`.
+import { firstWithin } from '../base/reached-limits.ts';
 import type { Capability } from '../authoring/capability.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import {
@@ -30,7 +31,7 @@ const DAY_MS = 86_400_000;
 /** An erasure waits this many days, unless the studio chooses another number. */
 export const WAIT_DAYS = 3;
 const WAIT_DAYS_MAX = 30;
-const LISTED_MAX = 100;
+export const LISTED_MAX = 100;
 export const REPEATED_MAX = 1_000;
 /** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */
 const RECENT_MS: number = 7 * DAY_MS;
@@ -114,7 +115,8 @@ const calls = office
         returns: { erasures: t.list(t.object(erasure), LISTED_MAX), logs: standing.logs },
       },
       ({ erasures, logs }, { before }) => {
-        const waiting = before === null ? erasures.by('number', 0, { max: LISTED_MAX }) : [];
+        const found = before === null ? erasures.by('number', 0, { max: LISTED_MAX + 1 }) : [];
+        const waiting = firstWithin(found, LISTED_MAX, 'listed-rows', 'erasures');
         const begun = erasures.range('number', {
           from: 1,
           descending: true,

@@ -6,7 +6,7 @@
 // Invariant: gold and items are created and destroyed only through the ledger, by this feature or others like
 // `rewards`.
 import { type Decision, done, invariant, rejected } from '../base/errors.ts';
-import { firstWithin } from '../base/reached-limits.ts';
+import { amountWithin, firstWithin } from '../base/reached-limits.ts';
 import {
   audit,
   GOLD_MAX,
@@ -199,10 +199,9 @@ function readOf(ledger: Ledger, player: number): Decision<HoldingsView, 'not-ope
   const standing = there.items.map((item) => ({ ...item, locked: true }));
   // Goods from other shards are accepted even above the limits.
   const items = firstWithin([...here.items, ...standing], HELD_ITEMS_MAX, 'listed-holdings');
-  const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) => Math.min(sum, GOLD_MAX)) as [
-    number,
-    number,
-  ];
+  const [gold, goldLocked] = [here.gold, here.goldLocked + there.gold].map((sum) =>
+    amountWithin(sum, GOLD_MAX, 'shown-gold'),
+  ) as [number, number];
   return done({ gold, goldLocked, items });
 }
 

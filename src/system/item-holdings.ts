@@ -2,7 +2,7 @@
 //
 // `presets/catalogue-versions.ts` puts it in place of version 3, whose rules it shares. It loads that version's state.
 import { type Decision, done, rejected } from '../base/errors.ts';
-import { firstWithin } from '../base/reached-limits.ts';
+import { amountWithin, firstWithin } from '../base/reached-limits.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { itemShapes, type ItemsView, NO_STACKS, STACK_KINDS_MAX } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
@@ -75,8 +75,8 @@ function viewOf(ledger: ItemLedger, player: number): ItemsView {
     stacks.set(kind, { ...known, locked: known.locked + count });
   }
   return {
-    gold: Math.min(gold, GOLD_MAX),
-    goldLocked: Math.min(goldLocked + (there?.gold ?? 0), GOLD_MAX),
+    gold: amountWithin(gold, GOLD_MAX, 'shown-gold'),
+    goldLocked: amountWithin(goldLocked + (there?.gold ?? 0), GOLD_MAX, 'shown-gold'),
     items: firstWithin([...here, ...standing], HELD_ITEMS_MAX, 'listed-holdings'),
     stacks: firstWithin([...stacks.values()], STACK_KINDS_MAX, 'listed-holdings'),
     bag: { used: ledger.placesOf(player), size: catalogue.data.bag },

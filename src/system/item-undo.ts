@@ -4,6 +4,7 @@
 // 1. A stack is taken like gold. Its locked part waits until it's free.
 // 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
 // 3. Stacks that a player paid to the exploit are refunded like gold, even into a full bag.
+import { firstWithin } from '../base/reached-limits.ts';
 import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, saidSchema } from '../wire/columns.ts';
@@ -201,7 +202,8 @@ function refundOf(key: ObjectOf<typeof one>, state?: { readonly reading: Pick<De
   const row: LossRow | undefined = state?.reading.losses.get(key);
   if (row === undefined || row.state === 'given-back') return { player };
   const { refund, stacksRefunded = [] } = row;
-  return { player, gold: takenShareOf(row, refund), stacks: stacksRefunded.slice(0, STAKE_KINDS_MAX), isAtMost: true };
+  const fetched = firstWithin(stacksRefunded, STAKE_KINDS_MAX, 'refund-kinds', 'undo');
+  return { player, gold: takenShareOf(row, refund), stacks: fetched, isAtMost: true };
 }
 
 /** Returns the context as the rules of `undo.ts` see it. They pass the further columns of a loss through. */

@@ -13,7 +13,7 @@
 // 4. An ended session changes nothing here, even if its gateway doesn't know yet that it ended.
 // 5. An identity that leaves a banned player stays banned (`identity-bans.ts`). A reset code removes all identities,
 //    because one may be a thief's.
-import { noteLimit } from '../base/reached-limits.ts';
+import { firstWithin, noteLimit } from '../base/reached-limits.ts';
 import {
   call,
   column,
@@ -347,7 +347,12 @@ const calls = desk
     find: call(
       { takes: { subject: identity.subject }, returns: t.list(t.player, IDENTITIES_MAX) },
       ({ identities }, { subject }) =>
-        identities.by('subject', subject, { max: IDENTITIES_MAX }).map(({ player }) => player),
+        firstWithin(
+          identities.by('subject', subject, { max: IDENTITIES_MAX + 1 }),
+          IDENTITIES_MAX,
+          'listed-rows',
+          'proofs',
+        ).map(({ player }) => player),
     ),
     /** Lists the ways in which a player can log in. */
     of: call(

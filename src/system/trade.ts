@@ -7,6 +7,7 @@
 //    accepted, withdrawn by either side, or expired by the log's time.
 // This feature is written by hand, because most of an economy's commands are trades. With several shards, each command
 // also names the player or offer that it's routed to. `catalogue-trade.ts` runs the same rules with other `Terms`.
+import { amountWithin } from '../base/reached-limits.ts';
 import type { ByteReader } from '../base/bytes.ts';
 import { CorruptionError, type Decision, done, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
@@ -302,7 +303,7 @@ function lockOf({ offer: number, give: { gold, items, stacks } }: KeptOffer): Lo
 
 /** Gold from other shards can take a player above the limit, and no gateway could read that answer. */
 function goldLeft(gold: number, here: Surroundings): GoldLeft {
-  return { gold: gold > GOLD_MAX && isRevised(here) ? GOLD_MAX : gold };
+  return { gold: gold > GOLD_MAX && isRevised(here) ? amountWithin(gold, GOLD_MAX, 'shown-gold') : gold };
 }
 
 function tellSettled(tell: Tell, player: number, settled: TradePushes['settled']): void {

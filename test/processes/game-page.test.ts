@@ -1,6 +1,6 @@
 // The page of a studio's game as browsers get it, and what they don't get.
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -84,4 +84,12 @@ test('a folder without a page is refused before the world starts', async () => {
     open,
     (cause) => cause instanceof StartError && /There is no index\.html in .*--page/.test(cause.message),
   );
+});
+
+test('a file that is too large is refused as such, and not as missing', async (t) => {
+  const { ask, folder } = await served(t, { 'index.html': INDEX, 'game.wasm': '' });
+  truncateSync(join(folder, 'game.wasm'), 64 * 2 ** 20 + 1);
+  const { code, body } = await ask('/game.wasm');
+  assert.equal(code, 413);
+  assert.match(body, /over 64 MiB/);
 });

@@ -102,6 +102,16 @@ test('a log line is JSON with its facts apart, and long texts in it are cut', as
   assert.match(line.facts.cause.stack, /broken/);
 });
 
+test('a log line says how much of a long list it leaves out', async (t) => {
+  const file = join(temporaryFolder(t), 'log.jsonl');
+  const logger = openLogger({ file, name: 'global-1' });
+  const list = Array.from({ length: 53 }, (_, place) => place);
+  logger.log('warn', 'odd', { list, fields: Object.fromEntries(list.entries()) });
+  await logger.close();
+  const { facts } = JSON.parse(readFileSync(file, 'utf8'));
+  assert.deepEqual([facts.list.at(-1), facts.fields['...']], ['(3 more)', '(3 more)']);
+});
+
 function temporaryFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), 'bluemarble-'));
   t.after(() => rmSync(folder, { recursive: true }));

@@ -1,6 +1,7 @@
 // Locks as players ask for them, in one log.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { boss } from '../../src/sim/play/boss.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { type Lock, locks } from '../../src/stock/locks.ts';
@@ -124,4 +125,12 @@ test('locks, queues, leases and the last token are in a saved state', () => {
   other.timeMs = START_MS + FOR_MS;
   other.index = 10;
   assert.equal(acquire(other, 3, 'other').token, 3);
+});
+
+test('a list that leaves out locks reports it', () => {
+  const group = new AskedGroup([locks]);
+  for (let player = 1; player <= 101; player++) acquire(group, player, `gate${player}`);
+  takeReachedLimits();
+  group.query(0, 'locks.named', { name: null });
+  assert.deepEqual(takeReachedLimits(), [{ limit: 'listed-rows', at: 'locks', times: 1 }]);
 });

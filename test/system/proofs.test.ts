@@ -1,6 +1,7 @@
 // Proofs in their log: identities, devices and codes, and who stays a guest.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { BOUND_SESSIONS, sessionPlace } from '../../src/wire/calls/command.ts';
 import type { Feature } from '../../src/world/feature.ts';
@@ -298,6 +299,15 @@ test('staff find who an issuer calls so, and may let guests give', () => {
   desk.serve('proofs.letGuestsGive', { may: true });
   const guest = desk.session('enterAsGuest', device('phone'));
   assert.deepEqual([guest.isGuest, isBound(guest)], [true, false]);
+});
+
+test('a search that leaves out players with one subject reports it', () => {
+  const desk = new Desk();
+  for (let issuer = 0; issuer <= IDENTITIES_MAX; issuer++)
+    desk.session('identify', { issuer: `store${issuer}`, subject: '7', device: null });
+  takeReachedLimits();
+  desk.query(0, 'proofs.find', { subject: '7' });
+  assert.deepEqual(takeReachedLimits(), [{ limit: 'listed-rows', at: 'proofs', times: 1 }]);
 });
 
 test('a new password signs all other devices out, and names a guest', () => {

@@ -108,11 +108,18 @@ function bounded(value: unknown, depth: number): unknown {
   if (depth === 0) return '(deeper)';
   if (value instanceof Error) return boundedError(value, depth);
   if (Array.isArray(value)) {
-    return value.slice(0, LIST_LENGTH_MAX).map((item) => bounded(item, depth - 1));
+    const items = value.slice(0, LIST_LENGTH_MAX).map((item) => bounded(item, depth - 1));
+    return value.length > LIST_LENGTH_MAX ? [...items, leftOut(value)] : items;
   }
   if (ArrayBuffer.isView(value)) return `(${value.byteLength} bytes)`;
-  const entries = Object.entries(value).slice(0, LIST_LENGTH_MAX);
+  const all = Object.entries(value);
+  const entries = all.slice(0, LIST_LENGTH_MAX);
+  if (all.length > LIST_LENGTH_MAX) entries.push(['...', leftOut(all)]);
   return Object.fromEntries(entries.map(([key, item]) => [cut(key), bounded(item, depth - 1)]));
+}
+
+function leftOut(all: readonly unknown[]): string {
+  return `(${all.length - LIST_LENGTH_MAX} more)`;
 }
 
 function boundedError(error: Error, depth: number): unknown {

@@ -123,17 +123,21 @@ function explained(number: number): (reason: string) => string | undefined {
   };
 }
 
-/** Looks up the names of at most `NAMED_MAX` players, which is the limit of one call. */
+/** Looks up the players' names in the game. Players without a name are missing. */
 export async function namesOf(
   world: World,
   players: readonly number[],
   { clock }: Pick<CommandPorts, 'clock'>,
 ): Promise<Names> {
-  const args = JSON.stringify({ name: null, players: [...new Set(players)].slice(0, NAMED_MAX) });
-  const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
-  const found =
-    outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
-  return new Map(found.map(({ player, name }) => [player, plainText(name)]));
+  const [all, names] = [[...new Set(players)], new Map<number, string>()];
+  for (let first = 0; first < all.length; first += NAMED_MAX) {
+    const args = JSON.stringify({ name: null, players: all.slice(first, first + NAMED_MAX) });
+    const outcome = await callAsOperator(world, { call: 'names.find', args, region: undefined }, clock);
+    const found =
+      outcome.kind === 'done' ? (outcome.value as readonly { readonly player: number; readonly name: string }[]) : [];
+    for (const { player, name } of found) names.set(player, plainText(name));
+  }
+  return names;
 }
 
 /** `Ben (player 12)` */

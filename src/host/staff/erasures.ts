@@ -5,7 +5,7 @@
 import type { NodeStatus } from '../../wire/status/status.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import { ERASURES_OF } from '../../wire/personal.ts';
-import { REPEATED_MAX } from '../../system/erasures.ts';
+import { LISTED_MAX, REPEATED_MAX } from '../../system/erasures.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld } from '../ask.ts';
 import { callAsOperator, callOrReport, worldIn } from './calls.ts';
 import { dateOf, dueOf, ERASE, scheduledErasure, unconfirmedErasure } from './earlier-erasure.ts';
@@ -177,6 +177,9 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
       : shown.map(lineFor),
   );
   if (shown.some(({ state }) => state === 'erasing')) terminal.note(hindrancesIn(statuses));
+  if (erasures.filter(({ number }) => number === 0).length >= LISTED_MAX)
+    terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble who\` shows that of any player.\n`);
+  if (!isJson && erasures.length >= LISTED_MAX) terminal.note('To list all erasures that have begun, add --json.\n');
   return 0;
 }
 

@@ -1,4 +1,5 @@
 // The cache of a gateway that shares nothing with others: the default, which needs no server.
+import { noteLimit } from '../../base/reached-limits.ts';
 import { earlyMs, type Pace, paidAfter } from '../../base/pace.ts';
 import type { Cache, CachedValue, Clock, EngineAnswer } from '../../runtime/ports.ts';
 
@@ -41,6 +42,8 @@ export class MemoryCache implements Cache {
     if (early === 0) {
       this.#paidAtMs.delete(key);
       this.#paidAtMs.set(key, paidAfter(pace, paidAtMs, nowMs));
+      if (this.#paidAtMs.size > VALUES_MAX && (this.#paidAtMs.values().next().value ?? 0) > nowMs)
+        noteLimit('rate-limits');
       forgetOldest(this.#paidAtMs);
     }
     return { kind: 'done', value: early };

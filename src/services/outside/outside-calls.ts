@@ -3,6 +3,7 @@
 // A region node's HTTP server hands them in. What operators do is recorded first, with its reason (`staff-calls.ts`), and so is what
 // programs do whose keys can be revoked. With an older key, a command is a session of its own, named after its id: a log applies it
 // once however often it comes and at whichever node, and keeps the first answer for a day at least.
+import { firstWithin } from '../../base/reached-limits.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
 import type { Clock, Logger, Secrets } from '../../runtime/ports.ts';
@@ -372,7 +373,7 @@ export class OutsideCalls {
       call: call.name,
       role: leastRole(call),
       needsSecond,
-      players: rest.players.slice(0, PLAYERS_MAX),
+      players: firstWithin(rest.players, PLAYERS_MAX, 'staff-players', call.name),
     };
     return explained(
       await this.#staff.make({ ...wanted, key: `${scope}/${call.name}${mark}${asked.id}` }),

@@ -4,6 +4,7 @@
 // 1. A log seals a tile only after the topology has published its previous move. So one tile pauses at a time.
 // 2. A log seals only for a target that has just committed an entry, because a move never turns back.
 // 3. The topology hears of a tile only after a majority of the target's copies has opened it.
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Outcome } from '../../base/errors.ts';
 import {
@@ -174,7 +175,8 @@ export class TileMover implements TaskSource {
     const look = { zone: number, nonce, players: ground?.places.length, hasTiles: (tiles?.length ?? 0) > 0 };
     const isFinal = isNamed || this.#returning.areBack(look, this.#setting.ports.clock.monotonicMs());
     if (tiles === undefined || !isFinal) return undefined;
-    return this.#change((now) => withChosenTiles(now, number, tiles.slice(0, MOVES_PER_SPLIT_MAX)));
+    const chosen = firstWithin(tiles, MOVES_PER_SPLIT_MAX, 'split-cells');
+    return this.#change((now) => withChosenTiles(now, number, chosen));
   }
 
   #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {

@@ -3,6 +3,7 @@
 // 1. A map keeps its plot and its ID for as long as the code has its name, or gives that under `formerly`.
 // 2. No ID is used twice, and no plot has two maps.
 // 3. New code takes effect one entry before `settle` writes it down. Until then, reads answer as they will afterwards.
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { LatLon } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import { boolean, integer, list, nullable, text } from '../../wire/schema.ts';
@@ -204,7 +205,10 @@ export class PlotRegister {
   /** Keeps the plots of the last `MAPS_MAX` removed maps empty. Otherwise places in other logs would lie on a new map. */
   keepVacant({ id }: PlotRow): void {
     this.rows.update(id, { name: VACANT, dueAtMs: null });
-    for (const oldest of this.vacant.slice(0, -MAPS_MAX)) this.free(oldest);
+    for (const oldest of this.vacant.slice(0, -MAPS_MAX)) {
+      noteLimit('removed-maps');
+      this.free(oldest);
+    }
   }
 
   free({ id, plot }: PlotRow): void {

@@ -4,6 +4,7 @@
 // 1. For each kind, what all shards have sent and not yet taken is under way.
 // 2. Travel changes no property.
 // 3. Goods that come home are never refused. So a bag's places count travelling goods too.
+import { firstWithin, noteLimit } from '../../base/reached-limits.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
 import { NO_STACKS, type Stacks, stacksToBring, summedStacks } from '../../wire/economy/goods.ts';
 import type { CarriedCommand } from '../../wire/economy/journeys.ts';
@@ -185,13 +186,12 @@ export class ItemShards extends Shards {
     ]);
     const placesOf = (some: Stacks): number =>
       some.reduce((sum, { kind, count }) => sum + catalogue.placesOf(kind, count), 0);
-    const unfilled = staying
-      .filter(
-        ({ kind, count }) =>
-          catalogue.placesOf(kind, count) > 0 &&
-          placesOf([{ kind, count: count + 1 }]) === catalogue.placesOf(kind, count),
-      )
-      .slice(0, UNFILLED_MAX);
+    const allUnfilled = staying.filter(
+      ({ kind, count }) =>
+        catalogue.placesOf(kind, count) > 0 &&
+        placesOf([{ kind, count: count + 1 }]) === catalogue.placesOf(kind, count),
+    );
+    const unfilled = firstWithin(allUnfilled, UNFILLED_MAX, 'unfilled-stacks');
     const inBag = rows.countOf(player) - equipment.countOf(player) - leaving.items.filter(({ slot }) => !slot).length;
     const itemsAtHome = inBag + standing.items.length + along.places + placesOf(staying) - placesOf(unfilled);
     const lastTaken = this.#travelling.lastTaken();
@@ -269,6 +269,7 @@ export class ItemShards extends Shards {
   override delays(request: GoodsRequest): boolean {
     const { player } = request;
     const requests = this.delayed.get(player)?.requests ?? [];
+    if (requests.length === DELAYED_MAX) noteLimit('delayed-requests');
     if (requests.length === DELAYED_MAX || (requests.length === 0 && !this.needsLent(request))) return false;
     this.delayed.put({ player, requests: [...requests, request] });
     return true;

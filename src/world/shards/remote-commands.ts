@@ -1,6 +1,7 @@
 // A player's command that another shard decides, and its answer.
 //
 // `feature.ts` hands in the commands that gateways carry, and the events by which shards send commands and answers.
+import { firstWithin } from '../../base/reached-limits.ts';
 import { type Decision, done, invariant, rejected } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
@@ -190,7 +191,7 @@ function missingOf(
     context.here,
   );
   const { gold = 0, items: all = [] } = travel;
-  const items = Array.from(all).slice(0, CARRIED_ITEMS_MAX);
+  const items = firstWithin(Array.from(all), CARRIED_ITEMS_MAX, 'carried-items', carried.call);
   const [stacks, named] = [state.stacksOf(travel), state.stacksOf(carried)];
   const isCovered =
     (namesGoods(state, carried) ? gold <= carried.gold : gold === 0) &&

@@ -1,6 +1,7 @@
 // No amount and no length stops the goods between shards, and a world that release 0.2.0 left stuck recovers.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { call, event, feature, holdings, reject, t, table, takes, world } from '../../../src/index.ts';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import { GOLD_MAX } from '../../../src/wire/calls/calls.ts';
@@ -150,6 +151,14 @@ test('a player with more than the most gold moves with all of it', () => {
   assert.partialDeepStrictEqual(shards.play(ANN, 'trade.give', { to: BOB, gold: 1, items: [] }), { kind: 'done' });
   shards.play(ANN, 'trade.give', { to: BOB, gold: 1_000, items: [] });
   assert.equal(goldOf(shards, ANN), GOLD_MAX - 1);
+});
+
+test('an answer that shows less gold than the player has reports it', () => {
+  const shards = opened();
+  moveRichAnn(shards, THIRD);
+  takeReachedLimits();
+  shards.play(ANN, 'trade.give', { to: BOB, gold: 1, items: [] });
+  assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'shown-gold' }]);
 });
 
 test('a long answer waits for a shard that is not revised yet, and survives a restart between its pieces', () => {

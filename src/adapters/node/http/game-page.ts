@@ -86,6 +86,11 @@ function answer(request: IncomingMessage, { folder, gateways }: GamePageOptions)
     return { code: 200, type: SCRIPT, body: readFileSync(join(BUILT, built)) };
   const file = fileIn(folder, path);
   if (file === undefined) return refusal(404, `There is no file ${path} in the folder of the page.`);
+  if (statSync(file).size > FILE_BYTES_MAX)
+    return refusal(
+      413,
+      `${path} has over ${FILE_BYTES_MAX / 2 ** 20} MiB. Split it, or serve it with another web server.`,
+    );
   const type = TYPES[extname(file)] ?? 'application/octet-stream';
   if (extname(file) === '.ts') return { code: 200, type, body: withoutTypes(path, readFileSync(file, 'utf8')) };
   if (extname(file) === '.html') return { code: 200, type, body: withWorld(readFileSync(file, 'utf8'), gateways()) };
@@ -103,15 +108,13 @@ function pathOf(url: string): string | undefined {
   }
 }
 
-/** A file that really lies in the folder; links that lead out of it, hidden files and huge ones are not there. */
+/** A file that really lies in the folder; links that lead out of it and hidden files are not there. */
 function fileIn(folder: string, path: string): string | undefined {
   if (path.includes('\0') || path.includes('/.')) return undefined;
   try {
     const file = realpathSync(join(folder, path));
     const stats = statSync(file);
-    return file.startsWith(realpathSync(folder) + sep) && stats.isFile() && stats.size <= FILE_BYTES_MAX
-      ? file
-      : undefined;
+    return file.startsWith(realpathSync(folder) + sep) && stats.isFile() ? file : undefined;
   } catch {
     return undefined;
   }

@@ -22,8 +22,6 @@ import { callAsOperator } from '../calls.ts';
 import { namesOf } from '../cases.ts';
 import type { World } from '../../world-folder.ts';
 
-/** The most names that one query can look up. */
-const NAMES_AT_ONCE = 100;
 /** A stack has the bytes of about this many item numbers. */
 const ITEMS_A_STACK = 10;
 
@@ -130,15 +128,8 @@ export class SavedPlans {
   }
 
   /** Returns the players' names in the game. Players without a name are missing. */
-  async names(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
-    const names = new Map<number, string>();
-    for (let at = 0; at < players.length; at += NAMES_AT_ONCE) {
-      for (const [player, name] of await namesOf(this.#world, players.slice(at, at + NAMES_AT_ONCE), {
-        clock: this.#clock,
-      }))
-        names.set(player, name);
-    }
-    return names;
+  names(players: readonly number[]): Promise<ReadonlyMap<number, string>> {
+    return namesOf(this.#world, players, { clock: this.#clock });
   }
 }
 
