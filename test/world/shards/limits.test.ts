@@ -157,7 +157,7 @@ test('an answer that shows less gold than the player has reports it', () => {
   const shards = opened();
   moveRichAnn(shards, THIRD);
   takeReachedLimits();
-  shards.play(ANN, 'trade.give', { to: BOB, gold: 1, items: [] });
+  assert.equal(goldOf(shards, ANN), GOLD_MAX);
   assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'shown-gold' }]);
 });
 
