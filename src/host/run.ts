@@ -342,12 +342,13 @@ export class Run {
       report: () => {
         const { topology, own, stock, published } = this.#world;
         const nodes = this.#skips.withUnfinished(this.#hangs.facts);
-        const inHand = this.#inHand.work;
+        const { work: inHand, purpose } = this.#inHand;
         return {
           kind: 'machine',
           keyMark,
           nodes,
           inHand,
+          purpose,
           relays: true,
           skips: this.#skips.all,
           apiLevel: NEWEST_API_LEVEL,

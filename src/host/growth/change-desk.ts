@@ -14,7 +14,7 @@ import { problemsOf } from '../../wire/status/troubles.ts';
 import type { ChangeAnswer } from '../../wire/topology/change-answer.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
-import { isLogMove } from '../repair/move-log.ts';
+import { workInHand } from './work-in-hand.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
 import { waitFor } from '../waits.ts';
@@ -85,7 +85,8 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
   // The move raises the revision without the log, which would undo even the change of a gateway.
-  if (isLogMove(view.inHand)) return { kind: 'later', sentence: `Nothing was changed yet, because ${view.inHand}.` };
+  const move = workInHand(world).find(({ purpose }) => purpose.kind === 'move-log');
+  if (move !== undefined) return { kind: 'later', sentence: `Nothing was changed yet, because ${move.work}.` };
   const staffSalt = world.topology().salts?.staff ?? '';
   const ask = (): Promise<EditResult | undefined> => askOwnNode(world, change, view, question);
   const result = await (change.kind === 'split-zone' ? beforeAnyPublish(world, ask) : ask());
@@ -182,8 +183,8 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   const { nodes } = world.topology();
   const isGateway = (name: string): boolean => nodes.some((node) => node.name === name && node.isGateway === true);
   // The machine that asks for a replacement has checked it, and holds the lock.
-  if (change.kind === 'replace-node' && inHand?.includes(`${nodeName(world.topology(), change.id)} is being replaced`))
-    return undefined;
+  const replaced = workInHand(world).flatMap(({ purpose }) => (purpose.kind === 'replace' ? purpose.node : []));
+  if (change.kind === 'replace-node' && replaced.includes(nodeName(world.topology(), change.id))) return undefined;
   if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
   if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
   if (inHand !== undefined) return `${inHand}. Try again when that is done`;

@@ -126,6 +126,12 @@ export interface SharedWorld {
   readonly apiLevel?: number | undefined;
 }
 
+/** Identifies the operations that a change of the topology must tell apart. */
+export type WorkPurpose =
+  | { readonly kind: 'move-log' }
+  | { readonly kind: 'replace'; readonly node: string }
+  | { readonly kind: 'other' };
+
 export interface MachineReport extends SharedWorld {
   readonly kind: 'machine';
   /** A fingerprint of the world's key. It distinguishes keys, and reveals nothing else about them. */
@@ -133,6 +139,8 @@ export interface MachineReport extends SharedWorld {
   readonly nodes: readonly NodeFacts[];
   /** The operation, such as a membership change, that is in progress on that machine. */
   readonly inHand?: string | undefined;
+  /** The purpose of that operation. Releases before 0.3.0 don't send it. */
+  readonly purpose?: WorkPurpose | undefined;
   /** The commands of 0.2.0 send the requests in `relayed-questions.ts` only to a machine that says this. */
   readonly relays?: boolean | undefined;
   /** The hanging rules that operators have skipped. Releases before 0.3.0 don't send it. */

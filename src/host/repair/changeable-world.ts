@@ -9,6 +9,7 @@ import type { TopologyChange } from '../../services/changes/changes.ts';
 import type { EditResult } from '../../services/changes/topology-log.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
+import type { WorkPurpose } from '../machines/machine-questions.ts';
 import type { Machines } from '../machines/machines.ts';
 import type { NodeControl, NodeProcess } from '../node-process.ts';
 import type { WorldView } from '../status/view.ts';
@@ -64,22 +65,26 @@ export interface ChangeableWorld {
 
 /** A lock that allows one operation at a time, such as a change of a group's members. */
 export class OperationLock {
-  #work: string | undefined;
+  #held: { readonly work: string; readonly purpose: WorkPurpose } | undefined;
 
   /** A clause that describes the operation in progress. */
   get work(): string | undefined {
-    return this.#work;
+    return this.#held?.work;
+  }
+
+  get purpose(): WorkPurpose | undefined {
+    return this.#held?.purpose;
   }
 
   /** Takes the lock. Returns false, and changes nothing, if another operation holds it. */
-  take(work: string): boolean {
-    if (this.#work !== undefined) return false;
-    this.#work = work;
+  take(work: string, purpose: WorkPurpose = { kind: 'other' }): boolean {
+    if (this.#held !== undefined) return false;
+    this.#held = { work, purpose };
     return true;
   }
 
   release(): void {
-    this.#work = undefined;
+    this.#held = undefined;
   }
 
   /** Runs `act` with the lock. Returns `undefined`, and does nothing, if another operation holds it. */

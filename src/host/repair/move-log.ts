@@ -44,17 +44,13 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
     return { done: false, text: `The log of ${name} can't move, because not all its nodes run on this machine.` };
   if (refusal !== undefined) return { done: false, text: refusal };
   const work = `the log of ${name} moves ${to === 'etcd' ? 'into etcd' : 'to its members'}`;
-  if (!world.inHand.take(work)) return { done: false, text: `${world.inHand.work}: try again when that is done.` };
+  if (!world.inHand.take(work, { kind: 'move-log' }))
+    return { done: false, text: `${world.inHand.work}: try again when that is done.` };
   void carry(world, { group, to, home, nodeControls }).then((text) => {
     world.inHand.release();
     world.event(text);
   });
   return { done: true, text: `${work}: \`bluemarble status\` shows it until it is done` };
-}
-
-/** Whether the work that a supervisor has in hand is the move of a log. */
-export function isLogMove(work: string | undefined): boolean {
-  return /the log of \S+ moves /.test(work ?? '');
 }
 
 interface LogMove {

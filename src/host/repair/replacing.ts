@@ -45,7 +45,7 @@ export async function beginReplacement(
   const isFree = (): boolean => inHand.work === undefined || inHand.work === work;
   if (!isFree()) await pollUntil(world, SOON_MS, isFree);
   // Take the lock before the first poll. Otherwise two simultaneous requests would both pass the checks.
-  if (!inHand.take(work)) {
+  if (!inHand.take(work, { kind: 'replace', node: name })) {
     return `${inHand.work ?? 'Another node is being replaced'}: try again when that is done.`;
   }
   let begun: Replacement | string;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { answerChange, type GrowingWorld } from '../../../src/host/growth/change-desk.ts';
+import type { MachineReport } from '../../../src/host/machines/machine-questions.ts';
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { viewOf } from '../../../src/host/status/view.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
@@ -45,11 +46,47 @@ test('a split names its zone, also if that stays as a spare', async () => {
   assert.match(empty.kind === 'refused' ? empty.sentence : '', /No cell has moved.* eu-105 stays as a spare/);
 });
 
-test('even the change of a gateway waits while a log moves', async () => {
+type Reported = Pick<MachineReport, 'inHand' | 'purpose'>;
+
+/** Answers a change in a world whose other machines report this work. No node runs, so a free change finds none. */
+async function answerBeside(
+  wish: object,
+  reported: readonly Reported[],
+  inHand = new OperationLock(),
+): Promise<string> {
   const world = emptyWorld();
   const nodes = topology.nodes.map((node) => (node.name === 'eu' ? { ...node, isGateway: true as const } : node));
-  const view = { ...(await world.view()), inHand: 'the log of economy moves into etcd' };
-  const moving = { ...world, topology: () => ({ ...topology, nodes }), view: () => Promise.resolve(view) };
-  const answer = await answerChange(moving, { kind: 'wish', wish: { kind: 'drain-nodes', nodes: ['eu'] } });
-  assert.match(answer.kind === 'later' ? answer.sentence : JSON.stringify(answer), /^Nothing was changed yet/);
+  const view = { ...(await world.view()), inHand: inHand.work ?? reported[0]?.inHand };
+  const reports = new Map(reported.map((report, at) => [`m${at}`, report as MachineReport]));
+  const machines = { reports, askOne: () => Promise.resolve(undefined) } as unknown as GrowingWorld['machines'];
+  const busy = { ...world, inHand, machines, topology: () => ({ ...topology, nodes }), view: async () => view };
+  const answer = await answerChange(busy, { kind: 'wish', wish });
+  return 'sentence' in answer ? answer.sentence : '';
+}
+
+const DRAIN = { kind: 'drain-nodes', nodes: ['eu'] };
+const WAITS = /^Nothing was changed yet/;
+
+test('even the change of a gateway waits while a log moves, whatever the words and the machine', async () => {
+  const lock = new OperationLock();
+  lock.take('any words', { kind: 'move-log' });
+  assert.match(await answerBeside(DRAIN, [], lock), WAITS);
+  const other: Reported = { inHand: 'the log of economy moves nowhere', purpose: { kind: 'other' } };
+  assert.doesNotMatch(await answerBeside(DRAIN, [other]), WAITS);
+  const move: Reported = { inHand: 'any words', purpose: { kind: 'move-log' } };
+  assert.match(await answerBeside(DRAIN, [other, move]), /yet, because any words from m1/);
+});
+
+test('a machine of 0.2.0 names its move only in words', async () => {
+  assert.match(await answerBeside(DRAIN, [{ inHand: 'the log of economy moves into etcd' }]), WAITS);
+  assert.doesNotMatch(await answerBeside(DRAIN, [{ inHand: 'a changed file is published' }]), WAITS);
+});
+
+test('a replacement passes only the lock that was taken for its own node', async () => {
+  const wish = { kind: 'replace-node', id: topology.nodes.find(({ name }) => name === 'eu')?.id };
+  const refused = /^Nothing was changed, because .*Try again/;
+  const own: Reported = { inHand: 'any words', purpose: { kind: 'replace', node: 'eu' } };
+  for (const reported of [own, { inHand: 'eu is being replaced' }])
+    assert.doesNotMatch(await answerBeside(wish, [reported]), /^Nothing was changed,/);
+  assert.match(await answerBeside(wish, [{ inHand: 'west-eu is being replaced' }]), refused);
 });
