@@ -43,7 +43,8 @@ import {
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
-import { readTopology, withKeptTopology } from '../host/topology-file.ts';
+import { planNodeStart } from '../host/node-start.ts';
+import { readTopology } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
@@ -60,7 +61,6 @@ import type { LogStep } from '../services/calls/operation.ts';
 import type { NodePorts, Storage } from '../services/node-role.ts';
 import { isDrained } from '../services/changes/unfinished-changes.ts';
 import { warningsOf, withChange } from '../services/changes/changes.ts';
-import { contradictionsOf, withAddressesOf, withEditsAt, withSettingsOf } from '../services/topology/file-edits.ts';
 import { Incarnations } from '../services/topology/incarnations.ts';
 import { lostSentence } from '../services/topology/lineage.ts';
 import { startWorldNode, type WorldNode } from '../services/node.ts';
@@ -149,7 +149,8 @@ type FolderPorts =
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
   const { topology: written, live, ...code } = await readWorld(options);
-  const topology = topologyAtStart(written, { ...options, isSupervised: parent !== undefined });
+  const { topology, notes, openLastFile } = planNodeStart(written, { ...options, isSupervised: parent !== undefined });
+  for (const line of notes) process.stderr.write(`${line}\n`);
   const plan = planOf(topology, options);
   const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
   if (parent === undefined) keepFolderOutOfGit(options.data);
@@ -177,6 +178,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
     adopted: (later) => adopted(later, { ...options, peers, isSupervised: parent !== undefined }),
+    lastFile: openLastFile(),
     fail,
     tap: openTap(options.tap, plan.name),
   };
@@ -204,19 +206,6 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   await node.whenReady();
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });
-}
-
-/** Returns the kept topology with the file's edits. A supervisor writes the file itself, so it needs no advice. */
-function topologyAtStart(file: Topology, o: NodeOptions & { readonly isSupervised: boolean }): Topology {
-  const kept = withKeptTopology(file, o.data);
-  const self = kept.nodes.find(({ name }) => name === o.name);
-  if (kept === file || self === undefined) return kept;
-  const topology = withEditsAt(self.id, file, withSettingsOf(file, withAddressesOf(file, kept)));
-  for (const line of o.isSupervised ? [] : contradictionsOf(o.topologyFile, file, topology))
-    process.stderr.write(`${line}\n`);
-  if (!o.isSupervised && file.nodes.length < topology.nodes.length)
-    process.stderr.write('Without a supervisor, remove a gateway by listing it with "isDraining": true.\n');
-  return topology;
 }
 
 function acceptSkips(

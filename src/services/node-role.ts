@@ -57,6 +57,7 @@ import type { WorkTimes } from './space/overload.ts';
 import type { Incarnations } from './topology/incarnations.ts';
 import type { CodedFeatures } from './topology/live-features.ts';
 import type { WorldCode } from './topology/log-rules.ts';
+import type { LastFile } from './topology/start-file.ts';
 import type { Topology } from './topology/topology.ts';
 
 /** The opened storage of a global node. */
@@ -151,6 +152,8 @@ export interface NodePorts {
    * and the links must know its nodes.
    */
   adopted?(topology: Topology): void;
+  /** Without it, each start counts the topology's addresses and settings as edits. */
+  readonly lastFile?: LastFile | undefined;
   /** Called when the node can't keep its guarantees any more. It must end the process. */
   fail(cause: unknown): void;
   /** Observes each log entry. Only fault tests set it. */

@@ -23,8 +23,9 @@ import {
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
 import { ASK_DEADLINE_MS } from '../calls/route.ts';
-import { contradictionsOf, withAdditionsOf, withAddressesOf, withEditsAt } from '../topology/file-edits.ts';
+import { withAdditionsOf } from '../topology/file-edits.ts';
 import { withHistory } from '../topology/lineage.ts';
+import { type LastFile, StartFile } from '../topology/start-file.ts';
 import { storeCopies } from '../topology/store-plan.ts';
 import { highestOf, spreadPollMs } from '../topology/growth.ts';
 import { worldGroupOf, placementGroups } from '../topology/sites.ts';
@@ -79,6 +80,7 @@ export interface TopologyLogOptions {
   fail(cause: unknown): void;
   /** The topology with which the node was started. */
   readonly file: Topology;
+  readonly lastFile?: LastFile | undefined;
   route(): AskingRoute;
   topology(): Topology;
   /** Switches the node to a later topology. Returns false if the node refuses it. */
@@ -93,6 +95,7 @@ export interface TopologyLogOptions {
 
 export class TopologyLog {
   readonly #o: TopologyLogOptions;
+  readonly #file: StartFile;
   readonly #watchers: (() => void)[] = [];
   #changes: Promise<unknown> = Promise.resolve();
   #changesWaiting = 0;
@@ -110,6 +113,7 @@ export class TopologyLog {
 
   constructor(options: TopologyLogOptions) {
     this.#o = options;
+    this.#file = new StartFile(options.self, options.file, options.topology(), options.lastFile);
     this.#noteEdits(options.file);
   }
 
@@ -276,7 +280,7 @@ export class TopologyLog {
     // The log doesn't follow the features of known logs.
     const base = withHistory(logged, { ...this.#o.topology(), revision });
     const edited = this.#edited(base, (now) =>
-      this.#isStartRecorded ? withAdditionsOf(file, now) : withEditsAt(this.#o.self, file, now),
+      withAdditionsOf(file, this.#isStartRecorded ? now : this.#file.withEdits(now)),
     );
     if (typeof edited === 'string') return edited;
     const parts = changedParts(edited, withFounding(base));
@@ -296,19 +300,24 @@ export class TopologyLog {
     else if (parts.length > 0) {
       const { kind } = await this.#write({ from, to: from + 1, isWhole: false, isLast: true, parts });
       // Settings are written once. Otherwise, two nodes with different files could undo each other without end.
-      if (kind === 'done') this.#isStartRecorded = true;
+      if (kind === 'done') this.#recordedStart(logged);
       else if (kind === 'rejected') this.#rejectedFrom = from;
       else return undefined;
       const latest = await this.#catchUp();
       this.#hintAll();
       return latest;
-    }
+    } else this.#recordedStart(logged);
     if (!this.#adopt(logged)) return undefined;
     this.#unrecorded = undefined;
     this.#isStartRecorded = true;
-    for (const text of file.revision === undefined ? contradictionsOf('the file', file, this.#o.topology()) : [])
+    for (const text of file.revision === undefined ? this.#file.contradictionsOf(file, this.#o.topology()) : [])
       logger.log('warn', 'topology-file-differs', { text });
     return from;
+  }
+
+  #recordedStart(logged: Topology): void {
+    if (!this.#isStartRecorded && !this.#isStopped) this.#file.recorded(logged);
+    this.#isStartRecorded = true;
   }
 
   #read(base: Topology, parts: readonly TopologyPart[], revision: number): Topology | undefined {
@@ -327,7 +336,7 @@ export class TopologyLog {
     if (this.#isStopped) return false;
     if ((this.#o.topology().revision ?? 0) >= revision) return true;
     // Other nodes may not have recorded their new addresses yet.
-    if (this.#o.adopt(withAddressesOf(this.#o.file, logged))) return true;
+    if (this.#o.adopt(this.#file.withAddresses(logged))) return true;
     this.#o.logger.log('warn', 'map-not-adopted', { revision });
     return false;
   }

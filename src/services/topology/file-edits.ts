@@ -1,7 +1,7 @@
 // Works out what a world takes from an edited topology file, and what only commands can change.
 //
-// The log has the world's topology, and a file may be years older. So a world takes only what no command changes, or what
-// can't be an old state. `up` and each node apply these edits at their start, and `topology-log.ts` records them.
+// The log has the world's topology, and a file may be years older. So a node takes only additions, and the values that
+// changed since its last file. `up` and each node apply these edits at their start, and `topology-log.ts` records them.
 import type { NodeId } from '../../base/id.ts';
 import { highestOf, holdersOf, wasChanged } from './growth.ts';
 import { replaceNode } from './replacement.ts';
@@ -13,11 +13,52 @@ const ADDRESS = ['host', 'peerPort', 'httpPort'] as const;
 const OF_GATEWAY = ['url', 'playersMax'] as const;
 const OF_GROUP = ['reads', 'leaseDriftPerMille'] as const;
 const OF_REGION = ['tickMs', 'sightMetres', 'ground'] as const;
+/** The log doesn't hold these, so each node's file decides. */
 const OF_WORLD = ['homeAfterMs', 'lagEntriesMax', 'operatorPort'] as const;
+
+type Fields<Plan> = readonly (keyof Plan & string)[];
 
 /** Returns the topology with all that the file adds: replacements, gateways and shards. */
 export function withAdditionsOf(file: Topology, now: Topology): Topology {
   return withShardsOf(withGatewaysOf(file, withReplacementsOf(file, now)), file);
+}
+
+/**
+ * Returns the file with the world's value in each field that nobody has edited since the file `last`. Only that node
+ * records an edit of a node's address. So other nodes than `self` follow that edit until the world's address changes.
+ */
+export function withoutOldValues(self: NodeId, file: Topology, last: Topology, now: Topology): Topology {
+  const before = wasChanged(last) && (file.revision ?? 0) < (last.revision ?? 0) ? file : last;
+  const renewed = <Plan extends object>(plan: Plan, was: Plan | undefined, is: Plan | undefined, all: Fields<Plan>) =>
+    taken(
+      plan,
+      is,
+      all.filter((field) => plan[field] === was?.[field]),
+    );
+  return {
+    ...file,
+    nodes: file.nodes.map((node) => {
+      const [was, is] = [sameNode(before, node), sameNode(now, node)];
+      const edited = renewed(node, was, is, [...ADDRESS, ...OF_GATEWAY]);
+      return node.id === self || isAtLastAddress(node, before, now) ? edited : taken(edited, is, ADDRESS);
+    }),
+    groups: file.groups.map((log) => renewed(log, sameLog(before.groups, log), sameLog(now.groups, log), OF_GROUP)),
+    regions: file.regions.map((log) =>
+      renewed(log, sameLog(before.regions, log), sameLog(now.regions, log), OF_REGION),
+    ),
+  };
+}
+
+/** Returns the next `last` file. It leaves out the moves that other nodes haven't recorded, so these stay edits. */
+export function asRecorded(self: NodeId, file: Topology, last: Topology, logged: Topology): Topology {
+  const edited = withoutOldValues(self, file, last, logged);
+  const isAwaited = (node: NodePlan): boolean =>
+    node.id !== self && differs(node, sameNode(file, node), ADDRESS) && differs(node, sameNode(edited, node), ADDRESS);
+  return withAddressesOf({ ...logged, nodes: logged.nodes.filter(isAwaited) }, file);
+}
+
+function isAtLastAddress(node: NodePlan, last: Topology, now: Topology): boolean {
+  return !differs(sameNode(now, node) ?? node, sameNode(last, node), ADDRESS);
 }
 
 /** Returns the topology with the edits that the node `self` answers for: additions, its address, and its logs' settings. */
@@ -42,7 +83,7 @@ export function withEditsAt(self: NodeId, file: Topology, now: Topology): Topolo
   };
 }
 
-/** A node that moves to another machine gets a new ID, so a file never has an outdated address for a known ID. */
+/** Takes the file's address for each node that has the same ID and name in both. */
 export function withAddressesOf(file: Topology, now: Topology): Topology {
   return { ...now, nodes: now.nodes.map((node) => taken(node, sameNode(file, node), ADDRESS)) };
 }
@@ -115,9 +156,17 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ),
     ...say(
       world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
-      (node) =>
+      (node, { host, peerPort, httpPort }) =>
         `${node} has another address or kind in ${name}, which the world ignores. ` +
+        `If the file is only old, write ${host} with the ports ${peerPort} and ${httpPort} into it. ` +
         'To move a node, add a new one and drain the old one: see docs/operate/grow.md.',
+    ),
+    ...say(
+      differingSettings(world, file),
+      (setting, { value }) =>
+        `The world ignores ${setting} in ${name}. If the file is only old, ` +
+        `${value === undefined ? 'remove that field' : `write ${JSON.stringify(value)} there`}. ` +
+        'To change it, see "Edit a topology file" in docs/reference/configuration.md.',
     ),
     ...say(
       file.nodes.filter((node) => differs({ ...sameNode(world, node), ...node }, sameNode(world, node), OF_GATEWAY)),
@@ -144,6 +193,39 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
       (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble zone split ${region}\`.`,
     ),
   ];
+}
+
+/** Names the addresses and settings that differ, such as `tickMs of eu`. */
+export function editedFields(edited: Topology, now: Topology): readonly string[] {
+  const ofNodes = edited.nodes.flatMap((node) =>
+    differing(node.name, node, sameNode(now, node), [...ADDRESS, ...OF_GATEWAY]),
+  );
+  return [...ofNodes, ...differingSettings(edited, now)].map(({ name }) => name);
+}
+
+interface NamedValue {
+  readonly name: string;
+  readonly value: unknown;
+}
+
+/** Returns the settings of `one` that `other` has differently. Each machine has its own `operatorPort`. */
+function differingSettings(one: Topology, other: Topology): readonly NamedValue[] {
+  return [
+    ...differing('the world', one, other, ['homeAfterMs', 'lagEntriesMax']),
+    ...one.groups.flatMap((log) => differing(log.name, log, sameLog(other.groups, log), OF_GROUP)),
+    ...one.regions.flatMap((log) => differing(log.name, log, sameLog(other.regions, log), OF_REGION)),
+  ];
+}
+
+function differing<Plan extends object>(
+  of: string,
+  plan: Plan,
+  other: Plan | undefined,
+  fields: Fields<Plan>,
+): readonly NamedValue[] {
+  return fields
+    .filter((field) => differs(plan, other, [field]))
+    .map((field) => ({ name: `${field === 'homeAfterMs' ? 'failbackAfterMs' : field} of ${of}`, value: plan[field] }));
 }
 
 /** Returns the sentence about the first plan, followed by the names of the others. */

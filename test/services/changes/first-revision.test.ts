@@ -101,3 +101,59 @@ test("an outdated topology that a running node is given doesn't undo a later set
   assert.equal(world.node(late).topology().groups[0]?.leaseDriftPerMille, 20);
   assert.deepEqual(world.failures, []);
 });
+
+/** Each node keeps its last file, as `bluemarble node` does. */
+async function rememberingWorld(lastFiles = new Map<NodeId, Topology>()): Promise<SeedWorld> {
+  const world = new SeedWorld({}, [], undefined, (id) => ({
+    lastFile: { found: lastFiles.get(id), keep: (file) => void lastFiles.set(id, file) },
+  }));
+  await untilAll(world, 'all have kept their file', () => lastFiles.size === world.nodes.size);
+  return world;
+}
+
+function withDrift(topology: Topology, leaseDriftPerMille: number): Topology {
+  return { ...topology, groups: topology.groups.map((group, at) => (at ? group : { ...group, leaseDriftPerMille })) };
+}
+
+function untilDrift(world: SeedWorld, drift: number, revision: number): Promise<void> {
+  const holds = (now: Topology): boolean => now.revision === revision && now.groups[0]?.leaseDriftPerMille === drift;
+  return untilAll(world, `revision ${revision} has the drift ${drift}`, holds);
+}
+
+test("an unchanged file doesn't undo another node's edit, and its own edits still count", async () => {
+  const world = await rememberingWorld();
+  await restart(world, nodeId(1), withDrift(world.topology, 10));
+  await untilDrift(world, 10, 2);
+  await restart(world, nodeId(2), world.topology);
+  await untilDrift(world, 10, 2);
+  const line = world.lines.find(({ event }) => event === 'topology-file-differs');
+  assert.match(JSON.stringify(line), /ignores leaseDriftPerMille of auth in the file.*write 10 there/);
+  await restart(world, nodeId(2), withDrift(world.topology, 20));
+  await untilDrift(world, 20, 3);
+  await restart(world, nodeId(1), withDrift(world.topology, 10));
+  await untilDrift(world, 20, 3);
+  await restart(world, nodeId(1), world.topology);
+  await untilDrift(world, 0, 4);
+  assert.deepEqual(world.failures, []);
+});
+
+test('an edit survives a start that never reached the log', async () => {
+  const world = await rememberingWorld();
+  const self = nodeId(1);
+  await world.stop(self);
+  for (const other of world.nodes.keys()) world.network.cut(self, other);
+  world.start(self, withDrift(world.topology, 10));
+  await world.clock.live(500);
+  await restart(world, self, withDrift(world.topology, 10));
+  await untilDrift(world, 10, 2);
+});
+
+test('a node without a last file takes no setting into a world that has changed', async () => {
+  const lastFiles = new Map<NodeId, Topology>();
+  const world = await rememberingWorld(lastFiles);
+  await restart(world, nodeId(1), withDrift(world.topology, 10));
+  await untilDrift(world, 10, 2);
+  lastFiles.delete(nodeId(2));
+  await restart(world, nodeId(2), world.topology);
+  await untilDrift(world, 10, 2);
+});

@@ -14,8 +14,9 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import { formerIncarnations } from '../../../wire/peers/incarnation.ts';
 
 const FILE = 'incarnations.json';
-/** Of a world that began from a backup: the folders of the time before. */
 const KEPT_TOPOLOGY_FILE = 'map.json';
+export const LAST_FILE = 'last-topology.json';
+/** Of a world that began from a backup: the folders of the time before. */
 const FORMER_FILE = 'incarnations-before.json';
 const FORMAT = 1;
 const MARKER = 'node.json';
@@ -195,6 +196,15 @@ export function keptTopologyIn(folder: string): unknown {
 /** The topology is durable when this returns. */
 export function keepTopology(folder: string, topology: object): void {
   publishJson(folder, KEPT_TOPOLOGY_FILE, topology);
+}
+
+/** Returns the JSON of the topology file whose edits the node took last, or `undefined` if it has none. */
+export function lastFileIn(folder: string): unknown {
+  return jsonIn(folder, LAST_FILE);
+}
+
+export function keepLastFile(folder: string, file: object): void {
+  publishJson(folder, LAST_FILE, file);
 }
 
 export function formerIncarnationsIn(folder: string): readonly string[] {

@@ -1,0 +1,69 @@
+// Tells the edits in a node's topology file from the values that are only old.
+//
+// `topology-log.ts` has one. The node keeps a file as its last one once the log has that file's edits. So an unchanged
+// file never undoes a later change, and a crash never loses an edit.
+import type { NodeId } from '../../base/id.ts';
+import {
+  asRecorded,
+  contradictionsOf,
+  withAddressesOf,
+  withEditsAt,
+  withoutOldValues,
+  withSettingsOf,
+} from './file-edits.ts';
+import { wasChanged } from './growth.ts';
+import type { Topology } from './topology.ts';
+
+/** Stores the topology file whose edits the world took last from this node. */
+export interface LastFile {
+  /** It's `undefined` in a new folder. */
+  readonly found: Topology | undefined;
+  /** The file is durable when this returns. */
+  keep(file: Topology): void;
+}
+
+export class StartFile {
+  readonly #self: NodeId;
+  readonly #file: Topology;
+  /** Has only this node, with the address at which it listens. */
+  readonly #listening: Topology;
+  readonly #last: LastFile | undefined;
+
+  /** The node runs with `first`. Without `last`, each value of the file counts as an edit. */
+  constructor(self: NodeId, file: Topology, first: Topology, last: LastFile | undefined) {
+    this.#self = self;
+    this.#file = file;
+    this.#listening = { ...first, nodes: first.nodes.filter(({ id }) => id === self) };
+    this.#last = last;
+  }
+
+  /** Returns the topology with the edits that this node must record. */
+  withEdits(now: Topology): Topology {
+    return withEditsAt(this.#self, this.#edited(now), now);
+  }
+
+  /** Returns the topology with the new addresses that their nodes may not have recorded yet. */
+  withAddresses(logged: Topology): Topology {
+    return withAddressesOf(this.#edited(logged), logged);
+  }
+
+  /** The log has this node's edits. */
+  recorded(logged: Topology): void {
+    this.#last?.keep(asRecorded(this.#self, this.#file, this.#before(logged), logged));
+  }
+
+  /** An edited setting is no contradiction, because the nodes of its log record it when they start. */
+  contradictionsOf(file: Topology, now: Topology): readonly string[] {
+    return contradictionsOf('the file', file, withSettingsOf(this.#edited(now), now));
+  }
+
+  #edited(now: Topology): Topology {
+    if (this.#last === undefined) return this.#file;
+    return withAddressesOf(this.#listening, withoutOldValues(this.#self, this.#file, this.#before(now), now));
+  }
+
+  /** A new folder's file may be old, unless the world has never changed. */
+  #before(now: Topology): Topology {
+    return this.#last?.found ?? (wasChanged(now) ? this.#file : now);
+  }
+}
