@@ -154,20 +154,7 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
         );
       },
     ),
-    ...say(
-      world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
-      (node, { host, peerPort, httpPort }) =>
-        `${node} has another address or kind in ${name}, which the world ignores. ` +
-        `If the file is only old, write ${host} with the ports ${peerPort} and ${httpPort} into it. ` +
-        'To move a node, add a new one and drain the old one: see docs/operate/grow.md.',
-    ),
-    ...say(
-      differingSettings(world, file),
-      (setting, { value }) =>
-        `The world ignores ${setting} in ${name}. If the file is only old, ` +
-        `${value === undefined ? 'remove that field' : `write ${JSON.stringify(value)} there`}. ` +
-        'To change it, see "Edit a topology file" in docs/reference/configuration.md.',
-    ),
+    ...ignoredValues(name, file, world),
     ...say(
       file.nodes.filter((node) => differs({ ...sameNode(world, node), ...node }, sameNode(world, node), OF_GATEWAY)),
       (node, { url, playersMax }) =>
@@ -191,6 +178,26 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ...say(
       world.regions.filter((region) => differs(region, sameLog(file.regions, region), ['westLon', 'eastLon'])),
       (region) => `${name} can't move the borders of ${region}. To divide it, run \`bluemarble zone split ${region}\`.`,
+    ),
+  ];
+}
+
+/** No command changes an address or a setting, so these sentences say what the file should have. */
+function ignoredValues(name: string, file: Topology, world: Topology): readonly string[] {
+  return [
+    ...say(
+      world.nodes.filter((node) => differs(node, sameNode(file, node), [...ADDRESS, 'kind'])),
+      (node, { host, peerPort, httpPort }) =>
+        `${node} has another address or kind in ${name}, which the world ignores. ` +
+        `If the file is only old, write ${host} with the ports ${peerPort} and ${httpPort} into it. ` +
+        'To move a node, add a new one and drain the old one: see docs/operate/grow.md.',
+    ),
+    ...say(
+      differingSettings(world, file),
+      (setting, { value }) =>
+        `The world ignores ${setting} in ${name}. If the file is only old, ` +
+        `${value === undefined ? 'remove that field' : `write ${JSON.stringify(value)} there`}. ` +
+        'To change it, see "Edit a topology file" in docs/reference/configuration.md.',
     ),
   ];
 }

@@ -5,6 +5,7 @@ import { answerChange, type GrowingWorld } from '../../../src/host/growth/change
 import type { MachineReport } from '../../../src/host/machines/machine-questions.ts';
 import { OperationLock } from '../../../src/host/repair/changeable-world.ts';
 import { viewOf } from '../../../src/host/status/view.ts';
+import type { TopologyChange } from '../../../src/services/changes/changes.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 import { factsOf, sampleOf, topology } from '../../support/world-views.ts';
@@ -50,7 +51,7 @@ type Reported = Pick<MachineReport, 'inHand' | 'purpose'>;
 
 /** Answers a change in a world whose other machines report this work. No node runs, so a free change finds none. */
 async function answerBeside(
-  wish: object,
+  wish: TopologyChange,
   reported: readonly Reported[],
   inHand = new OperationLock(),
 ): Promise<string> {
@@ -64,7 +65,7 @@ async function answerBeside(
   return 'sentence' in answer ? answer.sentence : '';
 }
 
-const DRAIN = { kind: 'drain-nodes', nodes: ['eu'] };
+const DRAIN = { kind: 'drain-nodes', nodes: ['eu'] } as const;
 const WAITS = /^Nothing was changed yet/;
 
 test('even the change of a gateway waits while a log moves, whatever the words and the machine', async () => {
@@ -83,7 +84,11 @@ test('a machine of 0.2.0 names its move only in words', async () => {
 });
 
 test('a replacement passes only the lock that was taken for its own node', async () => {
-  const wish = { kind: 'replace-node', id: topology.nodes.find(({ name }) => name === 'eu')?.id };
+  const wish = {
+    kind: 'replace-node',
+    id: topology.nodes.find(({ name }) => name === 'eu')?.id ?? 0,
+    host: null,
+  } as const;
   const refused = /^Nothing was changed, because .*Try again/;
   const own: Reported = { inHand: 'any words', purpose: { kind: 'replace', node: 'eu' } };
   for (const reported of [own, { inHand: 'eu is being replaced' }])
