@@ -6,9 +6,12 @@
 // 2. A player is online while any gateway has them, also on another device or after a change of gateway.
 // 3. A silent gateway is dead only if it stays silent while the log runs. An outage of the log silences all gateways,
 //    so it makes nobody leave.
+// 4. If a `joined` may use holdings, a new player's `joined` waits for their `holdings.open`. Only that command can
+//    open them, because its session tells whether the player may give goods away (`system/restrictions.ts`).
 // This feature is written by hand. A studio's feature can't call others' rules, or continue its work in later entries.
+import { ByteWriter } from '../base/bytes.ts';
 import { done } from '../base/errors.ts';
-import { firstOf } from '../base/slices.ts';
+import { firstOf, type Loading, savedTogether } from '../base/slices.ts';
 import { boolean, integer, list, oneOf } from '../wire/schema.ts';
 import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../world/feature.ts';
@@ -18,12 +21,17 @@ import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
-import { callHandler } from '../world/visit-handler.ts';
+import { Ledger } from '../world/ledger/ledger.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
+import { isRevised } from '../world/revision.ts';
+import { type AwaitingHoldings, callHandler } from '../world/visit-handler.ts';
 
 /** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;
 /** A silent gateway has this much longer to report. By then, clients of a dead gateway have moved to another. */
 export const DOUBT_MS = 10_000;
+/** A client opens holdings right after its log-in. This covers a failover. Then `joined` runs without them. */
+export const OPENING_MS = 10_000;
 /** After this time, no command from an ended gateway run can still be in flight. */
 const FORGOTTEN_MS = 3_600_000;
 /** One entry makes at most this many feature calls. Each takes one of the entry's 256 call numbers. */
@@ -33,6 +41,7 @@ const ENDED_PER_ENTRY_MAX = 500;
 /** A player can be on this many gateways at once, which is more than anyone has devices. */
 const STAYS_MAX = 64;
 
+const HOLDINGS = 'holdings';
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 
 /** A stay is one run of a gateway, from start to end. Its row holds the number of its last report. */
@@ -76,16 +85,58 @@ function create() {
     { name: 'owed', columns: { player: count }, key: 'player', told: [], isFrozen: false },
     undoLog,
   );
-  return { undoLog, tables: [stays, players, owed] as readonly unknown[] as readonly Table[], stays, players, owed };
+  /** These players are online, and their `joined` waits for their holdings. */
+  const opening = createTable(
+    {
+      name: 'opening',
+      columns: { player: count, untilMs: count },
+      key: 'player',
+      timer: { column: 'untilMs', of: 'player', isInRow: true },
+      told: [],
+      isFrozen: false,
+    },
+    undoLog,
+  );
+  const tables = [stays, players, owed] as readonly unknown[] as readonly Table[];
+  const holdingsOpened: AwaitingHoldings['holdingsOpened'] = (player, context) => {
+    if (!opening.has(player)) return;
+    opening.delete(player);
+    players.update(player, { isTold: true });
+    const within = nestedContextOf(context);
+    for (const call of within.commandsNamed(JOINED)) callHandler(within, call, player);
+  };
+  return { undoLog, tables, stays, players, owed, opening, holdingsOpened };
 }
 type State = ReturnType<typeof create>;
+
+/**
+ * Begins the saved bytes if they end with `opening`. It reads as an impossible number of stays. An empty `opening` takes
+ * no bytes, so an unrevised log saves the same bytes in every release.
+ */
+const WITH_OPENING = new ByteWriter().varint(2 ** 40).finish();
+const stored = ofTables<State>(create);
 
 export const visits: Feature<State> = visitsBy(SILENT_MS);
 
 /** Builds the feature. The log suspects a gateway that has sent nothing for `silentMs`. */
 export function visitsBy(silentMs: number): Feature<State> {
   return vouched<Feature<State>>({
-    ...ofTables<State>(create),
+    ...stored,
+    save(state, writer) {
+      if (state.opening.size > 0) writer.raw(WITH_OPENING);
+      stored.save(state, writer);
+      if (state.opening.size > 0) state.opening.save(writer);
+    },
+    *slices(state) {
+      if (state.opening.size === 0) return yield* stored.slices(state);
+      return [WITH_OPENING, ...(yield* savedTogether([stored.slices(state), state.opening.slices()]))];
+    },
+    *load(reader, needed) {
+      const hasOpening = reader.skipIfNext(WITH_OPENING);
+      const state = yield* stored.load(reader, needed) as Loading<State>;
+      if (hasOpening) yield* state.opening.load(reader);
+      return state;
+    },
     name: VISITS,
     promise: 'linearizable',
     version: 1,
@@ -116,7 +167,9 @@ export function visitsBy(silentMs: number): Feature<State> {
       if (context !== undefined) notifyFeatures(state, context);
     },
     due(state) {
-      return state.owed.size > 0 ? 0 : state.stays.dueMs;
+      if (state.owed.size > 0) return 0;
+      const [stayMs, openingMs] = [state.stays.dueMs, state.opening.dueMs];
+      return openingMs === undefined ? stayMs : Math.min(openingMs, stayMs ?? Infinity);
     },
     [isIdle]: () => true,
   });
@@ -156,7 +209,7 @@ function advanceStay(state: State, { stay, state: of }: Stay, nowMs: number): bo
   return true;
 }
 
-function change({ players, owed }: State, stay: number, player: number, isHere: boolean): void {
+function change({ players, owed, opening }: State, stay: number, player: number, isHere: boolean): void {
   const known = players.get(player) ?? { player, stays: [], isTold: false };
   const others = known.stays.filter((other) => other !== stay);
   // The player counts as online already, so the extra gateway can be ignored.
@@ -165,23 +218,49 @@ function change({ players, owed }: State, stay: number, player: number, isHere: 
   if (stays.length === 0 && !known.isTold) players.delete(player);
   else if (players.has(player)) players.update(player, { stays });
   else players.insert({ ...known, stays });
-  const isOwed = stays.length > 0 !== known.isTold;
+  if (stays.length === 0) opening.delete(player);
+  const isOwed = stays.length > 0 !== known.isTold && !opening.has(player);
   if (isOwed && !owed.has(player)) owed.insert({ player });
   else if (!isOwed) owed.delete(player);
 }
 
 /** Calls `joined` or `left` for as many players as one entry allows. */
-function notifyFeatures({ players, owed }: State, context: EntryContext): void {
-  if (owed.size === 0) return;
+function notifyFeatures({ players, owed, opening }: State, context: EntryContext): void {
+  const { nowMs } = context;
+  if (owed.size === 0 && (opening.dueMs ?? Infinity) > nowMs) return;
+  const ledger = awaitedLedger(context);
   const within = nestedContextOf(context);
   const hearers = { joined: within.commandsNamed(JOINED), left: within.commandsNamed(LEFT) };
   const most = Math.max(1, hearers.joined.length, hearers.left.length);
+  const room = Math.ceil(TOLD_PER_ENTRY_MAX / most);
+  const overdue: number[] = [];
+  while (overdue.length < room) {
+    const first = opening.first('untilMs');
+    if (first === undefined || first.untilMs > nowMs) break;
+    overdue.push(first.player);
+    opening.delete(first.player);
+  }
   // Copy the rows, because the loop changes the table.
-  for (const { player } of [...firstOf(owed, Math.ceil(TOLD_PER_ENTRY_MAX / most))]) {
+  const next = Array.from(firstOf(owed, room), ({ player }) => player);
+  for (const player of [...overdue, ...next].slice(0, room)) {
     const isHere = (players.get(player)?.stays.length ?? 0) > 0;
     owed.delete(player);
+    if (isHere && ledger !== undefined && ledger.holder(player) === undefined && !overdue.includes(player)) {
+      opening.insert({ player, untilMs: nowMs + OPENING_MS });
+      continue;
+    }
     if (isHere) players.update(player, { isTold: true });
     else players.delete(player);
     for (const call of isHere ? hearers.joined : hearers.left) callHandler(within, call, player);
   }
+}
+
+/** Returns the ledger, if a feature with `joined` has `holdings`. Entries before the revision wait for none. */
+function awaitedLedger(context: EntryContext): Ledger | undefined {
+  const parts = runningFeaturesOf(context);
+  const isUsed = parts.some(
+    ({ feature }) => Object.hasOwn(feature.commands, JOINED) && feature.needs.includes(HOLDINGS),
+  );
+  const ledger = parts.find(({ feature }) => feature.name === HOLDINGS)?.state;
+  return isUsed && isRevised(context.here) && ledger instanceof Ledger ? ledger : undefined;
 }

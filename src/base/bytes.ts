@@ -253,6 +253,13 @@ export class ByteReader {
     return this.#end - this.#at;
   }
 
+  /** Reads past these bytes if they come next. Otherwise it reads nothing, and returns false. */
+  skipIfNext(bytes: Uint8Array): boolean {
+    const isNext = bytes.length <= this.remaining && bytes.every((byte, at) => byte === this.#bytes[this.#at + at]);
+    if (isNext) this.#at += bytes.length;
+    return isNext;
+  }
+
   /** Reads an unsigned 8-bit integer. */
   u8(): number {
     if (this.#at >= this.#end) throw this.#tooShort(1);

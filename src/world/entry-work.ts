@@ -36,6 +36,7 @@ import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
 import { ReducingLimits } from './step-limits.ts';
+import { welcomeOwner } from './visit-handler.ts';
 import { factsOf } from './tables/of-tables.ts';
 import type { Table } from './tables/table.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
@@ -76,6 +77,7 @@ export interface EntryWorkOptions {
 }
 
 const HOLDINGS = 'holdings';
+const OPEN_HOLDINGS = 'holdings.open';
 const NO_REPLY: Uint8Array = new Uint8Array(0);
 const NO_COMMAND = { player: 0, session: 0, number: 0 } as const;
 
@@ -443,6 +445,7 @@ export class EntryWork {
       ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
     this.#restrictions.note(parts, session, context);
+    if (command.call === OPEN_HOLDINGS && decision.kind === 'done') welcomeOwner(parts, player, context);
     return sendable(replyOf(asked, decision, step.index), context.here);
   }
 

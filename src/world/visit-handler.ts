@@ -1,7 +1,9 @@
 // Runs a feature's `joined` or `left` within the current entry, for the features that track players.
 import { encodeWith } from '../wire/schema.ts';
-import { visitor } from '../wire/accounts/visit-calls.ts';
+import { visitor, VISITS } from '../wire/accounts/visit-calls.ts';
+import type { EntryContext } from './feature.ts';
 import type { NestedCommandContext } from './nested-context.ts';
+import type { RunningFeature } from './running-features.ts';
 import type { ZoneGuard } from './zones/zoning.ts';
 
 /**
@@ -18,4 +20,16 @@ export function callHandler(within: NestedCommandContext, call: string, player: 
     within.failed(call, cause);
   }
   return guard?.wasAbsent() !== true;
+}
+
+/** The state of the feature that tracks who is online. */
+export interface AwaitingHoldings {
+  /** Runs the player's `joined`, if it has waited for their holdings. */
+  readonly holdingsOpened: (player: number, context: EntryContext) => void;
+}
+
+/** Call it after a player's `holdings.open`. A welcome gift is then there when the player gets the answer. */
+export function welcomeOwner(parts: readonly RunningFeature[], player: number, context: EntryContext): void {
+  const visits = parts.find(({ feature }) => feature.name === VISITS)?.state as AwaitingHoldings | undefined;
+  visits?.holdingsOpened(player, context);
 }
