@@ -228,6 +228,7 @@ export class GroupCalls {
       bound,
       prefer,
       doubted: o.doubted,
+      mayHang: call.mode === 'query' && isOwnFeature(call.feature),
       deadlineMs: ASK_DEADLINE_MS,
       answer: (answer) => this.#settle(o, answer),
     });

@@ -9,6 +9,7 @@
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
 // 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
 // 5. A log that the node's topology doesn't list has no members, so an ask to it ends as `unavailable`.
+// 6. A studio's query that two members have left unanswered goes to no third one (`hanging-queries.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
@@ -19,6 +20,7 @@ import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wir
 import { isFromPlayer } from '../../wire/calls/senders.ts';
 import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
+import { HangingQueries, SUSPECT_RETRY_MS } from './hanging-queries.ts';
 import { LogMembers } from './log-members.ts';
 import { servingCopies, STORE_NAME } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
@@ -58,6 +60,8 @@ export interface Ask {
   readonly bound?: ReadBound | undefined;
   /** A copy that may well serve it, and is asked first. */
   readonly prefer?: NodeId | undefined;
+  /** It's a query that runs a studio's code. */
+  readonly mayHang?: boolean;
   /** After so long the ask ends as `uncertain`, or as `unavailable` when surely nothing happened. */
   readonly deadlineMs: number;
   /** Called before an answer if another attempt of this command got none, and so may have run. */
@@ -78,6 +82,8 @@ interface OpenAsk {
   prefer: NodeId | undefined;
   /** The member that the last attempt went to; `undefined` while the next one waits. */
   target: NodeId | undefined;
+  /** The target, while it may be hanging in this query. */
+  runner: NodeId | undefined;
   /** When the last attempt was made. */
   sentAtMs: number;
   /** The last attempt that was given up: its answer may still come, and tells how long it took. */
@@ -121,12 +127,14 @@ export class Route {
   readonly #unknown: LogMembers;
   readonly #windows = new Map<number, AskWindow<Ask>>();
   readonly #open = new Map<number, OpenAsk>();
+  readonly #hanging: HangingQueries;
   #nextNumber: number;
   #sweeping = false;
   #isOver = false;
 
   constructor(options: RouteOptions) {
     this.#o = options;
+    this.#hanging = new HangingQueries(options.clock);
     this.#nextNumber = options.firstNumber;
     this.#unknown = this.#membersOf({ members: [] });
     this.adopt(options.groups);
@@ -189,6 +197,7 @@ export class Route {
       endsAtMs,
       prefer: ask.prefer ?? (isSpread(ask, home) ? home.next() : undefined),
       target: undefined,
+      runner: undefined,
       sentAtMs: nowMs,
       overdue: undefined,
       againAtMs: nowMs,
@@ -213,6 +222,7 @@ export class Route {
 
   #take(open: OpenAsk, from: NodeId, answer: GroupAnswer): void {
     const { home } = open;
+    if (open.runner === from) open.runner = undefined;
     if (answer.kind === 'answered') this.#measure(open, from);
     else if (open.overdue?.node === from) open.overdue = undefined;
     switch (answer.kind) {
@@ -256,7 +266,9 @@ export class Route {
   lost(node: NodeId): void {
     const nowMs = this.#o.clock.monotonicMs();
     for (const open of this.#open.values()) {
-      if (open.target === node) this.#attempt(open, nowMs);
+      if (open.target !== node) continue;
+      this.#unanswered(open);
+      this.#attempt(open, nowMs);
     }
   }
 
@@ -312,12 +324,23 @@ export class Route {
     const nowMs = this.#o.clock.monotonicMs();
     for (const open of this.#open.values()) {
       if (open.home !== home || open.target === leader) continue;
+      this.#unanswered(open);
       open.hops = 0;
       this.#attempt(open, nowMs);
     }
   }
 
+  /** The route gives up on the last attempt. */
+  #unanswered({ ask, runner }: OpenAsk): void {
+    if (runner !== undefined) this.#hanging.unanswered(ask, runner);
+  }
+
+  #confinedTo(ask: Ask): readonly NodeId[] | undefined {
+    return ask.mayHang === true ? this.#hanging.confinedTo(ask) : undefined;
+  }
+
   #spoke(from: NodeId): void {
+    this.#hanging.spoke(from);
     if (this.#withSilent.size === 0) return;
     for (const home of this.#withSilent) if (!home.heard(from)) this.#withSilent.delete(home);
   }
@@ -329,10 +352,17 @@ export class Route {
   }
 
   #attempt(open: OpenAsk, nowMs: number): void {
-    const target = preferredOf(open) ?? open.home.choose(open.needsPrimary);
+    const { ask, home } = open;
+    const confined = this.#confinedTo(ask);
+    const target =
+      confined === undefined
+        ? (preferredOf(open) ?? home.choose(open.needsPrimary))
+        : confined.find((member) => home.isUsable(member));
+    open.runner = undefined;
     if (target !== undefined && this.#o.sender.send(target, open.frame)) {
       // A query that was lost has changed nothing: it counts as one that never left.
       if (open.ask.mode === 'command') open.unsettled += 1;
+      if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
       open.target = target;
       open.sentAtMs = nowMs;
       open.againAtMs = nowMs + LOOK_MS;
@@ -365,8 +395,10 @@ export class Route {
   }
 
   #expire(open: OpenAsk): void {
+    this.#unanswered(open);
     const surelyNothing = open.unsettled === 0;
-    this.#end(open, surelyNothing ? { kind: 'unavailable', retryAfterMs: BUSY_RETRY_MS } : { kind: 'uncertain' });
+    const retryAfterMs = this.#confinedTo(open.ask) === undefined ? BUSY_RETRY_MS : SUSPECT_RETRY_MS;
+    this.#end(open, surelyNothing ? { kind: 'unavailable', retryAfterMs } : { kind: 'uncertain' });
   }
 
   #again(open: OpenAsk, nowMs: number): void {
@@ -381,6 +413,7 @@ export class Route {
         return;
       }
       if (open.overdue?.node !== target) open.overdue = { node: target, sentAtMs };
+      this.#unanswered(open);
       home.isSilent(target);
       this.#withSilent.add(home);
     }
@@ -416,6 +449,11 @@ function isForAny(ask: Ask, home: LogMembers): boolean {
   const { mode, bound } = ask;
   const isBounded = mode === 'query' && bound !== undefined && bound.kind !== 'primary';
   return isBounded || isSpread(ask, home);
+}
+
+/** Other members would only name the leader. Without a known leader, any of them may lead. */
+function mayRun({ home, needsPrimary }: OpenAsk, member: NodeId): boolean {
+  return !needsPrimary || (home.leader ?? member) === member;
 }
 
 /** Nothing is under way, nothing may have happened, and nobody has led for long enough. */
