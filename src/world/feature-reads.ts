@@ -4,7 +4,7 @@
 // An exception in a read costs that read, whoever wrote the feature.
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import { type StepLimits, useStepLimits, withinBudget } from '../base/step-budget.ts';
+import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
 import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
 import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
@@ -14,7 +14,7 @@ import { PREVIEW } from '../wire/calls/preview.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import { type EntryWork, type Fault, needsBudget } from './entry-work.ts';
-import { Faults } from './faults.ts';
+import type { Faults } from './faults.ts';
 import type { FeatureRegistry } from './feature-versions.ts';
 import type { Surroundings } from './feature.ts';
 import type { LogScopes } from './log-scopes.ts';
@@ -26,7 +26,7 @@ import { previewOf } from './preview.ts';
 import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
-import { ReducingLimits } from './step-limits.ts';
+import { LocalLimits } from './step-limits.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
 
@@ -46,9 +46,7 @@ export interface FeatureReadsOptions {
 
 export class FeatureReads {
   readonly #o: FeatureReadsOptions;
-  readonly #limits = new ReducingLimits();
-  /** Only this copy has run the queries, so their overruns aren't part of the log's state. */
-  readonly #overruns = new Faults();
+  readonly #limits = new LocalLimits();
 
   constructor(options: FeatureReadsOptions) {
     this.#o = options;
@@ -68,15 +66,8 @@ export class FeatureReads {
     return zones.read(query, () => this.#readOrRefuse(query, index, timeMs), index);
   }
 
-  /** Returns the previous limits. */
-  #useLimits(timeMs: number): StepLimits {
-    this.#overruns.expire(timeMs);
-    this.#limits.begin(this.#overruns.reducedRules(timeMs), () => this.#overruns, timeMs);
-    return useStepLimits(this.#limits);
-  }
-
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
-    const outerLimits = this.#useLimits(timeMs);
+    const outerLimits = this.#limits.use(timeMs);
     beginRun(this.#o.here.number, 0, 0, 0);
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
@@ -160,7 +151,7 @@ export class FeatureReads {
 
   #countedDue({ feature, state }: RunningFeature, lastMs: number): number | undefined {
     const rule = `${feature.name}.due`;
-    const outerLimits = this.#useLimits(lastMs);
+    const outerLimits = this.#limits.use(lastMs);
     try {
       return duringCall(rule, 0, () => withinBudget(rule, () => feature.due?.(state)));
     } finally {

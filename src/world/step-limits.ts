@@ -2,8 +2,8 @@
 //
 // One endless call costs its log a moment. A thousand creatures with the same endless rule would cost minutes. So a rule
 // that keeps running out of steps gets a reduced budget for a while. Ordinary calls of that rule still fit into it.
-import { REDUCED_STEPS_MAX, type StepLimits, STEPS_MAX } from '../base/step-budget.ts';
-import type { Faults } from './faults.ts';
+import { REDUCED_STEPS_MAX, type StepLimits, STEPS_MAX, useStepLimits } from '../base/step-budget.ts';
+import { Faults } from './faults.ts';
 
 export class ReducingLimits implements StepLimits {
   #reduced: ReadonlySet<string> | undefined;
@@ -29,5 +29,27 @@ export class ReducingLimits implements StepLimits {
     if (this.#reduced === undefined || this.#reduced.has(rule)) return;
     this.#reduced = new Set(this.#reduced).add(rule);
     this.#faults?.().ranOutOfSteps(rule, this.#nowMs);
+  }
+}
+
+/** Limits the rules that only this copy runs: queries and convergent calls. Their overruns are part of no log's state. */
+export class LocalLimits {
+  readonly #limits = new ReducingLimits();
+  readonly #overruns = new Faults();
+
+  /** Limits the following rules. Returns the previous limits, which the caller must restore. */
+  use(nowMs: number): StepLimits {
+    this.#overruns.expire(nowMs);
+    this.#limits.begin(this.#overruns.reducedRules(nowMs), () => this.#overruns, nowMs);
+    return useStepLimits(this.#limits);
+  }
+
+  during<Result>(nowMs: number, run: () => Result): Result {
+    const outerLimits = this.use(nowMs);
+    try {
+      return run();
+    } finally {
+      useStepLimits(outerLimits);
+    }
   }
 }

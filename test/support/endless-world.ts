@@ -76,9 +76,11 @@ const depot = feature('linearizable', { loads: table({ id: t.id, bars: t.int(0, 
   .queries({ list: ({ loads }) => loads.all().map(({ bars }) => bars) })
   .on(mine, 'dug', ({ loads }, { ore }) => void loads.insert({ bars: barsOf(ore) }));
 
-const notes = feature('convergent', { sums: table({ player: t.player.key, bars: t.counter }) }).commands({
-  melt: takes(ORE, ({ sums, player }, { ore }) => sums.add(player, { bars: barsOf(ore) }).bars),
-});
+const notes = feature('convergent', { sums: table({ player: t.player.key, bars: t.counter }) })
+  .commands({
+    melt: takes(ORE, ({ sums, player }, { ore }) => sums.add(player, { bars: barsOf(ore) }).bars),
+  })
+  .queries({ guess: takes(ORE, (_, { ore }) => barsOf(ore)) });
 
 const furnace = feature('linearizable', {}).commandsBy('service', { heat: call({}, () => undefined) });
 const heat = { name: 'furnace.heat', args: nothing, value: nothing };

@@ -102,6 +102,22 @@ test('many players who call an endless rule cost little, and its ordinary calls 
   assert.equal(ann('smith.melt', { ore: 1_000_000 }), 500_002);
 });
 
+for (const call of ['melt', 'guess'] as const) {
+  test(`many calls of the endless convergent rule \`${call}\` cost little, and its ordinary calls still work`, async () => {
+    const { world, seen } = await loaded();
+    const game = await simulate(world, { seed: 1 });
+    for (let player = 0; player < 8; player++) {
+      const { notes } = await game.player(`player${player}`);
+      await assert.rejects(async () => notes[call]({ ore: 3 }), /took more than/);
+    }
+    assert.ok(seen.rounds < 3 * STEPS_MAX + 5 * REDUCED_STEPS_MAX, `${seen.rounds} rounds`);
+    const { notes } = await game.player('ann');
+    assert.equal(await notes[call]({ ore: 4 }).orThrow(), 2);
+    await game.pass('10 s');
+    assert.ok((await notes[call]({ ore: 1_000_000 }).orThrow()) >= 500_000);
+  });
+}
+
 test('hundreds of endless timers cost little, and the timers behind them fire', async () => {
   const { ann, group, seen } = await loaded();
   ann('smith.fire', { ore: 3, count: 200 });

@@ -37,6 +37,7 @@ import { Faults } from '../faults.ts';
 import type { Command, Surroundings } from '../feature.ts';
 import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, valueReply } from '../replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../sanctions.ts';
+import { LocalLimits } from '../step-limits.ts';
 import { TaskOutbox, ERRANDS, TooManyTasks, UnlistedTarget } from './outbox-tasks.ts';
 import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './feature.ts';
 import { type Holding, Holdings } from './holdings.ts';
@@ -75,6 +76,7 @@ export class ConvergentStates implements StateMachine {
   readonly #sessions: SessionMachine;
   readonly #holdings: Holdings;
   readonly #faults = new Faults();
+  readonly #limits = new LocalLimits();
   readonly #taskOutbox: TaskOutbox;
   #replica = 0;
   #isLevel = false;
@@ -143,7 +145,7 @@ export class ConvergentStates implements StateMachine {
     try {
       return replyOf(
         found,
-        runCall(query, () =>
+        this.#run(query, timeMs, () =>
           call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
         ),
         index,
@@ -316,7 +318,7 @@ export class ConvergentStates implements StateMachine {
     const context = { ...this.#contextOf({ index, timeMs }, notices, false), player: playerId(command.player) };
     try {
       const reply = this.#change(part, () => {
-        const decision = runCall(command, () => call.apply(part.view, args, context));
+        const decision = this.#run(command, timeMs, () => call.apply(part.view, args, context));
         return { isDone: decision.kind === 'done', value: replyOf(found, decision, index) };
       });
       return { reply, notices };
@@ -326,6 +328,10 @@ export class ConvergentStates implements StateMachine {
       this.#o.failed({ log: this.#o.here.name, at: command.call, cause });
       return refused('faulty-call', index, cause instanceof UnlistedTarget ? cause.message : undefined);
     }
+  }
+
+  #run<Result>({ call, player }: Pick<QueryEnvelope, 'call' | 'player'>, nowMs: number, run: () => Result): Result {
+    return this.#limits.during(nowMs, () => duringCall(call, player, () => withinBudget(call, run)));
   }
 
   /** Why the player may not make the call now. */
@@ -367,7 +373,8 @@ export class ConvergentStates implements StateMachine {
         this.#change(part, () => {
           // Each reads it from its beginning.
           const take = (): unknown => taker.take(part.view, taker.event.args.decode(openEvent(body).args), context);
-          duringCall(`${part.feature.name} on ${name}`, 0, () => withinBudget(name, take), id);
+          const rule = `${part.feature.name} on ${name}`;
+          this.#limits.during(context.nowMs, () => duringCall(rule, 0, () => withinBudget(rule, take), id));
           return { isDone: true, value: undefined };
         });
       } catch (cause) {
@@ -480,10 +487,6 @@ export class ConvergentStates implements StateMachine {
 interface LocatedCall<Call> {
   readonly part: Holding;
   readonly call: Call;
-}
-
-function runCall<Result>({ call, player }: Pick<QueryEnvelope, 'call' | 'player'>, run: () => Result): Result {
-  return duringCall(call, player, () => withinBudget(call, run));
 }
 
 /** A skip names one event by this number, so that the handler still gets all others. */
