@@ -11,7 +11,6 @@ import { toBase64Url } from '../../base/base64url.ts';
 import { atHost } from '../../base/host.ts';
 import { rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { issueKey, KEY_CALLS_MAX, KEY_NAME_MAX } from '../../services/outside/service-key.ts';
 import type { NodePlan } from '../../services/topology/topology.ts';
 import { CALL_PATH, CALLS_PATH, ID_HEADER, type StaffAnswer, statusOfRefusal } from '../../wire/staff/outside-call.ts';
@@ -88,8 +87,7 @@ export async function makeCall(
     return EXIT_USAGE;
   }
   const id = request.id ?? newId();
-  const outcome =
-    (await unknownPlayer(world, request.as, clock)) ?? (await callAsOperator(world, { ...request, id }, clock));
+  const outcome = await callAsOperator(world, { ...request, id }, clock);
   if (isJson) terminal.print(`${JSON.stringify({ id, ...outcome })}\n`);
   else if (outcome.kind !== 'done') terminal.note(`${sentenceOf(request.call, id, outcome)}\n`);
   else if (request.isPreview === true) terminal.print(previewText(request.call, outcome.value as Preview));
@@ -100,17 +98,6 @@ export async function makeCall(
     terminal.note(`Recorded as staff call ${outcome.staffCall}.\n`);
   if (outcome.kind === 'done' || outcome.kind === 'waiting') return 0;
   return outcome.kind === 'rejected' && Object.hasOwn(statusOfRefusal, outcome.reason) ? EXIT_USAGE : EXIT_NOT_DONE;
-}
-
-/** Refuses a number that no player ever had. Most queries would answer as for a player who has nothing. */
-async function unknownPlayer(world: World, player: number | undefined, clock: Clock): Promise<StaffAnswer | undefined> {
-  if (player === undefined) return undefined;
-  const found = await callAsOperator(world, { call: 'accounts.ranges', args: '{"from":1}', region: undefined }, clock);
-  // If the caller's key is at fault, the query's own refusal explains it better.
-  if (found.kind !== 'done') return found.kind === 'rejected' ? undefined : found;
-  if (isInRanges(player, found.value as readonly PlayerRange[])) return undefined;
-  const detail = `there is no player ${player}. Find the number with \`bluemarble who NAME\``;
-  return { kind: 'rejected', reason: 'bad-arguments', detail };
 }
 
 /** Says how to add a stock feature, if `feature` is one that the world lacks. */

@@ -20,6 +20,7 @@ import { CallPaces } from '../gateway/token-bucket.ts';
 import { FIND_PERSONAL } from '../../wire/personal.ts';
 import { PREVIEW, previewCall } from '../../wire/calls/preview.ts';
 import { ADD_CALLER, PLAYERS_MAX, STAFF_BYTES_MAX } from '../../wire/staff/staff-calls.ts';
+import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { GatewayParts } from '../gateway/player-session.ts';
 import type { RewindGuard } from '../gateway/rewind-guard.ts';
@@ -286,6 +287,14 @@ export class OutsideCalls {
       : { kind: 'unavailable', retryAfterMs: AGAIN_MS };
   }
 
+  /** Refuses a number that no player ever had. Most queries would answer as for a player who has nothing. */
+  async #unknown(player: number): Promise<StaffAnswer | undefined> {
+    const found = await this.#stockQuery('accounts.ranges', { from: 1 });
+    // During an upgrade, the log of accounts may lack this query. And staff must see players while that log is down.
+    if (found.kind !== 'done' || isInRanges(player, found.value as readonly PlayerRange[])) return undefined;
+    return refused('bad-arguments', `there is no player ${player}. Find the number with \`bluemarble who NAME\``);
+  }
+
   /** What the player would be shown. Nobody acts as a player: commands are refused. */
   async #asPlayer(
     call: GroupCall,
@@ -296,7 +305,7 @@ export class OutsideCalls {
       return refused('not-allowed', `${call.name} is no query of players, and nobody else makes their commands`);
     const prepared = this.#prepared(call, asked, by);
     if ('kind' in prepared) return prepared;
-    const unnoted = await this.#unnoted([player], asked, by);
+    const unnoted = (await this.#unknown(player)) ?? (await this.#unnoted([player], asked, by));
     if (unnoted !== undefined) return unnoted;
     const body = encodeQuery({ player, call: call.name, args: prepared.args });
     const shards = this.#o.shards?.calls;

@@ -100,7 +100,12 @@ test('staff see what a player sees, and nobody acts as the player', async () => 
   await link.call('holdings.open', null, `${session}.1`);
   const seen = await ask('holdings.mine', null, { as: player, by: 'mara', why: 'ticket 812' });
   assert.equal(seen.kind === 'done' && (seen.value as { readonly gold: number }).gold, 1_000);
-  assert.equal(reasonOf(await ask('holdings.mine', null, { as: player + 1 })), 'not-open');
+  assert.partialDeepStrictEqual(await ask('holdings.mine', null, { as: player + 1 }), {
+    reason: 'bad-arguments',
+    detail: `there is no player ${player + 1}. Find the number with \`bluemarble who NAME\``,
+  });
+  const { player: newcomer } = await world.loggedIn('bob');
+  assert.equal(reasonOf(await ask('holdings.mine', null, { as: newcomer })), 'not-open');
   for (const call of ['trade.give', 'shop.total'])
     assert.equal(reasonOf(await ask(call, null, { as: player })), 'not-allowed');
   assert.equal(

@@ -115,7 +115,8 @@ test('the table of roles has every stock call for staff', () => {
 });
 
 test('each role may make the calls that the manual gives it, and no others', async () => {
-  const { ask } = await openOffice();
+  const { world, ask } = await openOffice();
+  await world.loggedIn('ada');
   const withCharacters = await openOffice(studioWorld({}, { stock: [], characters: 2 }));
   assert.ok(CELLS.length > 70);
   const wrong: string[] = [];
