@@ -39,6 +39,8 @@ Examples:
   bluemarble test
   bluemarble test --watch auction.test.ts
 
+A test file without tests gets a warning, and passes.
+
 Exit codes: 0 all passed; 1 some failed.`,
     )
     .action(async (words: readonly string[]) => {
