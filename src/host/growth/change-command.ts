@@ -5,6 +5,7 @@
 import { askControl } from '../../adapters/node/processes/control.ts';
 import { type Terminal, userName } from '../../adapters/node/terminal.ts';
 import type { TopologyChange } from '../../services/changes/changes.ts';
+import { nextShardOf } from '../../services/topology/shards.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, noWorld, refuse } from '../ask.ts';
 import { printResult } from '../lines.ts';
 import { askRemoteSupervisor } from '../machines/far-world.ts';
@@ -96,17 +97,13 @@ export async function makeChange(change: TopologyChange, options: ChangeOptions,
   );
 }
 
-/**
- * Returns the name that `shard add` means if it's given none. That is the newest shard while it has no players, because
- * the command may have been cut off. Prints why, and returns `undefined`, if the world doesn't say.
- */
+/** Returns the name that `shard add` means if it's given none. Prints why if the world doesn't say. */
 export async function nextShardName(options: AskOptions, terminal: Terminal): Promise<string | undefined> {
   const answer = await ask(options, { kind: 'shards' }, terminal);
   if (answer?.kind !== 'shards') return void refuse(answer, terminal);
-  const { shards } = answer;
-  const [hub, ...further] = shards.toSorted((a, b) => a.shard.localeCompare(b.shard, 'en', { numeric: true }));
-  const newest = further.at(-1);
-  return newest?.players === 0 ? newest.shard : `${hub?.shard ?? 'economy'}-${Math.max(1, shards.length) + 1}`;
+  const shards = answer.shards.toSorted((a, b) => a.shard.localeCompare(b.shard, 'en', { numeric: true }));
+  const names = shards.map(({ shard }) => shard);
+  return nextShardOf(names, shards.at(-1)?.players);
 }
 
 async function sendChange(

@@ -101,6 +101,18 @@ export function shardsOf({ groups }: Topology): readonly GroupPlan[] {
   return groups.filter(({ features }) => features.includes(SHARDS));
 }
 
+/**
+ * Returns the shard that an addition without a name means. That is the newest one while it has no players, because the
+ * previous addition may have been cut off. `newestPlayers` doesn't count while the hub is the only shard.
+ */
+export function nextShardOf(
+  [hub = 'economy', ...further]: readonly string[],
+  newestPlayers: number | null | undefined,
+): string {
+  const newest = further.at(-1);
+  return newest !== undefined && newestPlayers === 0 ? newest : `${hub}-${further.length + 2}`;
+}
+
 /** The topology with the shards that `other` has added since. They get the members that the hub has in `topology`. */
 export function withShardsOf(topology: Topology, other: Topology): Topology {
   const [first, ...further] = shardsOf(other);

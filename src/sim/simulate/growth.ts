@@ -9,7 +9,7 @@ import { confirmedOf, logsOf, unfinishedChanges } from '../../services/changes/u
 import { splitFault, ZONE_COPIES, zoneOfSplit, type ZoneSplit } from '../../services/changes/zone-edits.ts';
 import { freeNodes, usableNodes } from '../../services/topology/free-nodes.ts';
 import { isZone } from '../../services/topology/growth.ts';
-import { shardsOf } from '../../services/topology/shards.ts';
+import { nextShardOf, shardsOf } from '../../services/topology/shards.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
@@ -180,17 +180,17 @@ export class GameGrowth implements Growth {
     return shard;
   }
 
-  /** Chooses as `shard add` does, so a repeated call adds no second shard. */
   async #nextShard(): Promise<Group> {
     this.#o.mustLive();
     const shards = shardsOf(this.#now);
+    const names = shards.map(({ name }) => name);
     const newest = shards.slice(1).at(-1);
-    if (newest === undefined) return 'economy-2';
+    if (newest === undefined) return nextShardOf(names, undefined) as Group;
     const players = (): number | undefined =>
       newest.isOpening === true ? 0 : this.#readLeader(newest.number, AUDIT, null)?.residents;
     if (!(await this.#o.time.untilTrue(() => players() !== undefined, STALLED_MS, LOOK_MS)))
       throw this.#unfinished([`${newest.name} doesn't answer`]);
-    return `economy-${shards.length + (players() === 0 ? 0 : 1)}`;
+    return nextShardOf(names, players()) as Group;
   }
 
   /** Returns `undefined` while the group has no leader. */
