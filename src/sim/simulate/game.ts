@@ -172,7 +172,7 @@ export class SimulatedGame implements Growth {
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
     if (copy === undefined) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
-    this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time);
+    this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
     this.#growth = new GameGrowth({ judged: this.#judged, time: this.#time, story: this.#story, mustLive, relink });

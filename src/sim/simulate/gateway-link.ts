@@ -62,6 +62,11 @@ export class GatewayLink {
     return !this.#gateway.life.alive;
   }
 
+  /** Whether either end has closed it. The other end learns that a moment later. */
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   send(frame: string | Uint8Array): void {
     if (this.#isClosed) return;
     this.#toGateway((players) =>

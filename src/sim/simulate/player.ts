@@ -94,6 +94,11 @@ export class TestPlayer implements Carrier {
     return this.#client.state !== 'ready' && this.#client.state !== 'connecting';
   }
 
+  /** Whether the client knows if it's logged in. It doesn't while its link closes, or while it reconnects. */
+  get isSettled(): boolean {
+    return !this.#client.isLosingLink && this.#client.state !== 'connecting';
+  }
+
   /** Registers the player, or logs them in again. Throws `InvalidInputError` if the world doesn't let them in. */
   async logIn(): Promise<void> {
     const { name, region } = this;

@@ -4,13 +4,13 @@
 import type { NodeId } from '../../base/id.ts';
 import { type ServiceCall, serviceRequest, serviceValue } from '../../wire/calls/command.ts';
 import { decidedSanctions, MODERATION, type Sanction, sanctionsKnown } from '../../wire/staff/sanction-calls.ts';
+import { EVERYBODY } from '../../world/sanctions.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { TestPlayer } from './player.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 /** An election ends within this time. After it, the operator's call returns even if a log still lacks the sanction. */
 const SPREAD_MS_MAX = 5_000;
-/** A client learns within this time that its gateway has closed the link. A call before that would be `uncertain`. */
-const CLOSE_MS = 5;
 
 interface ReadableLog {
   read(request: Uint8Array): Uint8Array;
@@ -19,10 +19,12 @@ interface ReadableLog {
 export class SanctionWatch {
   readonly #cluster: Cluster;
   readonly #time: VirtualTime;
+  readonly #players: ReadonlyMap<string, TestPlayer>;
   /** The last change that a call has waited for. */
   #upTo = 0;
 
-  constructor(cluster: Cluster, time: VirtualTime) {
+  constructor(cluster: Cluster, time: VirtualTime, players: ReadonlyMap<string, TestPlayer>) {
+    this.#players = players;
     this.#cluster = cluster;
     this.#time = time;
   }
@@ -36,7 +38,10 @@ export class SanctionWatch {
     if (leader === undefined || latest === undefined) return;
     const isSpread = (): boolean => this.#doLogsKnow(latest, leader) && this.#doGatewaysKnow(latest, leader);
     await this.#time.untilTrue(isSpread, SPREAD_MS_MAX);
-    if (latest.kind === 'signed-out' || latest.kind === 'ended') await this.#time.untilTrue(() => false, CLOSE_MS);
+    if (latest.kind !== 'signed-out' && latest.kind !== 'ended') return;
+    // A call on a link that the gateway has closed would be `uncertain`.
+    const concerned = [...this.#players.values()].filter(({ player }) => [player, EVERYBODY].includes(latest.player));
+    await this.#time.untilTrue(() => concerned.every(({ isSettled }) => isSettled), SPREAD_MS_MAX);
   }
 
   /** Returns the latest change, or `undefined` if there is no new one. */

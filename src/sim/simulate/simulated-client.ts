@@ -70,6 +70,11 @@ export class SimulatedClient {
     return this.#session.state;
   }
 
+  /** Whether the gateway has closed the link, and the client has yet to learn that. */
+  get isLosingLink(): boolean {
+    return this.#link?.isClosed === true;
+  }
+
   /** The token of the current session, or `undefined` while there is none. */
   get token(): string | undefined {
     return this.#session.stored?.token;

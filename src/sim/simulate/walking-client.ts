@@ -43,6 +43,10 @@ export class WalkingClient {
     return this.shipped.state;
   }
 
+  get isLosingLink(): boolean {
+    return this.#socket?.isClosing === true;
+  }
+
   get token(): string | undefined {
     return this.shipped.session?.token;
   }
@@ -122,6 +126,11 @@ class VirtualSocket implements Socket {
       closed: (code) => this.#closed(code),
     });
     queue.after(0, () => this.#report('open', {}));
+  }
+
+  /** Whether the gateway has closed the link, and the client still listens. */
+  get isClosing(): boolean {
+    return this.#link?.isClosed === true && this.#listeners.size > 0;
   }
 
   addEventListener(type: string, listener: (event: never) => void): void {

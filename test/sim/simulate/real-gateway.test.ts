@@ -66,16 +66,17 @@ test('a muted player sends no text, and makes other calls', () =>
     assert.equal(await ann.inn.count().orThrow(), 0);
   }));
 
-test('a player who was signed out is refused, and can log in again', () =>
-  simulate(inns, {}, async (game) => {
-    const ann = await game.player('ann');
-    await game.call('moderation.signOut', { player: ann.session.player, by: 'mia' }).orThrow();
-    await game.pass('1 s');
-    assert.equal(endOf(await ann.inn.count()), 'not-logged-in');
-    const again = await game.player('ann');
-    assert.equal(again.session.player, ann.session.player);
-    await again.inn.knock().orThrow();
-  }));
+for (const walking of [false, true]) {
+  test(`a player who was signed out is refused at once, and can log in again, with walking: ${walking}`, () =>
+    simulate(inns, { walking: walking as true }, async (game) => {
+      const ann = await game.player('ann');
+      await game.call('moderation.signOut', { player: ann.session.player, by: 'mia' }).orThrow();
+      const again = await game.player('ann');
+      assert.equal(endOf(await ann.inn.count()), 'not-logged-in');
+      assert.equal(again.session.player, ann.session.player);
+      await again.inn.knock().orThrow();
+    }));
+}
 
 test('a call that comes a little too early waits for its rate limit, as in a game', () =>
   simulate(inns, {}, async (game) => {
