@@ -244,3 +244,46 @@ test('no bytes do anything but decode or be refused', () => {
     }),
   );
 });
+
+const markAt = (sequence: number) => ({ ...START, epoch: 1, sequence, runs: [{ epoch: 1, first: 1 }] });
+
+/** A primary with five entries. Its driver is packing the state of entry 3, which B needs. */
+function packing(): RegionCopy {
+  const entries = [1, 2, 3, 4, 5].map((sequence) => entry(1, sequence));
+  const copy = started(A, entries);
+  copy.appoint({ epoch: 1, primary: A, start: 1 }, NOW);
+  settled(copy);
+  const result = { kind: 'needsState', last: 0, runs: [], isBlank: true } as const;
+  copy.receive(B, { kind: 'append-reply', epoch: 1, attempt: 1, result, applied: 0, stamp: STAMP }, NOW);
+  assert.ok(copy.collect().stateWanted);
+  return copy;
+}
+
+function provided(copy: RegionCopy, sequence: number): boolean {
+  copy.provideState({ mark: markAt(sequence), parts: [new Uint8Array(1)] });
+  return settled(copy).some(({ to, message }) => to === B && message.kind === 'state');
+}
+
+test('a checkpoint keeps the entries behind a state that is still being packed', () => {
+  const copy = packing();
+  copy.compact(markAt(5), 5);
+  assert.ok(provided(copy, 3));
+  copy.receive(B, { kind: 'state-reply', epoch: 1, sequence: 3, nextPart: 2, stamp: STAMP }, NOW);
+  const sent = settled(copy).flatMap(({ to, message }) =>
+    to === B && message.kind === 'append' ? message.entries : [],
+  );
+  assert.deepEqual(
+    sent.map(({ index }) => index),
+    [4, 5],
+  );
+});
+
+test('a primary sends no state that its log no longer continues, and asks for a newer one', () => {
+  const copy = packing();
+  // A silent receiver holds no entries back.
+  copy.peerUp(C, NOW.nowMs + 60_000);
+  copy.compact(markAt(5), 5);
+  assert.ok(!provided(copy, 3));
+  assert.ok(copy.collect().stateWanted);
+  assert.ok(provided(copy, 5));
+});

@@ -6,8 +6,7 @@ import { decodeMembership } from '../../../src/protocols/raft/entry-codec.ts';
 import { PROMOTION_AFTER_MS } from '../../../src/protocols/raft/reconfiguration.ts';
 import { Cluster, type Member } from '../../support/raft-cluster.ts';
 
-const voters = (member: Member): readonly number[] =>
-  [...member.node.status.membership.incoming].sort((a, b) => a - b);
+const voters = (member: Member): readonly number[] => [...member.node.status.membership.incoming].sort((a, b) => a - b);
 
 /** The change is over: `member` knows these voters, alone, and that it is decided. */
 function isSettled(member: Member, wanted: readonly number[]): boolean {
@@ -16,8 +15,7 @@ function isSettled(member: Member, wanted: readonly number[]): boolean {
   return same && outgoing.length === 0 && learners.length === 0;
 }
 
-const isLearning = (member: Member): boolean =>
-  member.node.status.membership.learners.length > 0;
+const isLearning = (member: Member): boolean => member.node.status.membership.learners.length > 0;
 
 const isJoint = (member: Member): boolean => member.node.status.membership.outgoing.length > 0;
 
@@ -58,6 +56,19 @@ test('4.2.1, row 39: a node that comes is a learner until it holds the log, and 
   settle(cluster, [1, 2, 3, 4]);
   assert.ok(cluster.nowMs - healedMs >= PROMOTION_AFTER_MS);
   assert.equal(newcomer.appliedIndex, leader.appliedIndex);
+});
+
+test('a learner that answers becomes no voter before it has the entry that added it', () => {
+  const cluster = new Cluster({ size: 3, spare: 1, seed: 1 });
+  const leader = leadByOne(cluster);
+  // A former member gives no vote until it has its entries again, however few they are.
+  cluster.cut = (_, to, message) => to === 4 && message.kind === 'append' && message.entries.length > 0;
+  assert.equal(cluster.reconfigure(leader, [1, 2, 3, 4]).kind, 'begun');
+  cluster.run(10 * PROMOTION_AFTER_MS);
+  assert.ok(cluster.sent.some(({ from }) => from === 4));
+  assert.deepEqual(voters(leader), [1, 2, 3]);
+  cluster.cut = () => false;
+  settle(cluster, [1, 2, 3, 4]);
 });
 
 test('row 39: the copy of a learner does not count for the commit', () => {

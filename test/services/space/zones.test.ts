@@ -7,6 +7,7 @@ import { tileAt } from '../../../src/base/zone-tiles.ts';
 import type { SpacesOptions } from '../../../src/services/space/spaces.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { decodeServerMotion } from '../../../src/wire/space/motion.ts';
+import { decodeSpaceMessage } from '../../../src/wire/space/space.ts';
 import { REGION_PLAYERS_MAX, UNSEEN_MS } from '../../../src/world/space/region.ts';
 import { STRAY_MS } from '../../../src/world/space/strays.ts';
 import { ASIA, EU, NA_EAST, NA_WEST, type Traveller } from '../../support/planet.ts';
@@ -258,4 +259,28 @@ test('either primary may die at any moment of a move, and messages may be lost: 
     for (const traveller of [ann, bob]) assertSeenNear(planet, ZONE, traveller);
     assert.ok(planet.clock.monotonicMs() - (ann.seen.get(BOB) ?? 0) <= 1_200, `seed ${seed}`);
   }
+});
+
+test("a zone's next primary admits nobody by an answer that its predecessor asked for", () => {
+  const planet = new ZonedPlanet();
+  planet.open(ZONE);
+  planet.publish();
+  planet.clock.advance(1_000);
+  planet.arrive(ANN, east(500));
+  // The zone fails over while the region answers. The gateway doesn't reach the next primary.
+  planet.isCut = (from, to) => from === ASIA && to === NA_WEST;
+  const region = planet.primary(planet.eu);
+  const received = region.received.bind(region);
+  let questions = 0;
+  region.received = (from, log, body) => {
+    const isQuestion = log === planet.eu && decodeSpaceMessage(body).kind === 'ask-place';
+    if (isQuestion && ++questions === 1) planet.failOver(ZONE, NA_WEST);
+    received(from, log, body);
+  };
+  planet.clock.advance(100);
+  assert.equal(questions, 1);
+  assert.deepEqual(planet.logsOf(ANN), []);
+  planet.isCut = () => false;
+  planet.clock.advance(2_000);
+  assert.deepEqual(planet.logsOf(ANN), [ZONE]);
 });

@@ -133,6 +133,14 @@ test('a region that has just got its primary sees everybody at once, and nobody 
   assert.ok(!ann.isSeenAt(FAR, 20_999));
 });
 
+test('a new primary shows rules no leap of a player who left it, and walks back in farther away', () => {
+  const { region } = new Cheater({ openedAtMs: 1_000 });
+  region.enter(ANN, HOME, 2_000);
+  region.leave(ANN, 2_100);
+  assert.equal(region.enter(ANN, ahead(HOME, 1, 2 * BURST_METRES), 2_200, 0).kind, 'done');
+  assert.deepEqual(region.seenAt(ANN, 2_200), { inMs: UNSEEN_MS });
+});
+
 test('where there are spawn points, players who come from elsewhere appear there, and hop to the next one unseen', () => {
   const points = [HOME, FAR];
   const nearest = (place: Place): Place =>
