@@ -12,7 +12,7 @@ import type { AgainRow, ReachedRow } from './due-rows.ts';
 /** Longer names than authors give. */
 export const NAME_MAX = 256;
 /** Begins the name of a row in `reached` that lists earlier names. No table's name begins so. */
-const EARLIER = '$was ';
+export const EARLIER = '$was ';
 /** A rename copies the rows to try again in one turn, and one entry may change only twice as many. */
 export const MOVED_RETRIES_MAX = 50_000;
 

@@ -14,6 +14,7 @@ import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from 
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
+import { rowKeeping } from './row-keeping.ts';
 import { rulesWithoutSpends, uncheckedRules } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
 import { shownTables, tablesShown } from './shown-tables.ts';
@@ -61,6 +62,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     },
     ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
+    keeping: rowKeeping,
     ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
     rulesWithoutSpends: () => rulesWithoutSpends(name, plan),
     uncheckedRules: () => uncheckedRules(name, plan),

@@ -4,7 +4,7 @@
 // for good (`adapters/node/code/module-file`): that costs a rule 20 ns. The simulator puts them in place for each rule and takes
 // them out again, which costs 2.5 us and leaves a test's own process alone.
 import { stackFrom } from './errors.ts';
-import { beginRun, endRun, enterRule, runDepth } from './running-rule.ts';
+import { abandonRuns, beginRun, endRun, enterRule, runDepth } from './running-rule.ts';
 
 /** Thrown at the line of a rule that copies of a world can't all come to the same by. */
 export class RuleError extends Error {
@@ -52,6 +52,12 @@ export function duringRule<Result, Given = undefined>(
     if (isOwnRun) endRun();
     underWay = outer;
   }
+}
+
+/** Forgets a rule that was cut off, so that the guards let the process go on. */
+export function abandonRule(): void {
+  underWay = '';
+  abandonRuns();
 }
 
 /** Returns the name of the rule that runs. It's empty between rules. */

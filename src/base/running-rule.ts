@@ -82,6 +82,12 @@ export function endRun(): void {
   if (marks[MARK.slowRun] === runs) watcher?.slowRunEnded();
 }
 
+/** Ends the runs that were cut off before their `endRun`. */
+export function abandonRuns(): void {
+  runDepth = 0;
+  marks[MARK.run] = 0;
+}
+
 /**
  * A feature's code runs next; the name is empty for BlueMarble's own. `event` counts the events of the entry from 1, and
  * is 0 outside their handlers. Throws if the call is skipped.

@@ -100,6 +100,11 @@ export function withinBudget<Result, Given = undefined>(
   }
 }
 
+/** Forgets the budget of a rule that was cut off. */
+export function abandonBudget(): void {
+  [limits, stepsLeft, runningRule, runningLimit, overrun] = [USUAL_LIMITS, UNLIMITED, '', undefined, undefined];
+}
+
 /** Whether `withinBudget` is running a rule. */
 export function isWithinBudget(): boolean {
   return runningRule !== '';

@@ -103,6 +103,7 @@ interface RestoreOptions extends AskOptions {
   readonly to: RestoreTarget;
   readonly force: boolean;
   readonly acceptLoss: boolean;
+  readonly skipReplay: boolean;
 }
 
 const UNFINISHED_RESTORE = {
@@ -149,7 +150,8 @@ function restoreCommand(program: Command): void {
     .argument('<region>', 'the region')
     .requiredOption('--to <place>', 'a log position (1234) or a time (2026-11-26T12:00:00Z)', target)
     .option('--force', "restart the region's nodes, if the world runs", false)
-    .option('--accept-loss', 'go back past requests and events, though their goods may be doubled or lost', false)
+    .option('--accept-loss', 'restore even if goods may be doubled or lost', false)
+    .option('--skip-replay', 'read no later entry, and take all rows back; needs --accept-loss', false)
     .addHelpText(
       'after',
       `
@@ -157,8 +159,8 @@ The region gets its newest state up to that position, from a checkpoint and the 
 Its log then continues with new positions. A position or time after the end of the log is refused.
 Times without a zone are UTC, as in the output of \`checkpoints\`.
 
-Other logs don't go back. So a position before one of your rules' requests or events is refused, and
-the refusal names them. That check replays the later entries, and --accept-loss skips it.
+Other logs don't go back. So the command replays the later entries, and rows that record a request or
+an event keep their newest state. If it can't keep them all, it names the reasons and refuses.
 
 With --force, all nodes with a copy of the region restart. Their players are disconnected, and other
 regions pause for two to six seconds. To avoid that, stop the world first. A restore with --force
@@ -170,12 +172,12 @@ Examples:
   bluemarble restore eu --to 2026-11-26T12:00:00Z --force
 ${EXIT_HELP}`,
     )
-    .action(async (region: string, { data, json: isJson, to, force, acceptLoss }: RestoreOptions) => {
+    .action(async (region: string, { data, json: isJson, to, force, acceptLoss, skipReplay }: RestoreOptions) => {
       const { restore } = await import('../host/repair/checkpoint-commands.ts');
       const { runLasting } = await import('../adapters/node/processes/lasting-command.ts');
       const terminal = openTerminal();
       const work = (): Promise<number> =>
-        restore({ folder: data, isJson, region, target: to, isForced: force, acceptLoss }, terminal);
+        restore({ folder: data, isJson, region, target: to, isForced: force, acceptLoss, skipReplay }, terminal);
       process.exitCode = await (force ? runLasting(work, terminal, UNFINISHED_RESTORE) : work());
     });
 }

@@ -37,11 +37,18 @@ export interface FindStateOptions {
   readonly target: RestoreTarget;
   readonly machine: StateMachine;
   /** Runs once the machine has the wanted state, and may change that state. */
-  readonly amend?: ((sequence: number) => void) | undefined;
+  readonly amend?: ((places: RestorePlaces) => void) | undefined;
   /** What a region that goes back must do, as part of the entry at which its log goes on. */
   readonly afterwards: readonly Uint8Array[];
   /** Where the log would go on by what copies elsewhere hold: not before it. */
   readonly beyond?: LogEnd | undefined;
+}
+
+export interface RestorePlaces {
+  readonly reached: LogPlace;
+  /** The last entry that these copies have. */
+  readonly end: LogPlace;
+  readonly goesOnAt: number;
 }
 
 export type LogEnd = Pick<Mark, 'epoch' | 'sequence' | 'timeMs'>;
@@ -87,10 +94,21 @@ function findInLog(region: RegionName, { target, machine, ...o }: FindStateOptio
   if (reached === undefined) return refused(nothing(region, log));
   const mark = nextMark(copies, o.beyond);
   const { index: sequence, timeMs } = reached;
-  o.amend?.(sequence);
+  o.amend?.({ reached, end: log.end, goesOnAt: mark.sequence });
   const place = { index: mark.sequence, timeMs: mark.timeMs };
   const replies = o.afterwards.map((command) => machine.apply({ ...place, command }).reply);
   return { kind: 'found', sequence, timeMs, state: machine.snapshot(), replies, mark, newestEpoch: log.end.term };
+}
+
+/** Returns the last entry that these copies have, and where their log would go on. It's `undefined` if they're empty. */
+export function endOfCopies(
+  region: RegionName,
+  disks: readonly ReadDisk[],
+): { readonly last: LogPlace; readonly end: LogEnd } | undefined {
+  const copies = disks.map((disk) => storedCopy(disk, region));
+  const { epoch, sequence, timeMs } = nextMark(copies);
+  const log = storedLog(copies, region);
+  return log && { last: log.end, end: { epoch, sequence, timeMs } };
 }
 
 /** Gives a new machine the newest state of these copies. Throws `ForeignDataError` for files of another program. */
@@ -100,15 +118,20 @@ export function loadNewest(region: RegionName, disks: readonly ReadDisk[], machi
   if (log !== undefined) replay(region, log, machine, () => true);
 }
 
-/** Says how a machine has reached `index`. After a `gap`, it has skipped entries that no journal holds any more. */
+/** Says how a machine has reached `index`. After a `gap`, it has skipped entries up to a checkpoint, or the log's end. */
 export type ReplayStep =
   | { readonly kind: 'start' | 'gap'; readonly index: number }
   | { readonly kind: 'entry'; readonly index: number; readonly command: Uint8Array };
 
+export interface ReplayOptions extends Pick<FindStateOptions, 'copies' | 'machine'> {
+  /** The replay asks before each position, and treats an entry that is left out as missing. */
+  readonly isLeftOut: (index: number) => boolean;
+}
+
 /** Takes a new machine to a position that `findState` has found, and from there step by step to the log's end. */
 export function* replayFrom(
   region: RegionName,
-  { copies, machine }: Pick<FindStateOptions, 'copies' | 'machine'>,
+  { copies, machine, isLeftOut }: ReplayOptions,
   sequence: number,
 ): Generator<ReplayStep> {
   const stored = copies.map((disk) => storedCopy(disk, region));
@@ -119,7 +142,7 @@ export function* replayFrom(
   yield { kind: 'start', index: reached };
   while (reached < log.end.index) {
     const index = reached + 1;
-    const entry = log.entries.get(index);
+    const entry = isLeftOut(index) ? undefined : log.entries.get(index);
     if (entry === undefined) {
       const next = log.checkpoints.find(({ mark }) => mark.index >= index);
       reached = next === undefined ? log.end.index : jumpTo(next.mark.index);

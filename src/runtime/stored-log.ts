@@ -67,9 +67,7 @@ export function storedLog(copies: readonly StoredCopy[], { world }: RegionName):
   if (end.index === 0) return undefined;
   const epochs = epochsUpTo(end, { marks, journals, world });
   const isOfIt = ({ term, index }: LogPosition): boolean => index <= end.index && epochs.epochAt(index) === term;
-  const checkpoints = marks
-    .filter(({ mark }) => isOfIt(mark))
-    .sort((a, b) => comparePlaces(a.mark, b.mark));
+  const checkpoints = marks.filter(({ mark }) => isOfIt(mark)).sort((a, b) => comparePlaces(a.mark, b.mark));
   const entries = journals.flatMap((journal) => journal.entries.filter(isOfIt));
   return { end, checkpoints, entries: new Map(entries.map((entry) => [entry.index, entry])) };
 }
@@ -81,7 +79,7 @@ export function placesIn(copy: StoredCopy): readonly LogPlace[] {
   return recovered === undefined ? marks : [...marks, recovered.snapshot, ...recovered.entries];
 }
 
-type LogPosition = Pick<LogPlace, 'term' | 'index'>;
+export type LogPosition = Pick<LogPlace, 'term' | 'index'>;
 
 const NOWHERE: LogPlace = { term: 0, index: 0, timeMs: 0 };
 
@@ -129,7 +127,8 @@ function epochsOf(places: readonly LogPosition[]): Epochs {
   return epochs;
 }
 
-function comparePlaces(a: LogPosition, b: LogPosition): number {
+/** The log that has reached the higher place is the newer one. */
+export function comparePlaces(a: LogPosition, b: LogPosition): number {
   return a.term - b.term || a.index - b.index;
 }
 

@@ -7,6 +7,7 @@ import type { ShownTable } from '../wire/calls/world-description.ts';
 import type { LookingRules } from './looking.ts';
 import type { ShownRow } from './shown-rows.ts';
 import type { GoodsRecord } from './held-rows.ts';
+import type { RowKeeping } from './row-keeping.ts';
 import type { Renaming } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
@@ -74,6 +75,8 @@ export interface EngineHooks<State> {
   readonly shownTables?: Readonly<Record<string, ShownTable>>;
   /** Moves the hidden state of a studio's feature when its tables or columns are renamed. */
   readonly renaming?: Renaming<State>;
+  /** Lets a restore give single rows their newest state. */
+  readonly keeping?: RowKeeping<State>;
   /** The record of the gold and items that a studio's feature has set aside. */
   readonly goods?: GoodsRecord<State>;
   /** The names of former tables. Their rows are deleted when these rules take effect. */

@@ -9,7 +9,13 @@
 import { ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
-import { exactlyOnce, OUTSTANDING_MAX, type SessionLimits, WIDE_LIMITS } from '../protocols/sessions.ts';
+import {
+  exactlyOnce,
+  OUTSTANDING_MAX,
+  type SessionLimits,
+  type SessionMachine,
+  WIDE_LIMITS,
+} from '../protocols/sessions.ts';
 import { atOnce, type Loading, type Slices } from '../base/slices.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../protocols/state-machine.ts';
 import {
@@ -86,7 +92,7 @@ interface LogHead {
 }
 
 export interface VersionedMachine {
-  readonly machine: StateMachine;
+  readonly machine: SessionMachine;
   /** What is in force at the last entry that was applied. */
   featureVersions(): FeatureVersions;
   /** Those that decide at the last entry that was applied. */

@@ -94,13 +94,20 @@ export class Outboxes {
     return count;
   }
 
-  /** Takes matching events over from a later state of this log. They keep their numbers, so none arrives twice. */
+  /** Replaces the matching events by those of a later state of this log. They keep their numbers, so none arrives twice. */
   takeOver(later: Outboxes, matches: (body: Uint8Array) => boolean): void {
     for (const [to, theirs] of later.#boxes) {
       const box = this.#boxes.get(to) ?? EMPTY;
-      const added = [...inOrder(theirs, box.lastNumber)].filter(({ body }) => matches(body));
-      const always = added.reduce((queue, event) => queue.with(event), box.always);
-      if (added.length > 0) this.#boxes.set(to, { ...box, lastNumber: theirs.lastNumber, always });
+      const taken = [...inOrder(theirs)].filter(({ body }) => matches(body));
+      const events = [...taken, ...[...inOrder(box)].filter(({ body }) => !matches(body))];
+      const lastNumber = Math.max(box.lastNumber, theirs.lastNumber);
+      this.#boxes.set(
+        to,
+        boxOf(
+          lastNumber,
+          events.toSorted((a, b) => a.number - b.number),
+        ),
+      );
     }
   }
 
@@ -158,6 +165,10 @@ function loadBox(reader: ByteReader): Outbox {
     const keep = reader.u8() === 1 ? 'always' : 'latest';
     return { number, order, keep, body: reader.bytes(EVENT_BYTES_MAX) };
   });
+  return boxOf(lastNumber, events);
+}
+
+function boxOf(lastNumber: number, events: readonly Pending[]): Outbox {
   const of = (kind: Keep): Queue<Pending> => Queue.of(events.filter(({ keep }) => keep === kind));
   return { lastNumber, always: of('always'), latest: of('latest') };
 }

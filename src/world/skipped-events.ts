@@ -100,6 +100,13 @@ export class SkippedEvents {
     return named.length;
   }
 
+  /** Replaces the list by that of a later state of this log. */
+  takeOver(later: SkippedEvents): void {
+    for (const { id } of Array.from(this.#rows)) this.#delete(id);
+    for (const row of later.#rows) this.#rows.insert(row);
+    for (const row of later.#takers) this.#takers.insert(row);
+  }
+
   counts(): readonly SkippedCount[] {
     const byName = Map.groupBy(this.#rows, ({ event }) => event);
     return Array.from(byName, ([event, rows]) => ({ event, count: rows.length }));

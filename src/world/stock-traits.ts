@@ -7,6 +7,8 @@ import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { Lock } from './ledger/stake.ts';
 import type { PersonalRules } from './personal/personal-rules.ts';
 import type { RegionTask } from './region-task.ts';
+import type { Value } from './tables/slots.ts';
+import type { Table } from './tables/table.ts';
 
 export interface StockTraits<State = unknown> {
   /** Says where the feature keeps data of players, if the columns of its tables don't. */
@@ -28,7 +30,7 @@ export interface StockTraits<State = unknown> {
    */
   locks?(state: State, player: number, item: number): readonly Lock[];
   /** Says what a restore of the region must keep, because another log has the other half. */
-  readonly outlivesRestore?: OutlivesRestore<State>;
+  readonly outlivesRestore?: OutlivesRestore;
   /** The primary of each region runs this task regularly. */
   readonly regionTask?: RegionTask;
   /**
@@ -44,11 +46,13 @@ export interface StockTraits<State = unknown> {
   readonly staffRights?: readonly StaffRight[];
 }
 
-export interface OutlivesRestore<State = unknown> {
+export interface OutlivesRestore {
   /** These events carry goods. The restored region still sends those that were on their way. */
   readonly events: readonly { readonly name: string }[];
-  /** Changes `restored`. `since` returns those of `events` that the region sent or took between the two states. */
-  keep(restored: State, newest: State, since: <Args>(event: EventShape<Args>) => readonly Args[]): void;
+  /** The name under which the table with those goods is saved. */
+  readonly table: string;
+  /** Returns the rows that get their newest state. `since` returns what the region sent or took between the two states. */
+  keys(restored: Table, newest: Table, since: <Args>(event: EventShape<Args>) => readonly Args[]): readonly Value[];
 }
 
 /** A row of the manual's table of staff roles. */

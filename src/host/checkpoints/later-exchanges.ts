@@ -1,13 +1,13 @@
-// Finds the requests and events that a restore would take back in one log only.
+// Finds the requests and events that a region has exchanged with other logs since the position of a restore.
 //
-// `restoring.ts` asks once it has found a state. The other logs don't go back, so goods that have left since would
-// exist twice, and goods that have come would be lost. This file replays the later entries, and watches the log's events.
+// `later-history.ts` shows it each replayed entry. The other logs don't go back, so goods that have left since would
+// exist twice, and goods that have come would be lost.
 import type { ReplayStep } from '../../runtime/copy-restore.ts';
 import { decodeCommand } from '../../wire/calls/command.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { isMirrorEvent } from '../../wire/events/mirrors.ts';
 import { visitsChanged, zoneVisitsChanged } from '../../wire/accounts/region-visits.ts';
-import { REPLIES, requested } from '../../wire/events/requests.ts';
+import { REPLIES } from '../../wire/events/requests.ts';
 import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import { deliveryIn } from '../../world/early-events.ts';
 import { EVENTS, type EventState } from '../../world/events.ts';
@@ -23,61 +23,62 @@ const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name]
 /** Counts requests and events by name. */
 export type EventCounts = Readonly<Record<string, number>>;
 
-export interface Exchanges {
-  /** The studio's rules have sent or taken these. */
-  readonly own: EventCounts;
-  /** Stock features have sent or taken these. They define what a restore does to them. */
-  readonly stock: EventCounts;
-  /** The encoded events that count in `stock`. */
-  readonly stockBodies: readonly Uint8Array[];
-  /** The position of the last entry that counts in `own`, or 0. */
-  readonly lastAt: number;
-}
-
 export interface WatchedLog {
   readonly number: number;
-  /** Returns the features of the machine that `steps` advances. */
+  /** Returns the features of the replaying machine. */
   parts(): readonly RunningFeature[];
   isStockFeature(name: string): boolean;
 }
 
-/** The first of `steps` must leave the machine at the restored position. */
-export function laterExchanges(log: WatchedLog, steps: Iterable<ReplayStep>): Exchanges {
-  const [own, stock, watch] = [new Map<string, number>(), new Map<string, number>(), new EventWatch(log)];
-  const stockBodies: Uint8Array[] = [];
-  let lastAt = 0;
-  for (const step of steps) {
-    const count = (name: string, counts: Map<string, number>): void => {
-      counts.set(name, (counts.get(name) ?? 0) + 1);
-      if (counts === own) lastAt = step.index;
-    };
-    const command = step.kind === 'entry' ? readable(step.command, decodeCommand) : undefined;
-    const bodies = [...watch.sent(), ...watch.taken(command && deliveryIn(command))];
-    if (step.kind === 'gap' && exchangingFeatures(log).length > 0) count('unreadable stretches of the log', own);
-    for (const body of step.kind === 'entry' ? bodies : []) {
-      const { name = '', args } = readable(body, openEvent) ?? {};
-      if (args === undefined || UNCOUNTED.includes(name) || isMirrorEvent(name)) continue;
-      if (name === requested.name) count(requested.args.decode(args).call, own);
-      else if (name === answered.name) count('replies to requests', own);
-      else if (isStudios(log, name, command?.call ?? '')) count(name, own);
-      else {
-        count(name, stock);
-        stockBodies.push(body);
-      }
-    }
-  }
-  return { own: Object.fromEntries(own), stock: Object.fromEntries(stock), stockBodies, lastAt };
+interface SeenEvent {
+  readonly body: Uint8Array;
+  /** The log has sent it to itself. */
+  readonly isLocal: boolean;
 }
 
-/** Returns why the log must not go back to `sequence`, or `undefined`. */
-export function exchangesFault(log: string, sequence: number, { own, lastAt }: Exchanges): string | undefined {
-  if (lastAt === 0) return undefined;
-  return (
-    `Nothing was restored, because ${log} has exchanged requests or events with other logs since entry ${sequence}: ${listed(own)}. ` +
-    "Those logs don't go back, so goods that have left would be doubled, and goods that have come would be lost. " +
-    `Restore entry ${lastAt} or a later one, or take the whole world back with \`bluemarble up --backup FOLDER\`. ` +
-    'To restore anyway, add --accept-loss.'
-  );
+export class ExchangeWatch {
+  /** Whether a studio's rule has exchanged a request, a reply or an event with another log. */
+  hasOwn = false;
+  /** Names the events that a studio's rules have sent or taken, also within the log. */
+  readonly ownNames: Set<string> = new Set();
+  /** Stock features have sent or taken these. They define what a restore does to them. */
+  readonly stockBodies: Uint8Array[] = [];
+  readonly #log: WatchedLog;
+  readonly #events: EventWatch;
+
+  constructor(log: WatchedLog) {
+    this.#log = log;
+    this.#events = new EventWatch(log);
+  }
+
+  get stock(): EventCounts {
+    const byName = Map.groupBy(this.stockBodies, nameOfEvent);
+    return Object.fromEntries(Array.from(byName, ([name, { length }]) => [name, length]));
+  }
+
+  /** Call it after each step, from the restored position on. Returns whether a studio's rule sent or took an event in it. */
+  see(step: ReplayStep): boolean {
+    const command = step.kind === 'entry' ? readable(step.command, decodeCommand) : undefined;
+    const events = [...this.#events.sent(), ...this.#events.taken(command && deliveryIn(command))];
+    if (step.kind !== 'entry') return false;
+    const call = command?.call ?? '';
+    let isOwn = call === `${EVENTS}.retry`;
+    for (const { body, isLocal } of events) {
+      const name = nameOfEvent(body);
+      if (name === '' || UNCOUNTED.includes(name) || isMirrorEvent(name)) continue;
+      if (name === answered.name || isStudios(this.#log, name, call)) {
+        isOwn = true;
+        this.ownNames.add(name);
+        this.hasOwn ||= !isLocal;
+      } else if (!isLocal) this.stockBodies.push(body);
+    }
+    return isOwn;
+  }
+}
+
+/** Returns an empty name for bytes that are no event. */
+export function nameOfEvent(body: Uint8Array): string {
+  return readable(body, openEvent)?.name ?? '';
 }
 
 export function listed(counts: EventCounts): string {
@@ -89,15 +90,16 @@ export function listed(counts: EventCounts): string {
 function isStudios(log: WatchedLog, event: string, call: string): boolean {
   const isParty = ({ name, events = [] }: Feature): boolean =>
     call.startsWith(`${name}.`) || events.some((taker) => taker.event.name === event);
-  return !log.isStockFeature(event.split('.', 1).join()) || exchangingFeatures(log).some(isParty);
+  return !log.isStockFeature(event.split('.', 1).join()) || exchangingFeatures(log.parts()).some(isParty);
 }
 
-function exchangingFeatures(log: WatchedLog): readonly Feature[] {
-  const features = log.parts().flatMap(({ feature }) => (feature.events === undefined ? [] : [feature]));
+/** Returns the features through which a studio's rules can reach other logs. */
+export function exchangingFeatures(parts: readonly RunningFeature[]): readonly Feature[] {
+  const features = parts.flatMap(({ feature }) => (feature.events === undefined ? [] : [feature]));
   return [...studioFeatures(features), ...features.filter(({ name }) => name === REPLIES)];
 }
 
-/** Each method returns the events since its last call. It leaves out those that the log sends to itself. */
+/** Each method returns the events since its last call. */
 class EventWatch {
   readonly #log: WatchedLog;
   readonly #sent = new Map<number, number>();
@@ -107,20 +109,26 @@ class EventWatch {
     this.#log = log;
   }
 
-  sent(): readonly Uint8Array[] {
+  sent(): readonly SeenEvent[] {
     const taken = Array.from(this.#sent, ([to, upTo]) => ({ to, upTo }));
-    const batches = this.#state?.outboxes.batches({ committed: Infinity, busy: [this.#log.number], taken }) ?? [];
+    const batches = this.#state?.outboxes.batches({ committed: Infinity, busy: [], taken }) ?? [];
     if (batches.length === 0) return [];
     for (const { to, events } of batches) this.#sent.set(to, events.at(-1)?.number ?? 0);
-    return [...batches.flatMap(({ events }) => events.map(({ body }) => body)), ...this.sent()];
+    const seen = batches.flatMap(({ to, events }) =>
+      events.map(({ body }) => ({ body, isLocal: to === this.#log.number })),
+    );
+    return [...seen, ...this.sent()];
   }
 
-  taken(delivery: ReturnType<typeof deliveryIn>): readonly Uint8Array[] {
+  taken(delivery: ReturnType<typeof deliveryIn>): readonly SeenEvent[] {
     const before = this.#taken.get(delivery?.origin ?? 0) ?? 0;
     for (const { origin, upTo } of this.#state?.cursors ?? []) this.#taken.set(origin, upTo);
-    if (delivery === undefined || delivery.origin === this.#log.number) return [];
+    if (delivery === undefined) return [];
+    const isLocal = delivery.origin === this.#log.number;
     const upTo = this.#taken.get(delivery.origin) ?? 0;
-    return delivery.events.filter(({ number }) => number > before && number <= upTo).map(({ body }) => body);
+    return delivery.events
+      .filter(({ number }) => number > before && number <= upTo)
+      .map(({ body }) => ({ body, isLocal }));
   }
 
   get #state(): EventState | undefined {

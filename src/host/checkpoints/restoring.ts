@@ -15,14 +15,17 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { type CheckpointFile, listCheckpoints } from '../../runtime/checkpoints.ts';
 import { COPIES_FOLDER, RESTORED } from '../../runtime/copy-journal.ts';
 import {
+  endOfCopies,
   findState,
+  loadNewest,
   type LogEnd,
-  replayFrom,
   type Restorable,
+  type RestorePlaces,
   type RestoreTarget,
   writeRestored,
 } from '../../runtime/copy-restore.ts';
-import type { Clock } from '../../runtime/ports.ts';
+import type { Clock, ReadDisk } from '../../runtime/ports.ts';
+import type { RegionName } from '../../runtime/stored-log.ts';
 import { serviceCommand, serviceValue } from '../../wire/calls/command.ts';
 import { regionRestored, REPLIES } from '../../wire/events/requests.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
@@ -31,7 +34,7 @@ import { featuresNamed, surroundingsOf } from '../../services/topology/surroundi
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import { includesStock, isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
-import { createVersionedMachine } from '../../world/group-machine.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { callOf } from '../../world/named-calls.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
@@ -42,9 +45,11 @@ import { notThere } from '../refusals.ts';
 import type { WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
-import { keepMovedGoods } from './keep-moved-goods.ts';
-import { type EventCounts, type Exchanges, exchangesFault, laterExchanges } from './later-exchanges.ts';
+import { keepMovedGoods, type KeptRows } from './keep-moved-goods.ts';
+import { type EventCounts, exchangingFeatures } from './later-exchanges.ts';
+import { isFileGone, laterHistory } from './later-history.ts';
 import { laterMoves } from './later-moves.ts';
+import { refusalFor, type RestoreRisk, type Risks, skippedEntries } from './restore-risks.ts';
 import { noteRestore } from '../../adapters/node/audit/audit-history.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
@@ -73,14 +78,23 @@ export interface RestoreOptions {
   readonly code: WorldCode;
   /** Where the logs of the copies on other machines end. */
   readonly beyond?: LogEnd | undefined;
-  /** Skips the check of later requests and events. */
+  /** Restores in spite of the risks. */
   readonly acceptLoss?: boolean | undefined;
+  /** Reads no later entry, so that all rows go back. */
+  readonly skipReplay?: boolean | undefined;
+  /** A later entry counts as hanging after this time. */
+  readonly entryMsMax?: number | undefined;
 }
 
-interface OneSided {
-  /** The events of stock features that other logs keep, while this one forgets them. It's absent with `acceptLoss`. */
+/** Says what a restore does about the exchanges with other logs since its position. */
+export interface OneSided extends Risks {
+  readonly kept: KeptRows;
+  /** The events of stock features that other logs keep. It's absent if no entry was replayed. */
   readonly stockEvents?: EventCounts | undefined;
 }
+
+type Refusal = Extract<Restorable, { kind: 'refused' }>;
+export type Planned = (Extract<Restorable, { kind: 'found' }> & OneSided) | Refusal;
 
 export type Restored =
   | {
@@ -94,10 +108,13 @@ export type Restored =
       readonly aside: readonly string[];
       readonly jobs: WaitingJobs;
       readonly stockEvents?: OneSided['stockEvents'];
+      /** Machines with a release before 0.3.0 send neither of these. */
+      readonly kept?: KeptRows;
+      readonly risks?: readonly RestoreRisk[];
       /** How many requests waited for a reply at that point. It's absent in a world without requests. */
       readonly requests?: number | undefined;
     }
-  | Extract<Restorable, { kind: 'refused' }>;
+  | (Refusal & { readonly risks?: readonly RestoreRisk[] });
 
 /** Throws `StartError` if the folder has no world, or the world has no such region. */
 export function checkpointsOf(folder: string, region: string | undefined): readonly CopyCheckpoints[] {
@@ -124,11 +141,19 @@ export function holdersOf(folder: string, region: string): readonly string[] {
 }
 
 /**
- * Returns what `restoreRegion` would restore. It only reads, and nodes may be running. If a listed file is gone before
+ * Returns what `restoreRegion` would restore with `acceptLoss`. It only reads, and nodes may be running. If a listed file is gone before
  * it's read, that file was obsolete.
  */
-export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Restorable & OneSided {
+export function findRestorable(folder: string, region: string, wanted: RestoreOptions): Planned {
   return retryIfFileVanishes(() => findIn(worldIn(folder), region, wanted));
+}
+
+/** Returns where this machine's copies of the region end. It only reads. Throws `ForeignDataError` for foreign files. */
+export function endOfRegion(folder: string, region: string): ReturnType<typeof endOfCopies> {
+  const world = worldIn(folder);
+  const plan = regionIn(world, region);
+  const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
+  return retryIfFileVanishes(() => endOfCopies({ ...plan, world: world.topology.world }, copies));
 }
 
 /** Retries `look` if a running node deleted an obsolete file meanwhile. */
@@ -137,17 +162,21 @@ export function retryIfFileVanishes<Found>(look: () => Found): Found {
     try {
       return look();
     } catch (cause) {
-      const isGone = cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
-      if (!isGone || looks === LOOKS_MAX) throw cause;
+      if (!isFileGone(cause) || looks === LOOKS_MAX) throw cause;
     }
   }
 }
 
 /**
  * Writes the newest state at or before the target into all copies. Throws `StartError` if one of their nodes runs, or
- * if a folder belongs to another node.
+ * if a folder belongs to another node. It calls `warn` before it writes anything.
  */
-export function restoreRegion(folder: string, region: string, wanted: RestoreOptions): Restored {
+export function restoreRegion(
+  folder: string,
+  region: string,
+  wanted: RestoreOptions,
+  warn: (risks: readonly RestoreRisk[]) => void = () => {},
+): Restored {
   const world = worldIn(folder);
   const topology = withZoneFeatures(world.topology, wanted.code.features);
   const plan = regionIn({ topology }, region);
@@ -160,13 +189,16 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
     settle(copies, plan.name);
     const found = findIn(world, region, wanted);
     if (found.kind === 'refused') return found;
+    const sentence = refusalFor(found, wanted.acceptLoss);
+    if (sentence !== undefined) return { kind: 'refused', sentence, risks: found.risks };
+    warn(found.risks);
     const name = { number: plan.number, name: plan.name, world: topology.world };
     for (const { copy } of copies) writeRestored(openFolder(copy + DRAFT), name, found);
     for (const { parent } of copies) {
       putInPlace(parent, { from: plan.name + DRAFT, to: plan.name + RESTORED });
     }
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
-    const { sequence, timeMs, mark, stockEvents } = found;
+    const { sequence, timeMs, mark, stockEvents, kept, risks } = found;
     noteRestore(
       copies.map(({ data }) => data),
       plan.name,
@@ -181,18 +213,25 @@ export function restoreRegion(folder: string, region: string, wanted: RestoreOpt
     );
     const counted = found.replies[settling.length];
     const requests = counted && serviceValue(regionRestored, counted);
-    const restored = { kind: 'restored', sequence, timeMs, goesOnAt: mark.sequence, aside, jobs, stockEvents } as const;
+    const restored = {
+      kind: 'restored',
+      sequence,
+      timeMs,
+      goesOnAt: mark.sequence,
+      aside,
+      jobs,
+      stockEvents,
+      kept,
+      risks,
+    } as const;
     return requests === undefined ? restored : { ...restored, requests };
   } finally {
     for (const claim of claims) claim.release();
   }
 }
 
-function findIn(
-  world: World,
-  region: string,
-  { target, code, beyond, acceptLoss }: RestoreOptions,
-): Restorable & OneSided {
+function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
+  const { target, code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
   const change = changeOf(topology, plan);
@@ -202,39 +241,79 @@ function findIn(
   }
   const name = { number: plan.number, name: plan.name, world: topology.world };
   const create = () => createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
-  const { machine, parts } = create();
+  const restored = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
-  let exchanges: Exchanges | undefined;
-  const amend = (sequence: number): void => {
-    const later = create();
-    exchanges = laterExchanges(
-      { number: plan.number, parts: later.parts, isStockFeature: (each) => includesStock(code.features, each) },
-      replayFrom(name, { copies, machine: later.machine }, sequence),
-    );
-    keepMovedGoods(parts(), later.parts(), exchanges.stockBodies);
-  };
+  let amended: Amended = { kept: {}, risks: [], needsConsent: false, newest: undefined };
   const found = findState(name, {
     copies,
     target,
     beyond,
-    machine,
-    amend: acceptLoss === true ? undefined : amend,
+    machine: restored.machine,
+    amend: (places) => void (amended = amend({ name, copies, create, restored }, places, wanted)),
     afterwards: [
       ...settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
       ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),
     ],
   });
   if (found.kind === 'refused') return found;
-  const isZoned = zonesOf(topology, plan.zoneOf ?? plan.number).length > 0;
-  const moved = isZoned ? laterMoves(name, { copies, newest: create(), sequence: found.sequence }) : undefined;
-  if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
-  const faults = retiredGoodsFaults(plan, parts());
-  if (faults.length > 0) return { kind: 'refused', sentence: faults.join(' ') };
-  if (exchanges === undefined) return found;
-  const sentence = exchangesFault(plan.name, found.sequence, exchanges);
-  return sentence === undefined
-    ? { ...found, stockEvents: exchanges.stock }
-    : { kind: 'refused', sentence, isBinding: true };
+  const { newest, ...oneSided } = amended;
+  if (zonesOf(topology, plan.zoneOf ?? plan.number).length > 0) {
+    const later = newest ?? create();
+    if (newest === undefined) loadNewest(name, copies, later.machine);
+    const moved = laterMoves(plan.name, later.parts(), found.sequence);
+    if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
+  }
+  const faults = retiredGoodsFaults(plan, restored.parts());
+  return faults.length > 0 ? { kind: 'refused', sentence: faults.join(' ') } : { ...found, ...oneSided };
+}
+
+interface RestoredLog {
+  readonly name: RegionName;
+  readonly copies: readonly ReadDisk[];
+  readonly create: () => VersionedMachine;
+  readonly restored: VersionedMachine;
+}
+
+interface Amended extends OneSided {
+  /** It's `undefined` if the later entries weren't replayed. */
+  readonly newest: VersionedMachine | undefined;
+}
+
+/** Changes the restored state, so that it fits the other logs as far as the later entries can be read. */
+function amend(
+  { name, copies, create, restored }: RestoredLog,
+  { reached, end, goesOnAt }: RestorePlaces,
+  { code, skipReplay, entryMsMax }: RestoreOptions,
+): Amended {
+  const { index: sequence, timeMs } = reached;
+  if (skipReplay === true) {
+    const risks = sequence < end.index ? [skippedEntries(sequence + 1, end.index)] : [];
+    return { kept: {}, risks, needsConsent: risks.length > 0, newest: undefined };
+  }
+  const isStockFeature = (each: string): boolean => includesStock(code.features, each);
+  const { replayed, unread } = laterHistory(name, {
+    copies,
+    sequence,
+    end: end.index,
+    create,
+    isStockFeature,
+    entryMsMax,
+  });
+  if (replayed === undefined) return { kept: {}, risks: unread, needsConsent: true, newest: undefined };
+  const parts = [...restored.parts(), ...replayed.newest.parts()];
+  const isStudios = exchangingFeatures(parts).length > 0;
+  const movesGoods = isStudios || parts.some(({ feature }) => traitsOf(feature).outlivesRestore !== undefined);
+  const place = { index: goesOnAt, timeMs };
+  const { kept, risks } = keepMovedGoods(restored, replayed, { log: name.number, place, digest: code.studio?.digest });
+  const named = movesGoods ? unread : [];
+  const needsConsent = risks.length > 0 || named.some(({ kind }) => isStudios || kind !== 'missing-entries');
+  return {
+    kept,
+    risks: [...named, ...risks],
+    needsConsent,
+    stockEvents: replayed.exchanges.stock,
+    newest: replayed.newest,
+  };
 }
 
 /** The restored log would refuse to remove a stock feature that holds goods, and nobody would settle its jobs. */

@@ -5,7 +5,9 @@
 // world can ask. The two sides may run different releases, so only add fields. Give a different shape a new kind.
 import type { PackedModule } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { LogEnd, Restorable, RestoreTarget } from '../../runtime/copy-restore.ts';
+import { ForeignDataError } from '../../base/errors.ts';
+import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
+import type { LogPosition } from '../../runtime/stored-log.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import {
   type GroupAuditLine,
@@ -21,11 +23,14 @@ import {
   checkpointsOf,
   codeIn,
   type CopyCheckpoints,
+  endOfRegion,
   findRestorable,
+  type Planned,
   type Restored,
   restoreRegion,
   setCopiesAside,
 } from '../checkpoints/restoring.ts';
+import type { Risks } from '../checkpoints/restore-risks.ts';
 import type { StaffCall } from '../audit/staff-history.ts';
 import { type LinesPage, type LinesQuestion, LogsInFolder } from '../audit/audit-logs.ts';
 import type { NodeFacts } from '../status/view.ts';
@@ -74,7 +79,7 @@ export type FolderQuestion =
       readonly kind: 'restorable';
       readonly region: string;
       readonly target: RestoreTarget;
-      readonly acceptLoss?: boolean;
+      readonly skipReplay?: boolean;
     }
   /** `restore` restores that machine's copies, and `set-aside` empties them. Their nodes must be down. */
   | {
@@ -83,6 +88,7 @@ export type FolderQuestion =
       readonly target: RestoreTarget;
       readonly beyond: LogEnd;
       readonly acceptLoss?: boolean;
+      readonly skipReplay?: boolean;
     }
   | { readonly kind: 'set-aside'; readonly region: string }
   /** Reads the next lines of a group's audit log. */
@@ -90,6 +96,12 @@ export type FolderQuestion =
   | LogFilesQuestion
   /** Asks for one kept version of the code that isn't in `known`. */
   | { readonly kind: 'code'; readonly known: readonly string[] };
+
+/** The last entry of a machine's copies, and where their log would go on. Empty copies have neither. */
+interface CopyEnds {
+  readonly last?: LogPosition;
+  readonly end?: LogEnd;
+}
 
 export type MachineAnswer =
   /** Release 0.2.0 doesn't send `spans`. */
@@ -102,8 +114,16 @@ export type MachineAnswer =
     }
   | ({ readonly kind: 'said' } & SaidBefore)
   | { readonly kind: 'checkpoints'; readonly copies: readonly CopyCheckpoints[] }
-  | { readonly kind: 'restorable'; readonly sequence: number; readonly newestEpoch: number; readonly end: LogEnd }
-  | Restored
+  /** Releases before 0.3.0 send neither risks nor `last`. */
+  | ({
+      readonly kind: 'restorable';
+      readonly sequence: number;
+      readonly newestEpoch: number;
+      readonly end: LogEnd;
+    } & Partial<Risks> &
+      CopyEnds)
+  | Extract<Restored, { kind: 'restored' }>
+  | (Extract<Restored, { kind: 'refused' }> & CopyEnds)
   | LogFilesAnswer
   | { readonly kind: 'set-aside' }
   /** `page` is `undefined` at the end of the log. */
@@ -216,8 +236,10 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
       }
       case 'checkpoints':
         return { kind: 'checkpoints', copies: checkpointsOf(folder, question.region) };
-      case 'restorable':
-        return restorable(findRestorable(folder, question.region, { ...question, code: await codeIn(folder) }));
+      case 'restorable': {
+        const planned = findRestorable(folder, question.region, { ...question, code: await codeIn(folder) });
+        return restorable(planned, endOfRegion(folder, question.region));
+      }
       case 'restore':
         return restoreRegion(folder, question.region, { ...question, code: await codeIn(folder) });
       case 'set-aside':
@@ -229,17 +251,17 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
         return { kind: 'code', code: nextMissingCode(folder, question.known) };
     }
   } catch (cause) {
-    if (!(cause instanceof StartError)) throw cause;
+    if (!(cause instanceof StartError || cause instanceof ForeignDataError)) throw cause;
     return { kind: 'refused', sentence: cause.message };
   }
 }
 
 /** Summarizes a restore point, and leaves out the state itself. */
-function restorable(state: Restorable): MachineAnswer {
-  if (state.kind === 'refused') return state;
-  const { sequence, newestEpoch, mark } = state;
+function restorable(state: Planned, ends: CopyEnds | undefined): MachineAnswer {
+  if (state.kind === 'refused') return { ...ends, ...state };
+  const { sequence, newestEpoch, mark, risks, needsConsent } = state;
   const end = { epoch: mark.epoch, sequence: mark.sequence, timeMs: mark.timeMs };
-  return { kind: 'restorable', sequence, newestEpoch, end };
+  return { ...ends, kind: 'restorable', sequence, newestEpoch, end, risks, needsConsent };
 }
 
 async function act(nodeControl: NodeControl | undefined, action: string): Promise<boolean> {

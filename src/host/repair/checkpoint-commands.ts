@@ -5,7 +5,7 @@ import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
-import type { LogEnd, RestoreTarget } from '../../runtime/copy-restore.ts';
+import type { RestoreTarget } from '../../runtime/copy-restore.ts';
 import { nodePlan } from '../../services/topology/topology.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
@@ -23,9 +23,11 @@ import {
   type WaitingJobs,
 } from '../checkpoints/restoring.ts';
 import { listed } from '../checkpoints/later-exchanges.ts';
+import { refusalFor, type RestoreRisk, riskLines, type Risks } from '../checkpoints/restore-risks.ts';
 import { toType, unknownName } from '../refusals.ts';
 import { pauseUntil } from '../waits.ts';
 import { findWorld } from '../world-folder.ts';
+import { chooseCopy } from './chosen-copy.ts';
 
 export interface RegionOptions extends AskOptions {
   /** `undefined` selects all regions. */
@@ -51,10 +53,11 @@ export interface RestoreRequest extends AskOptions {
   readonly target: RestoreTarget;
   readonly isForced: boolean;
   readonly acceptLoss?: boolean;
+  readonly skipReplay?: boolean;
 }
 
 export async function restore(request: RestoreRequest, terminal: Terminal): Promise<number> {
-  const { folder, region, target, isForced, acceptLoss } = request;
+  const { folder, region, target, isForced, acceptLoss, skipReplay } = request;
   const others = await openOthers(folder, []);
   if (others !== undefined) {
     const { restored, code } = await restoreApart(request, others, { terminal, clock: systemClock });
@@ -63,7 +66,7 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
     return code;
   }
   const holders = holdersOf(folder, region);
-  const wanted = { target, acceptLoss, code: await codeIn(folder) };
+  const wanted = { target, acceptLoss, skipReplay, code: await codeIn(folder) };
   const isRunning = (await askControl(folder, { kind: 'status' })).kind !== 'nobody';
   if (isRunning && !isForced) {
     terminal.note(
@@ -76,19 +79,14 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
   }
   // Check for a refusal before stopping any node.
   const looked = isRunning ? findRestorable(folder, region, wanted) : undefined;
-  if (looked?.kind === 'refused') {
-    terminal.note(`${looked.sentence}\n`);
-    return 1;
-  }
+  if (looked?.kind === 'refused') return reportRefusal(request, looked, terminal);
+  if (looked !== undefined && isRefused(request, looked, terminal)) return 1;
   // Kill the nodes. In a graceful stop they would try to hand their regions to each other. That takes longer than the
   // whole restore, and their acknowledged writes are already on disk.
   if (isRunning) await ask(request, { kind: 'kill', nodes: holders }, terminal);
   try {
-    const restored = restoreRegion(folder, region, wanted);
-    if (restored.kind === 'refused') {
-      terminal.note(`${restored.sentence}\n`);
-      return 1;
-    }
+    const restored = restoreRegion(folder, region, wanted, (risks) => warn(risks, terminal));
+    if (restored.kind === 'refused') return reportRefusal(request, restored, terminal);
     reportRestored(request, restored, terminal);
     return 0;
   } finally {
@@ -96,19 +94,46 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
   }
 }
 
+/** With `--json`, a refusal because of risks also prints them. Returns the exit code. */
+function reportRefusal(
+  { region, isJson }: RestoreRequest,
+  { sentence, risks }: Omit<Extract<Restored, { kind: 'refused' }>, 'kind'>,
+  terminal: Terminal,
+): number {
+  terminal.note(`${sentence}\n`);
+  if (risks !== undefined) printResult(terminal, isJson, { region, isRefused: true, risks }, []);
+  return EXIT_NOT_DONE;
+}
+
+/** Reports the refusal, if the risks need a consent that the operator hasn't given. */
+function isRefused(request: RestoreRequest, found: Risks, terminal: Terminal): boolean {
+  const sentence = refusalFor(found, request.acceptLoss);
+  if (sentence !== undefined) reportRefusal(request, { sentence, risks: found.risks }, terminal);
+  return sentence !== undefined;
+}
+
+function warn(risks: readonly RestoreRisk[], terminal: Terminal): void {
+  for (const line of riskLines(risks)) terminal.note(`${line}\n`);
+}
+
 function reportRestored(
-  { region, isJson, acceptLoss }: RestoreRequest,
-  { sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents }: Extract<Restored, { kind: 'restored' }>,
+  { region, isJson }: RestoreRequest,
+  restored: Extract<Restored, { kind: 'restored' }>,
   terminal: Terminal,
 ): void {
-  const oneSided = listed(stockEvents ?? {});
-  printResult(terminal, isJson, { region, sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents }, [
+  const { sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents, kept = {}, risks = [] } = restored;
+  const [oneSided, rows] = [listed(stockEvents ?? {}), listed(kept)];
+  const json = { region, sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents, kept, risks };
+  printResult(terminal, isJson, json, [
     `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
     ...aside.map((before) => `The data from before is in ${before}.`),
-    ...(acceptLoss ? ['Other logs keep the later requests and events, so their goods may be doubled or lost.'] : []),
+    ...(rows === '' ? [] : [`These tables kept rows in their newest state, because other logs rely on them: ${rows}.`]),
+    ...(risks.length === 0
+      ? []
+      : ['Goods may be doubled or lost. Check players with `bluemarble audit player NUMBER`.']),
     ...(oneSided === '' ? [] : [`Other logs keep these later events of stock features: ${oneSided}.`]),
     ...jobLines(jobs),
-    ...(requests
+    ...(requests && risks.length > 0
       ? [`Open requests at that point: ${requests}. If one was answered since, .replied won't run for it.`]
       : []),
   ]);
@@ -163,8 +188,6 @@ const FOLDER_MS_MAX = 120_000;
 /** This is longer than a promotion takes while the copies are up. */
 const PRIMARY_MS_MAX = 20_000;
 
-type Restorable = Extract<MachineAnswer, { kind: 'restorable' }>;
-
 type Answers = Promise<ReadonlyMap<string, MachineAnswer | undefined>>;
 
 interface RestoredApart {
@@ -175,7 +198,7 @@ interface RestoredApart {
 
 /**
  * Restores a region whose copies are on several machines. Each machine reports how close it can get to the target. The
- * closest one restores its copy, and the other copies start empty. So state only travels by the region's normal
+ * closest one with the newest copy restores its copy, and the other copies start empty. So state only travels by the region's normal
  * replication.
  *
  * Invariants: nothing changes before all machines with copies have answered. The log continues after the end of every
@@ -190,7 +213,7 @@ async function restoreApart(
     terminal.note(`${sentence}\n`);
     return { restored: undefined, code };
   };
-  const { region, target, acceptLoss = false } = request;
+  const { region, target, acceptLoss = false, skipReplay = false } = request;
   const { topology } = others;
   const unknown = unknownName(topology, { region });
   if (unknown !== undefined) return untouched(unknown, EXIT_USAGE);
@@ -202,29 +225,24 @@ async function restoreApart(
       `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
     );
   }
-  const askRestorable = () =>
-    others.machines.askAll({ kind: 'restorable', region, target, acceptLoss }, FOLDER_MS_MAX) as Answers;
-  const reported = await askRestorable();
-  const silent = hosts.filter(({ host }) => reported.get(host) === undefined);
-  if (silent.length > 0) {
-    const names = silent.map(({ host }) => host).join(', ');
-    return untouched(
-      `${names} ${silent.length === 1 ? 'holds a copy' : 'hold copies'} of ${region}, and no supervisor answers there.`,
-    );
-  }
-  const found = hosts.flatMap(({ host }) => [...reported].filter(([each]) => each === host));
-  const best = nearest(found.flatMap(([host, each]) => (each?.kind === 'restorable' ? [{ host, ...each }] : [])));
-  if (best === undefined || bindingIn(reported) !== undefined) {
-    const sentence = found.flatMap(([, each]) => (each?.kind === 'refused' ? [each.sentence] : []))[0];
-    return untouched(bindingIn(reported) ?? sentence ?? `No data of ${region} can be restored.`);
-  }
+  const choose = () => askCopies(request, others, new Set(hosts.map(({ host }) => host)));
+  const refused = { restored: undefined, code: EXIT_NOT_DONE };
+  // Running copies always differ a little, so only the second look compares them.
+  const early = await choose();
+  if (early.kind === 'refused') return untouched(early.sentence);
+  if (isRefused(request, early.own, terminal)) return refused;
   const killed = await ask(request, { kind: 'kill', nodes: holders }, terminal);
   if (killed?.kind !== 'acted') return { restored: undefined, code: refuse(killed, terminal) };
+  let restoring: string | undefined;
   try {
-    // Rows or events may have left before the nodes stopped, and the chosen copy may not know of that.
-    const late = bindingIn(await askRestorable());
-    if (late !== undefined) return untouched(late);
-    const question: FolderQuestion = { kind: 'restore', region, target, acceptLoss, beyond: best.beyond };
+    const best = await choose();
+    if (best.kind === 'refused') return untouched(best.sentence);
+    const risks = [...best.own.risks, ...best.compared];
+    if (isRefused(request, { risks, needsConsent: best.own.needsConsent || best.compared.length > 0 }, terminal))
+      return refused;
+    warn(risks, terminal);
+    restoring = best.host;
+    const question: FolderQuestion = { kind: 'restore', region, target, acceptLoss, skipReplay, beyond: best.beyond };
     const done = (await others.machines.askOne(best.host, question, FOLDER_MS_MAX)) as MachineAnswer | undefined;
     if (done?.kind !== 'restored') {
       return untouched(
@@ -234,40 +252,26 @@ async function restoreApart(
     for (const { host } of hosts) {
       if (host !== best.host) await others.machines.askOne(host, { kind: 'set-aside', region }, FOLDER_MS_MAX);
     }
-    return { restored: done, code: 0 };
+    return { restored: { ...done, risks }, code: 0 };
   } finally {
     await ask(request, { kind: 'restart', nodes: holders }, terminal);
-    const node = hosts.find(({ host }) => host === best.host)?.names.find((name) => holders.includes(name)) ?? '';
-    await settle(request, { clock, terminal, node });
+    const node = hosts.find(({ host }) => host === restoring)?.names.find((name) => holders.includes(name));
+    if (node !== undefined) await settle(request, { clock, terminal, node });
   }
 }
 
-/** Returns one machine's refusal that holds for all machines. */
-function bindingIn(answers: Awaited<Answers>): string | undefined {
-  return [...answers.values()].flatMap((each) =>
-    each?.kind === 'refused' && each.isBinding ? [each.sentence] : [],
-  )[0];
-}
-
-/**
- * Picks the closest machine, and returns it with the highest end of all logs. Only the newest epoch qualifies, because
- * older copies may have entries that were never committed.
- */
-function nearest(
-  all: readonly (Restorable & { readonly host: string })[],
-): { readonly host: string; readonly beyond: LogEnd } | undefined {
-  const newest = Math.max(...all.map(({ newestEpoch }) => newestEpoch));
-  const [best] = all.filter(({ newestEpoch }) => newestEpoch === newest).toSorted((a, b) => b.sequence - a.sequence);
-  if (best === undefined) return undefined;
-  const highest = (pick: (end: LogEnd) => number): number => Math.max(...all.map(({ end }) => pick(end)));
-  return {
-    host: best.host,
-    beyond: {
-      epoch: highest(({ epoch }) => epoch),
-      sequence: highest(({ sequence }) => sequence),
-      timeMs: highest(({ timeMs }) => timeMs),
-    },
-  };
+/** Asks the machines that hold copies what they would restore, and chooses one. */
+async function askCopies(
+  { region, target, skipReplay = false }: RestoreRequest,
+  { machines }: Others,
+  hosts: ReadonlySet<string>,
+): Promise<ReturnType<typeof chooseCopy>> {
+  const question: FolderQuestion = { kind: 'restorable', region, target, skipReplay };
+  const reported = await (machines.askAll(question, FOLDER_MS_MAX, hosts) as Answers);
+  const silent = [...hosts].filter((host) => reported.get(host) === undefined);
+  if (silent.length === 0) return chooseCopy(region, reported);
+  const hold = silent.length === 1 ? 'holds a copy' : 'hold copies';
+  return { kind: 'refused', sentence: `${silent.join(', ')} ${hold} of ${region}, and no supervisor answers there.` };
 }
 
 /**

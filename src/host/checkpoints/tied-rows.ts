@@ -1,0 +1,107 @@
+// Finds the rows that can't go back, because another log has the other half of what they record.
+//
+// `later-history.ts` tells it of each replayed entry. An entry ties all rows that it writes to each other. A group of
+// tied rows stays if one of its entries exchanged something with another log.
+// Invariant: a restore keeps all writes of an entry, or none. So goods that a rule has moved between rows exist once.
+import { REPLIES } from '../../wire/events/requests.ts';
+import { PLOTS } from '../../world/maps/terrain.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
+import type { AnyRow } from '../../world/tables/row-form.ts';
+import type { Value } from '../../world/tables/slots.ts';
+import type { Table } from '../../world/tables/table.ts';
+
+interface Tie {
+  parent: Tie | undefined;
+  /** It counts only in a tie without a parent. */
+  stays: boolean;
+}
+
+interface TableTies {
+  readonly rows: Map<Value, Tie>;
+  /** Rows that have had the same unique value must stay together, or both could end with it. */
+  readonly values: Map<string, Tie>;
+}
+
+/** Returns the tables that a studio's rules write. Stock features declare what stays of theirs. */
+export function tiedTablesOf({ feature, state }: RunningFeature): readonly Table[] {
+  if (feature.name === REPLIES || feature.name === PLOTS) return feature.tables?.(state) ?? [];
+  return isOwnFeature(feature) ? (feature.keeping?.tables(state) ?? []) : [];
+}
+
+export class TiedRows {
+  /** Names the features that reloaded their state after an exception. That entry's writes are unknown. */
+  readonly reloaded: Set<string> = new Set();
+  readonly #byTable = new Map<string, TableTies>();
+  readonly #followed = new WeakMap<RunningFeature, unknown>();
+  #entry: Tie | undefined;
+
+  /** Call it before the first entry, and after each. `parts` are the features that the next entry finds. */
+  endEntry(stays: boolean, parts: readonly RunningFeature[]): void {
+    if (stays && this.#entry !== undefined) this.#entry.stays = true;
+    this.#entry = undefined;
+    for (const part of parts) if (this.#followed.get(part) !== part.state) this.#follow(part);
+  }
+
+  /** Returns the keys of the rows that stay, by their table's newest name. */
+  staying(): ReadonlyMap<string, ReadonlySet<Value>> {
+    const keys = Array.from(this.#byTable, ([table, { rows }]) => {
+      return [table, new Set([...rows].filter(([, tie]) => rootOf(tie).stays).map(([key]) => key))] as const;
+    });
+    return new Map(keys.filter(([, { size }]) => size > 0));
+  }
+
+  #follow(part: RunningFeature): void {
+    const { feature, state } = part;
+    const tables = new Map(tiedTablesOf(part).map((table) => [table.name, table]));
+    if (tables.size > 0 && this.#followed.has(part)) this.reloaded.add(feature.name);
+    this.#followed.set(part, state);
+    const undoLog = feature.undoLog?.(state);
+    if (tables.size === 0 || undoLog === undefined) return;
+    for (const table of tables.values()) this.#followRename(table, tables);
+    const timedRow = feature.keeping?.followTimers(state);
+    undoLog.onKeptRow = (row, name) => {
+      const table = tables.get(name);
+      if (table !== undefined) return this.#tieRow(table, row);
+      const timed = timedRow?.(row, name);
+      if (timed !== undefined) this.#tie(this.#tiesOf(timed.table).rows, timed.key);
+    };
+  }
+
+  #followRename({ name, plan: { wasNamed = name } }: Table, beside: ReadonlyMap<string, Table>): void {
+    const former = this.#byTable.get(wasNamed);
+    if (former === undefined || beside.has(wasNamed) || this.#byTable.has(name)) return;
+    this.#byTable.delete(wasNamed);
+    this.#byTable.set(name, former);
+  }
+
+  #tieRow(table: Table, row: AnyRow): void {
+    const { rows, values } = this.#tiesOf(table.name);
+    this.#tie(rows, table.keyOf(row));
+    for (const column of table.plan.unique ?? [])
+      if (row[column] !== null) this.#tie(values, `${column} ${String(row[column])}`);
+  }
+
+  #tie<Key>(ties: Map<Key, Tie>, key: Key): void {
+    const known = ties.get(key);
+    const root = known && rootOf(known);
+    const entry = (this.#entry ??= root ?? { parent: undefined, stays: false });
+    ties.set(key, entry);
+    if (root === undefined || root === entry) return;
+    root.parent = entry;
+    entry.stays ||= root.stays;
+  }
+
+  #tiesOf(table: string): TableTies {
+    const ties = this.#byTable.get(table) ?? { rows: new Map(), values: new Map() };
+    this.#byTable.set(table, ties);
+    return ties;
+  }
+}
+
+/** It halves the path on its way, so that long logs take linear time. */
+function rootOf(tie: Tie): Tie {
+  let at = tie;
+  while (at.parent !== undefined) at = at.parent = at.parent.parent ?? at.parent;
+  return at;
+}
