@@ -29,7 +29,6 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
   const workOff = dueWork(o);
-  const hasEvents = taken.length > 0 || Object.values(parts).some(({ kind }) => kind === 'event');
   const shown = new ShownParts(name, parts);
   const looking = lookingRules(o);
   const ofState = ofTables<FeatureState>((needed) => {
@@ -60,7 +59,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       ...shownTables,
       ...watchingQueries(o),
     },
-    ...(hasEvents ? { events: taken.map((each) => takerOf(o, each)) } : {}),
+    ...(hasEvents(plan) ? { events: taken.map((each) => takerOf(o, each)) } : {}),
     tables: (state) => state.tables,
     keeping: rowKeeping,
     ...(plan.isStock === true ? {} : ofStudios(plan, tables)),
@@ -84,6 +83,10 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+}
+
+function hasEvents({ taken, parts }: Described['plan']): boolean {
+  return taken.length > 0 || Object.values(parts).some(({ kind }) => kind === 'event');
 }
 
 function placesSeen(plan: Described['plan']): Pick<Feature, 'seesPlaces' | 'placesNothing'> {
