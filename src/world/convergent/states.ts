@@ -373,8 +373,8 @@ export class ConvergentStates implements StateMachine {
         this.#change(part, () => {
           // Each reads it from its beginning.
           const take = (): unknown => taker.take(part.view, taker.event.args.decode(openEvent(body).args), context);
-          const rule = `${part.feature.name} on ${name}`;
-          this.#limits.during(context.nowMs, () => duringCall(rule, 0, () => withinBudget(rule, take), id));
+          // A handler keeps the whole budget, because nobody repeats an event that it has missed.
+          duringCall(`${part.feature.name} on ${name}`, 0, () => withinBudget(name, take), id);
           return { isDone: true, value: undefined };
         });
       } catch (cause) {
