@@ -30,6 +30,8 @@ export type Limit =
   | 'rate-limits'
   | 'split-cells'
   | 'removed-maps'
+  | 'line-places'
+  | 'zone-erasures'
   | 'stored-reason'
   | 'chat-history'
   | 'ended-sagas'

@@ -149,7 +149,8 @@ async function simulateAll(change: ChangeToTry, say: (said: RehearsalMessage) =>
   const old = [...known.values()]
     .slice(0, OLD_FAULTS_MAX)
     .map((error) => `The rules in force have this fault, too: ${whyOf(error).split('\n', 1)[0]}`);
-  say({ kind: 'passed', lines: [line, ...old] });
+  const more = known.size > OLD_FAULTS_MAX ? [`They have ${count(known.size - OLD_FAULTS_MAX, 'more fault')}`] : [];
+  say({ kind: 'passed', lines: [line, ...old, ...more] });
 }
 
 function whyUntried({ faults }: Rehearsed): string {

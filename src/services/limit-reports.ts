@@ -42,13 +42,16 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'A command under way between shards came to need over 16 items, and got only 16. Name fewer in spends',
   'refund-kinds':
     'An undo gave back a loss with over 16 kinds of refunds. A player in another shard keeps the rest: see `bluemarble who`',
-  'staff-players':
-    'A staff call named over 100 players, so its record and the check for own players cover only 100. Split the call',
+  'staff-players': 'A staff call named over 100 players, so its record lists only 100. Split the call',
   'rate-limits':
     'A gateway tracked 100,000 rate limits, so the oldest ended early. Look for a flood of log-ins, or add gateways',
   'split-cells': 'A split chose over 256 cells, and moves only 256. Split the region again for the rest',
   'removed-maps':
     "Over 256 maps were removed, so a new map may take the oldest one's place. Delete stored places on removed maps",
+  'line-places':
+    'Over 100,000 players left the log-in line of a gateway, so the earliest lose their places. Add gateways',
+  'zone-erasures':
+    'A zone remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
   'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
   'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',

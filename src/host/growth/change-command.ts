@@ -144,6 +144,8 @@ async function follow(
       }
       if (answer.awaited.join() !== awaited.join()) changedAtMs = nowMs;
       [awaited, hindrances] = [answer.awaited, answer.problems.slice(0, PROBLEMS_SHOWN_MAX)];
+      if (answer.problems.length > PROBLEMS_SHOWN_MAX)
+        hindrances = [...hindrances, 'Run `bluemarble status` for the other problems.'];
     }
     if (nowMs >= untilMs) {
       const left = awaited.length === 0 ? '' : `Not finished yet: ${awaited.join('; ')}. `;

@@ -96,9 +96,9 @@ export function namesOf(topology: Topology, ids: readonly NodeId[]): string {
   return listed(ids.map((id) => nodeName(topology, id)));
 }
 
-export function listed(names: readonly string[]): string {
-  const more = names.length - NAMED_MAX;
-  return names.slice(0, NAMED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+export function listed(names: readonly string[], max: number = NAMED_MAX): string {
+  const more = names.length - max;
+  return names.slice(0, max).join(', ') + (more > 0 ? ` and ${more} more` : '');
 }
 
 export function noSuchNode({ nodes }: Topology, name: string): string {

@@ -11,6 +11,7 @@ import { MAPS_ORIGIN, PLOTS } from '../../world/maps/terrain.ts';
 import { within } from '../../world/space/region-map.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { tilesAround } from './tile-choice.ts';
+import { listed } from './unfinished-changes.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { freeNodes, usableNodes } from '../topology/free-nodes.ts';
 import { holdersOf, nextLogNumber, tileOwnersOf, zoneName, zonesOf } from '../topology/growth.ts';
@@ -22,6 +23,8 @@ import type { NodePlan, RegionPlan, Topology } from '../topology/topology.ts';
 export const RETURN_MS_MAX = 20_000;
 
 export const ZONE_COPIES = 3;
+/** A refusal names this many choices, and counts the rest. */
+const CHOICES_MAX = 16;
 
 export interface ZoneSplit {
   /** The name of the region or zone that gives tiles away. */
@@ -160,8 +163,9 @@ export function withZoneEmptied(now: Topology, number: number): Topology {
 }
 
 function noFreeNode(named: string | null, free: readonly NodePlan[], region: RegionPlan): string {
-  const names = free.slice(0, 8).map(({ name }) => name);
-  if (names.length > 0) return `${named} isn't a free region node that runs. Name one of ${names.join(', ')}.`;
+  const names = free.map(({ name }) => name);
+  if (names.length > 0)
+    return `${named} isn't a free region node that runs. Name one of ${listed(names, CHOICES_MAX)}.`;
   const site = region.site === undefined ? '' : ` --site ${region.site}`;
   return `A zone needs a running region node that is the preferred primary of no other region or zone. Add one with \`bluemarble node add NAME${site} --kind region\`.`;
 }
@@ -187,7 +191,7 @@ function stillMoving({ name, isMerging }: RegionPlan): string {
 
 function noSuchLog({ regions }: Topology, name: string): string {
   const names = regions.filter(({ isSpare }) => isSpare !== true).map((plan) => plan.name);
-  return `There is no region or zone "${name}": name one of ${names.slice(0, 16).join(', ')}.`;
+  return `There is no region or zone "${name}": name one of ${listed(names, CHOICES_MAX)}.`;
 }
 
 /**
@@ -239,5 +243,5 @@ function mapSplitFault(
     return `A zone with maps can't be split. Split its region, after \`bluemarble zone merge ${source.name}\` if you need its maps.`;
   if (around !== null) return 'A world with maps moves whole maps. Name one with --map.';
   if (map === null || atlas.blueprints.has(map)) return undefined;
-  return `There is no map "${map}": name one of ${[...atlas.blueprints.keys()].slice(0, 16).join(', ')}.`;
+  return `There is no map "${map}": name one of ${listed([...atlas.blueprints.keys()], CHOICES_MAX)}.`;
 }

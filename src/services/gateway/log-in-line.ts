@@ -6,6 +6,7 @@
 // L1. Work begins only for a player whose link stands, the longest-waiting first.
 // L2. A player who asks again, on whatever link, has the place of the first time, and no work is done twice.
 // L3. What waits is bounded by the links of the gateway, and places without a link by `AWAY_MAX`.
+import { noteLimit } from '../../base/reached-limits.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Outcome } from '../../base/errors.ts';
 import type { Clock, Secrets } from '../../runtime/ports.ts';
@@ -81,7 +82,11 @@ export class LogInLine {
   #measuredAtMs = 0;
 
   /** `turnMs`: how long one takes, before anything was measured. */
-  constructor(clock: Clock, secrets: Secrets, { turnsMax = TURNS_MAX, turnMs = TURN_MS_AT_FIRST }: { readonly turnsMax?: number; readonly turnMs?: number } = {}) {
+  constructor(
+    clock: Clock,
+    secrets: Secrets,
+    { turnsMax = TURNS_MAX, turnMs = TURN_MS_AT_FIRST }: { readonly turnsMax?: number; readonly turnMs?: number } = {},
+  ) {
     this.#turnsMax = turnsMax;
     this.#turnMs = turnMs;
     this.#clock = clock;
@@ -227,6 +232,7 @@ export class LogInLine {
     let tooMany = this.#places.size - this.#line.length - AWAY_MAX;
     for (const [key, { stage, seenAtMs }] of this.#places) {
       if (stage !== 'away' || (tooMany <= 0 && nowMs - seenAtMs < KEPT_MS)) continue;
+      if (nowMs - seenAtMs < KEPT_MS) noteLimit('line-places');
       this.#places.delete(key);
       tooMany -= 1;
     }

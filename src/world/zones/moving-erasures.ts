@@ -2,6 +2,7 @@
 //
 // An erasure visits the logs one by one, so a row could slip from a log that it hasn't visited into one that it has.
 // Each log therefore remembers whom it has erased, and blanks their texts in rows that arrive later.
+import { noteLimit } from '../../base/reached-limits.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { playersNamedIn } from '../../wire/personal-marks.ts';
 import {
@@ -30,7 +31,9 @@ export const ERASURE_PAGES_MAX = 8;
 export function noteErased({ erased }: ZoneState, { of, key: player }: RowEdit): boolean {
   if (of !== ERASED || typeof player !== 'number') return false;
   erased.put({ player, from: 'null', dueMs: 0 });
-  if (erased.size > ERASED_MAX) erased.delete(erased.oldest?.player ?? player);
+  if (erased.size <= ERASED_MAX) return false;
+  noteLimit('zone-erasures');
+  erased.delete(erased.oldest?.player ?? player);
   return false;
 }
 
