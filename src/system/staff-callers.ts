@@ -184,6 +184,13 @@ export function actsOnOwn(
   return players.some((player) => own.includes(player));
 }
 
+/** Returns those of the players that belong to any caller. */
+export function ownedAmong(state: Pick<Asking, 'callers'> & InLog, players: readonly number[]): number[] {
+  const accounts = Array.from(state.callers, (caller) => caller.players).flat();
+  const owned = new Set(accounts.flatMap((player) => charactersOf(state, player)));
+  return players.filter((player) => owned.has(player));
+}
+
 /**
  * Counts a permitted call. Returns a rejection if it exceeds the limit per day or per minute. A person over the daily
  * limit gets `needs-second` instead, and another person must confirm the call.

@@ -48,6 +48,7 @@ import {
   keyStateOf,
   refusalOf,
   spend,
+  ownedAmong,
 } from './staff-callers.ts';
 import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
 
@@ -309,6 +310,10 @@ const calls = common
       { takes: number, returns: { args: wanted.args }, refuses: heldCall.refusals },
       ({ waiting }, { staffCall }) => waiting.get(staffCall) ?? reject('not-waiting'),
     ),
+    /** Returns those of the players that belong to somebody of the staff. */
+    owned: call({ takes: { players: wanted.players }, returns: { players: wanted.players } }, (state, { players }) => ({
+      players: ownedAmong(state, players),
+    })),
   });
 
 type Recorded = ReturnType<Office['calls']['insert']>;

@@ -25,3 +25,15 @@ test('a staff call reports that its record leaves out players', async (t) => {
   await world.ask('erasures.repeat', { players: STRANGERS });
   assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'staff-players', at: 'erasures.repeat' }]);
 });
+
+test('staff can’t hide their own player behind a hundred others', async (t) => {
+  const world = await StaffedWorld.open(t);
+  const { player } = await world.enter();
+  const limits = { goldADay: 0, itemsADay: 0, callsAMinute: 60, endsAtMs: world.seed.clock.wallMs() + 60_000 };
+  const mara = { name: 'mara', role: 'lead', may: [], keyNumber: 5, players: [player], ...limits };
+  assert.equal((await world.ask('staff.addCaller', mara)).kind, 'done');
+  const answerTo = async (players: readonly number[]) =>
+    JSON.stringify(await world.ask('erasures.repeat', { players }, { by: 'mara' }));
+  assert.match(await answerTo([...STRANGERS, player]), /this is a player of mara/);
+  assert.doesNotMatch(await answerTo(STRANGERS), /this is a player of mara/);
+});

@@ -340,6 +340,11 @@ test('what somebody gives beyond their limit of the day waits for a lead', () =>
   assert.equal(steps().length, 2);
 });
 
+test('a gateway learns which players belong to the staff', () => {
+  const { group, valueOf } = openOffice();
+  assert.deepEqual(valueOf(group.query(0, 'staff.owned', { players: [11, 12] })), { players: [12] });
+});
+
 test('nobody can confirm a declined call, and its gold no longer counts against its author', () => {
   const { group, valueOf, steps, ask, confirm } = openOffice();
   const decline = (staffCall: unknown): string => reasonOf(group.serve('staff.decline', { staffCall, by: 'lena' }));

@@ -371,6 +371,8 @@ export class OutsideCalls {
     const { scope, args, ...rest } = o;
     if (args.length > STAFF_BYTES_MAX)
       return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
+    const players = await this.#recordedPlayers(rest.players, call.name);
+    if (players.kind !== 'done') return players;
     const shownArgs = shownArgsOf(asked.args);
     const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX;
     const wanted = {
@@ -382,13 +384,25 @@ export class OutsideCalls {
       call: call.name,
       role: leastRole(call),
       needsSecond,
-      players: firstWithin(rest.players, PLAYERS_MAX, 'staff-players', call.name),
+      players: players.value,
     };
     return explained(
       await this.#staff.make({ ...wanted, key: `${scope}/${call.name}${mark}${asked.id}` }),
       rest.by,
       call.name,
     );
+  }
+
+  /** The check for own players reads only the call's record. So a record that is cut keeps the staff's players. */
+  async #recordedPlayers(players: readonly number[], call: string): Promise<Outcome<readonly number[]>> {
+    if (players.length <= PLAYERS_MAX) return done(players);
+    const found = await this.#staff.ownedAmong(players);
+    if (found.kind !== 'done') return { kind: 'unavailable', retryAfterMs: AGAIN_MS };
+    const owned = found.value;
+    if (owned.size > PLAYERS_MAX)
+      return refused('bad-arguments', `this names over ${PLAYERS_MAX} players of your staff. Split the call`);
+    const others = players.filter((player) => !owned.has(player));
+    return done(firstWithin([...owned, ...others], PLAYERS_MAX, 'staff-players', call));
   }
 
   #preview(call: GroupCall, log: number, args: Uint8Array): Promise<Outcome<unknown>> {

@@ -13,6 +13,8 @@ import {
   heldCall,
   mayAsk,
   outcomeOfCall,
+  ownedByStaff,
+  PLAYERS_MAX,
   recordCall,
   STAFF,
   type StaffOutcome,
@@ -82,6 +84,18 @@ export class StaffCalls {
 
   mayAsk(question: ReturnType<typeof mayAsk.args.decode>): Promise<Outcome<null>> {
     return this.#ask('mayAsk', mayAsk, question);
+  }
+
+  /** Returns those of the players that belong to somebody of the staff. A log with older rules names none. */
+  async ownedAmong(players: readonly number[]): Promise<Outcome<ReadonlySet<number>>> {
+    const owned = new Set<number>();
+    for (let first = 0; first < players.length; first += PLAYERS_MAX) {
+      const page = await this.#ask('owned', ownedByStaff, { players: players.slice(first, first + PLAYERS_MAX) });
+      if (page.kind === 'rejected') break;
+      if (page.kind !== 'done') return page;
+      for (const player of page.value.players) owned.add(player);
+    }
+    return done(owned);
   }
 
   /** By another person than the one who wants it. */

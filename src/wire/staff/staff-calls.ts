@@ -133,6 +133,14 @@ export const heldCall: Shape<ObjectOf<typeof number>, Pick<WantedCall, 'args'>, 
   ['not-waiting'],
 );
 
+const somePlayers = { players: wanted.players };
+/** Returns those of the players that belong to somebody of the staff. */
+export const ownedByStaff: Shape<Pick<WantedCall, 'players'>, Pick<WantedCall, 'players'>, never> = shape(
+  schemaOf(somePlayers),
+  schemaOf(somePlayers),
+  [],
+);
+
 /** As sagas have it, for larger calls. */
 export const staffSteps: Shape<{ readonly after: number }, readonly StepToDo[]> = stepsUpTo(STAFF_BYTES_MAX);
 export const staffAnswers: Shape<readonly StepAnswer[], null> = answersUpTo(STAFF_BYTES_MAX);
