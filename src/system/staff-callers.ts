@@ -185,7 +185,7 @@ export function actsOnOwn(
 }
 
 /** Returns those of the players that belong to any caller. */
-export function ownedAmong(state: Pick<Asking, 'callers'> & InLog, players: readonly number[]): number[] {
+export function ownedAmong(state: Pick<Seen, 'callers'> & InLog, players: readonly number[]): number[] {
   const accounts = Array.from(state.callers, (caller) => caller.players).flat();
   const owned = new Set(accounts.flatMap((player) => charactersOf(state, player)));
   return players.filter((player) => owned.has(player));
