@@ -16,7 +16,7 @@ import { formerIncarnations } from '../../../wire/peers/incarnation.ts';
 const FILE = 'incarnations.json';
 const KEPT_TOPOLOGY_FILE = 'map.json';
 export const LAST_FILE = 'last-topology.json';
-/** Of a world that began from a backup: the folders of the time before. */
+/** A world that began from a backup lists its earlier folders in this file. */
 const FORMER_FILE = 'incarnations-before.json';
 const FORMAT = 1;
 const MARKER = 'node.json';
