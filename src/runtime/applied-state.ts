@@ -214,7 +214,7 @@ export class AppliedState {
     hashInPieces(this.#o.machine, this.#o, ({ hash: stateHash, bytes }) => {
       this.#isHashing = false;
       this.#stateBytes = bytes;
-      done({ applied, stateHash });
+      done({ applied, stateHash, bytes });
     });
     return true;
   }

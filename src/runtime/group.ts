@@ -17,6 +17,8 @@ export interface Inspection {
   readonly epoch?: number;
   /** CRC-32C of the whole state: equal on all copies that have applied the same index. */
   readonly stateHash: number;
+  /** The size of the state, if it was hashed in pieces. */
+  readonly bytes?: number;
 }
 
 /** `here`: a follower serves it too, after it has asked the leader how far it must be. */

@@ -16,6 +16,10 @@ import { SlowQueries } from './slow-queries.ts';
 const KEPT_TIMES = 20;
 /** The limit of that. A count may have been slow only because the machine was busy. */
 export const KEPT_MS_MAX = 10_000;
+/** A large state's count is kept until the state could be read at this rate. Counting then takes under 1 % of a core. */
+const BYTES_PER_MS = 25;
+/** Even the largest state is counted again after this time. */
+export const LARGE_KEPT_MS_MAX = 60_000;
 /** The state can't be saved during a count. So even counts that an operator insists on leave a gap. */
 const REST_MS_MAX = 250;
 /** A question waits so long for the count that it began. Small states are counted by then. */
@@ -120,14 +124,19 @@ class CopyCounter {
       this.#slow.begin(this.#isFreshWanted);
       this.#isFreshWanted = false;
       const counting = finish(countFacts(this.#parts(), group, this.#slow), clock);
-      const [inspection, facts] = await Promise.all([inspecting, counting]);
+      const [{ bytes = 0, ...inspection }, facts] = await Promise.all([inspecting, counting]);
       const tookMs = Math.round(clock.monotonicMs() - beganMs);
       this.#latest = { audit: { group: group.name, ...inspection, facts: { ...facts, ...held }, tookMs }, beganMs };
-      this.#keptUntilMs = clock.monotonicMs() + Math.min(tookMs * KEPT_TIMES, KEPT_MS_MAX);
+      this.#keptUntilMs = clock.monotonicMs() + keptMs(tookMs, bytes);
       this.#restsUntilMs = clock.monotonicMs() + Math.min(tookMs, REST_MS_MAX);
       return;
     }
   }
+}
+
+/** Returns how long a count answers questions before the next one begins. */
+function keptMs(tookMs: number, bytes: number): number {
+  return Math.max(Math.min(tookMs * KEPT_TIMES, KEPT_MS_MAX), Math.min(bytes / BYTES_PER_MS, LARGE_KEPT_MS_MAX));
 }
 
 /** `undefined` while something else walks over the state. */

@@ -6,7 +6,7 @@ import { rejected } from '../../src/base/errors.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import type { Inspection } from '../../src/runtime/group.ts';
 import { countFacts, factsOf } from '../../src/services/audit-facts.ts';
-import { Auditor, KEPT_MS_MAX } from '../../src/services/auditor.ts';
+import { Auditor, KEPT_MS_MAX, LARGE_KEPT_MS_MAX } from '../../src/services/auditor.ts';
 import { SLOW_MS, SLOW_REST_MS } from '../../src/services/slow-queries.ts';
 import { encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
@@ -98,6 +98,24 @@ test('a slow count says its age, and is replaced within a limit', async () => {
   await copy.clock.live(2_000);
   const { applied, facts } = await copy.ask();
   assert.deepEqual([applied, (facts['holdings.audit'] as { players: number }).players], [1, 1]);
+});
+
+test('a large state is counted once a minute, and whenever an operator insists', async () => {
+  const { clock, group, ask } = audited();
+  let walks = 0;
+  const inspectInPieces = (done: (inspection: Inspection) => void): boolean => {
+    walks += 1;
+    done({ ...group.inspect(), bytes: 50_000_000 });
+    return true;
+  };
+  Object.assign(group, { inspectInPieces });
+  for (let ms = 0; ms < 1.5 * LARGE_KEPT_MS_MAX; ms += 1_000) {
+    await ask();
+    clock.advance(1_000);
+  }
+  assert.equal(walks, 2);
+  await ask(true);
+  assert.equal(walks, 3);
 });
 
 test('an operator who insists gets a count that began after the question', async () => {
