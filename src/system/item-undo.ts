@@ -4,7 +4,6 @@
 // 1. A stack is taken like gold. Its locked part waits until it's free.
 // 2. An equipped item isn't locked, so it's taken at once. It comes back with its number and properties, unequipped.
 // 3. Stacks that a player paid to the exploit are refunded like gold, even into a full bag.
-import { firstWithin } from '../base/reached-limits.ts';
 import { call, feature, itemLedger, type ObjectOf, push, reject, stockFeature, t, table } from '../authoring/index.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import { column, saidSchema } from '../wire/columns.ts';
@@ -18,9 +17,10 @@ import {
 } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Schema } from '../wire/schema.ts';
-import type { Feature, Travel } from '../world/feature.ts';
+import type { Feature } from '../world/feature.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
+import type { WideTravel } from '../world/shards/transfers.ts';
 import {
   addLosses,
   type Desk,
@@ -197,13 +197,13 @@ export function itemUndo(catalogue?: Catalogue): Feature {
 }
 
 /** Names the refund that `giveBack` takes back, so that it's fetched from the player's shard. `spends` sees no rows. */
-function refundOf(key: ObjectOf<typeof one>, state?: { readonly reading: Pick<Desk, 'losses'> }): Travel {
+function refundOf(key: ObjectOf<typeof one>, state?: { readonly reading: Pick<Desk, 'losses'> }): WideTravel {
   const { player } = key;
   const row: LossRow | undefined = state?.reading.losses.get(key);
   if (row === undefined || row.state === 'given-back') return { player };
   const { refund, stacksRefunded = [] } = row;
-  const fetched = firstWithin(stacksRefunded, STAKE_KINDS_MAX, 'refund-kinds', 'undo');
-  return { player, gold: takenShareOf(row, refund), stacks: fetched, isAtMost: true };
+  const [first, furtherStacks] = [stacksRefunded.slice(0, STAKE_KINDS_MAX), stacksRefunded.slice(STAKE_KINDS_MAX)];
+  return { player, gold: takenShareOf(row, refund), stacks: first, furtherStacks, isAtMost: true };
 }
 
 /** Returns the context as the rules of `undo.ts` see it. They pass the further columns of a loss through. */

@@ -59,19 +59,20 @@ export class LinkedShards extends LogLinks {
   readonly #numbers = new Map<number, number>();
   readonly #late = new Map<string, Reply>();
 
-  /** `own`: features of a studio that work on holdings. `everywhere`: in each log. */
+  /** `own`: features of a studio that work on holdings. `everywhere`: in each log. `sharded`: in each shard. */
   constructor(
     own: AskedGroup['features'] = [],
     machineOf?: ConstructorParameters<typeof AskedGroup>[2],
     everywhere: AskedGroup['features'] = [],
+    sharded: AskedGroup['features'] = SHARDED,
   ) {
     const topology = threeShards();
     const open = (features: AskedGroup['features'], number: number): [number, AskedGroup] => [
       number,
       new AskedGroup([...features, ...everywhere], surroundingsOf(topology, number), machineOf),
     ];
-    const all = [...SHARDED, auctions, mail, land, freight, rewards, ...own];
-    super(new Map([open(all, HUB), open(SHARDED, SECOND), open(SHARDED, THIRD), open([crafting, stash], EU)]));
+    const all = [...sharded, auctions, mail, land, freight, rewards, ...own];
+    super(new Map([open(all, HUB), open(sharded, SECOND), open(sharded, THIRD), open([crafting, stash], EU)]));
     this.hub = this.log(HUB);
   }
 

@@ -9,7 +9,7 @@ import { type Loading, savedInSlices, savedTogether, type Slices } from '../../b
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
 import { encodeReply } from '../../wire/calls/command.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventShape } from '../../wire/events/events.ts';
-import { NO_STACKS, type Stacks, stacksSchema, summedStacks } from '../../wire/economy/goods.ts';
+import { NO_STACKS, type Stacks, summedStacks } from '../../wire/economy/goods.ts';
 import type { CarriedCommand } from '../../wire/economy/journeys.ts';
 import {
   decodeWith,
@@ -52,7 +52,7 @@ const wanted = object({
   player: id,
   gold: id,
   items: list(id, MANY),
-  stacks: stacksSchema,
+  stacks: list(object({ kind: text(1, 128), count: id }), MANY),
   event: octets(MANY),
   from: nullable(id),
 });
@@ -311,7 +311,13 @@ export class Shards implements OtherShards {
   }
 
   fetch<Args>(
-    { player, gold = 0, items = [], stacks = NO_STACKS }: Needed,
+    {
+      player,
+      gold = 0,
+      items = [],
+      stacks = NO_STACKS,
+      furtherStacks = NO_STACKS,
+    }: Needed & { readonly furtherStacks?: Stacks },
     event: EventShape<Args>,
     args: Args,
     from: number | undefined,
@@ -323,7 +329,7 @@ export class Shards implements OtherShards {
       player,
       gold,
       items,
-      stacks: this.stacksOf({ stacks }),
+      stacks: [...this.stacksOf({ stacks }), ...furtherStacks],
       event: encodeEvent(event, args),
       from: from ?? null,
     };

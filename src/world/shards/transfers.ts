@@ -8,7 +8,9 @@
 //    so that nothing else can spend them meanwhile. What is left returns.
 import { playerId } from '../../base/id.ts';
 import { inBatches } from '../../base/in-batches.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { GOLD_MAX } from '../../wire/calls/calls.ts';
+import { NO_STACKS, type Stacks } from '../../wire/economy/goods.ts';
 import { CARRIED_ITEMS_MAX } from '../../wire/economy/journeys.ts';
 import type { EntryContext, EventContext, Surroundings, Travel } from '../feature.ts';
 import type { Purse } from '../ledger/ledger.ts';
@@ -177,18 +179,25 @@ function inParts<Item extends Purse['items'][number]>(items: readonly Item[]): r
   return parts.length === 0 ? [[]] : parts;
 }
 
+/** The goods of a stock feature's command that needs more kinds than one stake can name. */
+export interface WideTravel extends Travel {
+  /** Only a revised log fetches these. They must be whole amounts of other kinds than `stacks`. */
+  readonly furtherStacks?: Stacks;
+}
+
 /** Whether a command of a service has to wait for what it may spend; its place in the log is its name then. */
 export function waitsForGoods(
   state: Shards,
-  travel: Travel,
+  travel: WideTravel,
   command: Omit<WaitingCommand, 'order' | 'sinceMs'>,
   { order, nowMs: sinceMs, here }: { readonly order: number; readonly nowMs: number; readonly here: Surroundings },
 ): boolean {
-  const { player = 0, gold = 0, items = [], stacks } = wholeIfRevised(travel, here);
+  const { player = 0, gold = 0, items = [], stacks, furtherStacks = NO_STACKS } = wholeIfRevised(travel, here);
   const needed = isRevised(here)
-    ? { player, gold, items }
+    ? { player, gold, items, furtherStacks }
     : { player, gold: Math.min(gold, GOLD_MAX), items: items.slice(0, CARRIED_ITEMS_MAX) };
   if (!state.fetch({ ...needed, stacks: state.stacksOf({ stacks }) }, commandDue, { order }, undefined)) return false;
+  if (furtherStacks.length > 0 && !isRevised(here)) noteLimit('refund-kinds', command.call);
   const { session, number, call, args } = command;
   state.tables.waiting.insert({ order, session, number, call, args, sinceMs });
   return true;
@@ -197,11 +206,12 @@ export function waitsForGoods(
 /** At the end of each entry: what its events and commands need is asked for. */
 export function sendForGoods(state: Shards, context: EntryContext): void {
   const { number: log } = context.here;
-  for (const request of state.takeWanted()) {
+  // `fetch` has checked the stacks.
+  for (const { stacks, ...request } of state.takeWanted()) {
     const to = state.homeOf(request.player) ?? log;
     state.send(
       goodsWanted,
-      { ...wholeIfRevised(request, context.here), from: request.from ?? log, log },
+      { ...wholeIfRevised(request, context.here), stacks, from: request.from ?? log, log },
       { to, context },
     );
   }

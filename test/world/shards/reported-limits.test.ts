@@ -1,8 +1,15 @@
-// A simulated world with shards warns when a limit keeps some of a player's goods at home.
+// No limit keeps some of a player's goods in their own shard without a warning.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import type { ItemsView } from '../../../src/wire/economy/goods.ts';
+import { REVISE } from '../../../src/world/revision.ts';
+import { LinkedShards, SECOND } from '../../support/linked-shards.ts';
+import { timesReached } from '../../support/reached-limits.ts';
+import { unrevisedMachine } from '../../support/unrevised-logs.ts';
 
 const KINDS = Array.from({ length: 65 }, (_, place) => `herb${place}`);
 const goods = holdings.with({ kinds: [{ kind: 'axe' }, ...KINDS.map((kind) => ({ kind, stack: 5 }))], bag: 100 });
@@ -25,18 +32,59 @@ test('a game warns when another shard counts unfilled stacks as full', (context)
     assert.match(game.timeline, /reached the limit unfilled-stacks/);
   }));
 
-test('a game warns when undo fetches only a part of its refund', (context) =>
+test('undo takes every kind of its refund back from another shard', (context) =>
   simulate(file, { shards: 3 }, async (game) => {
     context.mock.method(process, 'emitWarning', () => {});
     const ann = await game.player('ann');
     const [item, one] = [await ann.garden.forge({}).orThrow(), { plan: 1, player: ann.session.player }];
-    const stacksRefund = KINDS.slice(0, 17).map((kind) => ({ kind, count: 1 }));
+    const stacksRefund = KINDS.map((kind) => ({ kind, count: 1 }));
     const loss = { player: one.player, gold: 0, items: [item], refund: 0, stacksRefund };
     await game.call('undo.open', { cause: 'a forge', planned: 1 }).orThrow();
     await game.call('undo.add', { plan: 1, losses: [{ ...loss, verdict: 'guilty', evidence: '' }] }).orThrow();
     await game.call('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' }).orThrow();
     await game.call('undo.take', { ...one, goldLeft: 0, itemsLeft: [item] }).orThrow();
     await game.pass('1 s');
+    assert.equal((await ann.holdings.mine().orThrow()).stacks.length, KINDS.length);
     await game.call('undo.giveBack', one).orThrow();
-    assert.match(game.timeline, /undo reached the limit refund-kinds/);
+    await game.pass('1 s');
+    const { stacks, items } = await ann.holdings.mine().orThrow();
+    assert.deepEqual([stacks, items.map(({ id }) => id)], [[], [item]]);
+    assert.doesNotMatch(game.timeline, /refund-kinds/);
   }));
+
+for (const [title, isRevised, kept] of [
+  ['a give-back of 0.2.0 replays with 16 kinds of its refund, and reports the rest', false, 984],
+  ['a revised log takes back the largest refund', true, 0],
+] as const) {
+  test(title, () => {
+    const currencies = Array.from({ length: 1_000 }, (_, place) => String(place).padEnd(32, 'x'));
+    const bank = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }], currencies }) });
+    const all = worldFeatures(world({ bank }, { stock: [], newPlayers: { items: ['axe'] } }));
+    const named = (...names: string[]) => all.filter(({ name }) => names.includes(name));
+    const shards = new LinkedShards(
+      named('undo'),
+      unrevisedMachine,
+      [],
+      named('holdings', 'trade', 'shards', '$setup'),
+    );
+    if (isRevised) for (const log of shards.logs) log.apply(REVISE);
+    shards.enter(1, SECOND);
+    shards.settle();
+    const held = () => (shards.look(1) as { readonly value: ItemsView }).value;
+    const [items, one] = [held().items.map(({ id }) => id), { plan: 1, player: 1 }];
+    const stacksRefund = currencies.map((kind) => ({ kind, count: 1 }));
+    const loss = { player: 1, gold: 0, items, refund: 0, stacks: [], stacksRefund, verdict: 'guilty', evidence: '' };
+    shards.hub.serve('undo.open', { cause: 'a forge', planned: 1 });
+    shards.hub.serve('undo.add', { plan: 1, losses: [loss] });
+    shards.hub.serve('undo.approve', { plan: 1, revision: 1, why: 'ticket 9', text: 'Sorry.' });
+    shards.step(1, 'undo.take', { ...one, goldLeft: 0, itemsLeft: items, stacksLeft: [] });
+    shards.settle();
+    assert.equal(held().stacks.length, 1_000);
+    takeReachedLimits();
+    shards.step(2, 'undo.giveBack', one);
+    shards.hub.restart();
+    shards.settle();
+    assert.deepEqual([held().stacks.length, held().items.length], [kept, 1]);
+    assert.equal(timesReached('refund-kinds') > 0, !isRevised);
+  });
+}
