@@ -26,11 +26,13 @@ export class AckedAtOne {
     return this.#places;
   }
 
-  note(place: PlaceAtOne): void {
+  /** Returns the place that it forgot to make room, if any. */
+  note(place: PlaceAtOne): PlaceAtOne | undefined {
     const known = this.#places.find((each) => isSameEpoch(each, place));
-    if (known !== undefined && known.order >= place.order) return;
+    if (known !== undefined && known.order >= place.order) return undefined;
     const others = this.#places.filter((each) => each !== known);
     this.#places = [...others, place].slice(-PLACES_AT_ONE_MAX);
+    return others.length < PLACES_AT_ONE_MAX ? undefined : others[0];
   }
 
   /** The player knows what became of everything up to this place, of its epoch. */

@@ -149,7 +149,9 @@ function regionRow(
   });
   const own = zones.length === 0 ? [] : [`${counted(players, 'player')} outside its zones`];
   const inZone = zone?.isSpare === false ? [counted(players, 'player')] : [];
-  const load = [...own, ...inZone, loadWords(view)].filter(Boolean).join(', ');
+  const omitted = model.facts?.zones?.find(({ name }) => name === region)?.omitted;
+  const undrawn = omitted === undefined ? '' : `${counted(omitted, 'cell')} not drawn`;
+  const load = [...own, ...inZone, loadWords(view), undrawn].filter(Boolean).join(', ');
   const isNoted = zone !== undefined || zones.length > 0 || stage !== 'normal';
   return {
     name: region,

@@ -147,13 +147,14 @@ function sayOf(features: readonly FeatureFacts[], standing: RegionStanding): str
   const on = fares.toReversed().flatMap(({ deeds, cell }) => (cell?.waiting.length === 0 ? deeds : []));
   const off = fares.flatMap(({ deeds, cell }) => (cell?.isAll === true ? deeds : []));
   const some = fares.flatMap(({ cell }) => (cell === undefined || cell.isAll ? [] : cell.waiting));
+  const more = some.length > NAMED_MAX ? [`${some.length - NAMED_MAX} more`] : [];
   // If players can trade but not walk, only their region is down.
   const isLeaderless = off.includes('walk') && !off.includes('trade');
   const until = isLeaderless ? 'until another copy takes the region over' : 'for a majority';
   return [
     on.length === 0 ? '' : `players ${listed(on)} on.`,
     off.length === 0 ? '' : `To ${listed(off)} they wait ${until}.`,
-    some.length === 0 ? '' : `Without an answer for now: ${listed(some.slice(0, NAMED_MAX))}.`,
+    some.length === 0 ? '' : `Without an answer for now: ${listed([...some.slice(0, NAMED_MAX), ...more])}.`,
   ]
     .filter((part) => part !== '')
     .join(' ');

@@ -52,6 +52,17 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'Over 100,000 players left the log-in line of a gateway, so the earliest lose their places. Add gateways',
   'zone-erasures':
     'A zone remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
+  'staff-name': 'The by= of a call was cut to 64 characters, also in the audit log. Send a shorter name',
+  'item-kind':
+    'An item has a kind of over 32 characters, so players and other logs get only the first 32. Replace it with an item of a shorter kind',
+  'compared-results':
+    "This copy was over 8 s behind another, so it won't compare some of their results. See its lag in `bluemarble status`",
+  'lost-write-notices':
+    "A session has writes acknowledged with one in over 64 epochs. If the oldest are lost, the player gets no region-lost. Use ack: 'quorum' for writes that must last",
+  'departed-players':
+    'Over 400 players left one place for other maps in one tick, so others see some of them a little longer. Move fewer at once',
+  'moved-rows':
+    'Players took very many rows to another zone at once, so a staff edit may not find some. Nothing is lost. Look the row up again, and repeat the edit',
   'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
   'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',

@@ -4,6 +4,7 @@
 // checksums to the other copies. Any difference shows in `status`. A copy that contradicts a majority stops.
 import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { noteLimit } from '../base/reached-limits.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { Digests } from '../protocols/raft/digests.ts';
 import { CheckedLog, type Difference, RECENT_OUTCOMES } from '../runtime/outcomes/checked-log.ts';
@@ -101,6 +102,7 @@ export class OutcomeChecks {
     if (log === undefined) return;
     const { waiting } = otherCopy(log, from);
     if (waiting.length < WAITING_RUNS_MAX) waiting.push(run);
+    else noteLimit('compared-results', log.checked.name);
   }
 
   /** Returns the last index that was sent. */

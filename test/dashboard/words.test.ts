@@ -75,6 +75,9 @@ test('what each promise does meanwhile is said for the regions that it concerns'
   assert.deepEqual(meanwhile(features, [{ region: 'eu', gateway: 'eu', waiting: ['land'] }]), [
     'eu: players walk, make friends, talk and craft on. Without an answer for now: land.',
   ]);
+  const waiting = ['a', 'b', 'c', 'd', 'e'];
+  const own = waiting.map((name) => ({ name, promise: 'linearizable' as const, isOwn: true }));
+  assert.match(meanwhile([...features, ...own], [{ region: 'eu', gateway: 'eu', waiting }]).join(), /c and 2 more/);
 });
 
 test("the words name only what the world has, and a studio's own chat is called by its name", () => {

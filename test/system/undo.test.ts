@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../src/base/id.ts';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import { GOLD_MAX, HELD_ITEMS_MAX, type HoldingsView } from '../../src/wire/calls/calls.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { holdings } from '../../src/system/holdings.ts';
@@ -13,6 +14,7 @@ import { answersOf } from '../support/asked-copies.ts';
 import { AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { entryContext, NOWHERE } from '../support/entry-context.ts';
 import { HUB, LinkedShards, SECOND } from '../support/linked-shards.ts';
+import { timesReached } from '../support/reached-limits.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
 
 const DAY_MS = 86_400_000;
@@ -225,8 +227,10 @@ test('plans are forgotten after their time, and more than a hundred are refused'
     assert.equal(reasonOf(group.serve(`undo.${call}`, { plan: 99, ...more })), 'no-such-plan');
   }
   // Drafts make room for each other, plans that were approved don't.
+  takeReachedLimits();
   for (let more = 0; more < PLANS_MAX; more++)
     assert.equal(reasonOf(group.serve('undo.open', { cause: '', planned: 0 })), 'done');
+  assert.equal(timesReached('undo-drafts'), 2);
   assert.deepEqual(
     [plans().length, valueOf<readonly unknown[]>(group.query(0, 'undo.losses', { plan: 1, after: 0 })).length],
     [PLANS_MAX, LOSSES_AT_ONCE],

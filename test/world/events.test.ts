@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { InvariantError } from '../../src/base/errors.ts';
+import { takeReachedLimits } from '../../src/base/reached-limits.ts';
 import type { Audit, HoldingsView } from '../../src/wire/calls/calls.ts';
 import { encodeEvent, EVENT_BYTES_MAX, type EventBatch, type NumberedEvent } from '../../src/wire/events/events.ts';
 import type { ChatMessage, Job, Workshop } from '../../src/wire/calls/regional-calls.ts';
@@ -11,6 +12,7 @@ import { ALWAYS_EVENTS_MAX, ANSWERED_EVENTS_MAX, LATEST_EVENTS_MAX, Outboxes } f
 import { UndoLog } from '../../src/world/tables/undo-log.ts';
 import { type Answer, AskedGroup, START_MS } from '../support/asked-group.ts';
 import { ASIA, ECONOMY, EU, LinkedLogs } from '../support/linked-logs.ts';
+import { timesReached } from '../support/reached-limits.ts';
 
 const numberOf = (batch: EventBatch | undefined): readonly number[] =>
   (batch?.events ?? []).map(({ number }) => number);
@@ -95,7 +97,9 @@ test('events that must arrive are refused beyond a limit; of others the oldest g
   for (let count = 0; count < ALWAYS_EVENTS_MAX; count++) assert.ok(emit('always'));
   assert.ok(!outboxes.hasRoom(7, ALWAYS_EVENTS_MAX));
   assert.ok(!emit('always'));
+  takeReachedLimits();
   for (let count = 0; count < LATEST_EVENTS_MAX + 9; count++) assert.ok(emit('latest'));
+  assert.equal(timesReached('latest-events'), 9);
   let [seen, last] = [0, 0];
   const next = (): readonly NumberedEvent[] => outboxes.batches({ committed: 1, busy: [], taken: [] })[0]?.events ?? [];
   assert.deepEqual(outboxes.batches({ committed: 1, busy: [7], taken: [] }), []);

@@ -50,7 +50,16 @@ function zoneFactsOf(topology: Topology): Pick<WorldFacts, 'zones'> {
   const zones = topology.regions.filter(isZone);
   if (zones.length === 0) return {};
   const each = Math.ceil(TILES_DRAWN_MAX / zones.length);
-  return { zones: zones.map((plan) => ({ name: plan.name, tiles: zoneTiles(topology, plan).slice(0, each) })) };
+  return {
+    zones: zones.map((plan) => {
+      const tiles = zoneTiles(topology, plan);
+      return {
+        name: plan.name,
+        tiles: tiles.slice(0, each),
+        ...(tiles.length > each && { omitted: tiles.length - each }),
+      };
+    }),
+  };
 }
 
 /** Those that players can ask something, each once. */

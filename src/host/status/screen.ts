@@ -91,7 +91,14 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
   ];
   const latest = events.slice(-2).map((event): Line => [piece(event, 'faint')]);
   const room = Math.max(1, size.rows - 1 - latest.length);
-  return [...body.slice(0, room), ...latest].map((line) => fit(line, size.columns));
+  return [...linesWithin(body, room), ...latest].map((line) => fit(line, size.columns));
+}
+
+/** The last line counts those that don't fit. The title always stays, because it counts the problems. */
+function linesWithin(body: readonly Line[], room: number): readonly Line[] {
+  if (body.length <= room || room === 1) return body.slice(0, room);
+  const more = `... ${body.length - room + 1} more lines: see \`bluemarble status\``;
+  return [...body.slice(0, room - 1), [piece(more, 'faint')]];
 }
 
 /** Renders the view as one line, for logs and pipes. */

@@ -4,6 +4,7 @@
 // place may come in either order: the last answers of a former primary come late, and a player who
 // resumes after a gateway has died hands in what that one had answered.
 import { AckedAtOne, type PlaceAtOne } from '../../base/acked-at-one.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { formatPush, REGION_LOST_PUSH } from '../../wire/clients/player.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
 
@@ -26,7 +27,7 @@ export class LostNotices {
   }
 
   note(places: readonly PlaceAtOne[]): void {
-    for (const place of places) this.#acked.note(place);
+    for (const place of places) if (this.#acked.note(place) !== undefined) noteLimit('lost-write-notices');
     for (const name of new Set(places.map(({ region }) => region))) {
       const region = this.#appointed(name);
       if (region !== undefined) this.appointed(region);

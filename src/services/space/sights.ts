@@ -4,6 +4,7 @@
 // who wants to see things. `world/space/things.ts` and `scenes.ts` decide; here are the clock and the links.
 // Invariant: a thing is shown as a majority of its region's copies has it, so no promotion takes anything back.
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -166,7 +167,8 @@ export class Sights {
     const place = this.#o.standsIn(region, player);
     const nowMs = this.#o.clock.wallMs();
     const all = place === undefined ? [] : this.around(region, place).map((thing, at) => ({ number: at + 1, thing }));
-    const put = place === undefined ? [] : nearestFirst(all, place, nowMs).slice(0, LOOKED_AT_MAX);
+    const nearest = place === undefined ? [] : nearestFirst(all, place, nowMs);
+    const put = firstWithin(nearest, LOOKED_AT_MAX, 'listed-rows', 'the dashboard');
     return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);
   }
 

@@ -75,6 +75,7 @@ export interface Trail {
   sales: number;
   /** From whom it came, the first ones. */
   readonly givers: Set<number>;
+  hasMoreGivers?: boolean;
   /** Sales of things that had no usual price yet. `surplus` has all that was paid. */
   readonly unpriced: { readonly kind: string; readonly gold: number; readonly units?: number }[];
 }
@@ -368,6 +369,7 @@ export class Taint {
     };
     this.trails.set(player, trail);
     if (giver !== undefined && trail.givers.size < GIVERS_MAX) trail.givers.add(giver);
+    if (giver !== undefined && !trail.givers.has(giver)) trail.hasMoreGivers = true;
     return trail;
   }
 }

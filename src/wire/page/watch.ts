@@ -46,6 +46,8 @@ export interface ZoneFacts {
   readonly name: string;
   /** The largest first. In a world with very many tiles, the smallest are missing. */
   readonly tiles: readonly ZoneTile[];
+  /** How many tiles are missing. It's absent if none are. */
+  readonly omitted?: number;
 }
 
 /** The data centre that a node stands in, or stands for where all are on one machine. */

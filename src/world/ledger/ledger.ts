@@ -10,6 +10,7 @@
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { itemId, type PlayerId, playerId } from '../../base/id.ts';
+import { textWithin } from '../../base/reached-limits.ts';
 import { atOnce, loadedInSlices, type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
@@ -175,7 +176,7 @@ export class Ledger {
   /** Throws `InvalidInputError` for a kind that can't be sent to players. */
   mintItem(kind: string, owner: Holder): HeldItem {
     // Only logs that support shards check this, because they're all newer than this rule.
-    if (this.others !== undefined && kind !== wireKind(kind)) {
+    if (this.others !== undefined && (kind.length > KIND_MAX || kind !== wireKind(kind))) {
       throw new InvalidInputError(`the kind of an item has 1 to ${KIND_MAX} characters, and not ${kind.length}`);
     }
     const id = itemId(this.#totals.get().itemsMinted + 1);
@@ -434,7 +435,7 @@ export function ledgerOf(needed: NeededStates): Ledger {
 
 /** Returns the kind as players and other logs get it. Older worlds may have kinds that are too long, or empty. */
 export function wireKind(kind: string): string {
-  return kind.slice(0, KIND_MAX).toWellFormed() || '?';
+  return textWithin(kind, KIND_MAX, 'item-kind').toWellFormed() || '?';
 }
 
 /** Writes each player, then their items. Kinds are few and items many, so each kind is spelled out only once. */

@@ -12,6 +12,7 @@ import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
+import { firstWithin, noteLimit } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import {
   HEARTBEAT_MS,
@@ -212,6 +213,7 @@ export class Interest {
     if (known === undefined) return;
     const departed = this.#departed.get(known.cell.key) ?? [];
     if (departed.length < TICK_AVATARS_MAX) departed.push(known);
+    else noteLimit('departed-players');
     this.#departed.set(known.cell.key, departed);
   }
 
@@ -230,7 +232,8 @@ export class Interest {
     const frame = new ByteWriter(1_024);
     writeTickHead(frame, nowMs);
     const seen = this.#grid.around(this.#grid.at(place)).flatMap((key) => this.#cells.get(key)?.avatars ?? []);
-    for (const avatar of seen.slice(0, TICK_AVATARS_MAX)) writeAvatar(frame, avatar, nowMs);
+    for (const avatar of firstWithin(seen, TICK_AVATARS_MAX, 'listed-rows', 'the dashboard'))
+      writeAvatar(frame, avatar, nowMs);
     return frame.finish();
   }
 

@@ -5,6 +5,7 @@
 // 1. A claim names all players that a rule needs, also those who are here. They are granted together.
 // 2. A log holds a granted player for `HOLD_MS`, so that the rule can run before another log gets them.
 // 3. A partition travels in one letter. If it's large, it leaves and enters the tables in several entries.
+import { firstWithin } from '../../base/reached-limits.ts';
 import type { LetterBody, PlayerPartition } from '../../wire/zones/zone-letters.ts';
 import { putSessions, takeSessions } from './answers.ts';
 import { post } from './letters.ts';
@@ -163,7 +164,8 @@ function wholePartition(zone: Zone, { player, rows }: Pick<PlayerPartition, 'pla
 
 /** Only staff's edits follow these pointers, so a large partition does without some. */
 export function pointAfter(zone: Zone, partitions: readonly PlayerPartition[], to: number, stamp: number): void {
-  point(zone, partitions.flatMap(({ rows }) => rows).slice(0, 2 * SENT_ROWS_PER_ENTRY_MAX), to, stamp);
+  const all = partitions.flatMap(({ rows }) => rows);
+  point(zone, firstWithin(all, 2 * SENT_ROWS_PER_ENTRY_MAX, 'moved-rows'), to, stamp);
 }
 
 function putPartitions(zone: Zone, partitions: readonly PlayerPartition[]): void {

@@ -298,3 +298,10 @@ test('the status says where players connect, to be copied', () => {
     lines.join('\n'),
   );
 });
+
+test('a small terminal counts the lines that it leaves out', () => {
+  const shown = (rows: number) => textOf(renderScreen(busyView(), [], { columns: 80, rows }));
+  const all = shown(100);
+  assert.deepEqual(shown(all.length + 1), all);
+  assert.deepEqual(shown(all.length), [...all.slice(0, -2), '... 2 more lines: see `bluemarble status`']);
+});

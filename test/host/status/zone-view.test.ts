@@ -75,3 +75,13 @@ test("a region's players wait for a zone that nobody serves, unless it's spare",
   assert.deepEqual(waitingIn(zoned), ['eu']);
   assert.deepEqual(waitingIn({ ...zoned, regions: zoned.regions.slice(0, -1) }), []);
 });
+
+test('the dashboard learns how many cells of a zone it does not draw', () => {
+  const tile = { region: eu.number, shift: 16, y: 40, log: 106, generation: 1 };
+  const tiles = Array.from({ length: 4_099 }, (_, x) => ({ ...tile, x }));
+  const { zones } = pageFactsOf({ ...zoned, tiles }, { all: [], own: [] }, '');
+  assert.deepEqual(
+    zones?.map(({ omitted }) => omitted),
+    [undefined, 3],
+  );
+});

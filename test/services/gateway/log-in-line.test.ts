@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Outcome } from '../../../src/base/errors.ts';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { type Caller, KEPT_MS, LogInLine } from '../../../src/services/gateway/log-in-line.ts';
+import { timesReached } from '../../support/reached-limits.ts';
 import { plainSecrets } from '../../support/tiny-world.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -164,3 +166,14 @@ async function askOnce(gateway: Door, name: string, slip: string): Promise<{ rea
   await gateway.pass(5_000);
   return asked;
 }
+
+test('a gateway reports the places that it forgets early', async () => {
+  const { line, clock } = new Door();
+  const caller = link();
+  for (let player = 0; player < 100_002; player++)
+    await line.serve({ key: String(player), name: 'ann', caller }, async () => ({ kind: 'done', value: null }));
+  takeReachedLimits();
+  clock.advance(KEPT_MS / 2);
+  line.count();
+  assert.equal(timesReached('line-places'), 2);
+});

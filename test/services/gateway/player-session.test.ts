@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { nodeId } from '../../../src/base/id.ts';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import type { PlayerLink } from '../../../src/runtime/ports.ts';
 import { decodeServerMotion, encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
+import { timesReached } from '../../support/reached-limits.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 
 /** Inside the region of the tiny world, where all is land. */
@@ -205,9 +207,11 @@ test('a player who does not read gets no pushes, and is closed when he goes on a
   const bob = await world.loggedIn('bob');
   await ada.link.call('holdings.open', null, `${ada.session}.1`);
   await bob.link.call('holdings.open', null, `${bob.session}.1`);
+  takeReachedLimits();
   bob.link.queued = 300 * 1024;
   const gift = { to: bob.player, gold: 5, items: [] };
   await ada.link.call('trade.give', gift, `${ada.session}.2`);
+  assert.equal(timesReached('unread-pushes'), 1);
   assert.equal(bob.link.frames.filter((frame) => 'push' in frame).length, 0);
   bob.link.queued = 600 * 1024;
   await bob.link.call('holdings.mine', null);

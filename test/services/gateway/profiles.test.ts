@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { playerId } from '../../../src/base/id.ts';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import type { GroupCalls } from '../../../src/services/calls/group-calls.ts';
 import { MemoryCache } from '../../../src/services/cache/memory-cache.ts';
 import { Profiles } from '../../../src/services/gateway/profiles.ts';
 import type { RegionPlan } from '../../../src/services/topology/topology.ts';
 import type { Whereabouts } from '../../../src/wire/space/position-calls.ts';
+import { timesReached } from '../../support/reached-limits.ts';
 
 const clock = { monotonicMs: () => 0, wallMs: () => 1_000, wakeAt: () => () => {}, defer() {} };
 
@@ -59,4 +61,16 @@ test("what a studio's own names say to players is nothing to lists", () => {
   const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
   const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
   profiles.heard({ player: 7, push: 'names.changed', value: '"Ada"' });
+});
+
+test('a question about over 20 unknown names reports the limit', async () => {
+  const calls = { find: () => undefined } as unknown as GroupCalls;
+  const presences = { regions: () => new Map<number, string>(), regionOf: () => undefined };
+  const profiles = new Profiles({ cache: new MemoryCache(clock), clock, calls, presences });
+  takeReachedLimits();
+  for (const length of [20, 21]) {
+    const players = Array.from({ length }, (_, at) => at + 1);
+    await new Promise((resolve) => profiles.of(players, resolve));
+    assert.equal(timesReached('name-lookups'), length - 20);
+  }
 });

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { isLoopback } from '../../../base/host.ts';
+import { textWithin } from '../../../base/reached-limits.ts';
 import { shortened } from '../../../base/shortened.ts';
 import type { Logger } from '../../../runtime/ports.ts';
 import { bearerIn, challengeFor } from './bearer.ts';
@@ -203,9 +204,14 @@ function saidIn(query: URLSearchParams): Pick<OutsideCall, 'region' | 'why' | 'b
     const number = Number(query.get(name));
     return Number.isSafeInteger(number) && number > 0 ? number : undefined;
   };
-  const [confirms, as] = [numberIn('confirms'), numberIn('as')];
+  const [confirms, as, by] = [numberIn('confirms'), numberIn('as'), said('by')];
   return {
-    ...{ region: said('region'), why: said('why'), by: said('by')?.slice(0, BY_MAX), isPreview: query.has('preview') },
+    ...{
+      region: said('region'),
+      why: said('why'),
+      by: by && textWithin(by, BY_MAX, 'staff-name'),
+      isPreview: query.has('preview'),
+    },
     ...(confirms === undefined ? {} : { confirms }),
     ...(as === undefined ? {} : { as }),
   };

@@ -127,5 +127,7 @@ function plainList(rows: readonly Row[]): PlayerList {
 }
 
 function shown(row: Row): string {
-  return plainText(filledIn(row).slice(0, HEADINGS_SHOWN_MAX).join(' | '));
+  const cells = filledIn(row);
+  const more = cells.length > HEADINGS_SHOWN_MAX ? ` and ${cells.length - HEADINGS_SHOWN_MAX} more` : '';
+  return plainText(cells.slice(0, HEADINGS_SHOWN_MAX).join(' | ')) + more;
 }

@@ -23,8 +23,6 @@ export interface Followed extends GoodsFindings {
   readonly sources: readonly Source[];
 }
 
-const SOURCES_SHOWN = 5;
-
 /** `earlier` follows the same lines, and hides those of its own plans. */
 export async function follow(
   logs: ReadonlyMap<string, ReadMore>,
@@ -43,7 +41,7 @@ export async function follow(
     }
     lines += page.length;
   }
-  const greatest = [...sources.values()].sort((a, b) => b.gold - a.gold || b.items - a.items).slice(0, SOURCES_SHOWN);
+  const greatest = [...sources.values()].sort((a, b) => b.gold - a.gold || b.items - a.items);
   return { ...goodsFindingsOf(taint), lines, sources: greatest };
 }
 

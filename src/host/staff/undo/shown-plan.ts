@@ -19,7 +19,8 @@ export function lossOf(suspect: GoodsSuspect): PlannedLoss {
   const { player, verdict, gold, items, refund, stacks, trail, stackTrails, isLikely } = suspect;
   const trails = [{ kind: 'gold', trail }, ...stackTrails];
   const givers = new Set(trails.flatMap((each) => [...each.trail.givers]));
-  const others = `${givers.size === 1 ? 'by player' : 'by players'} ${[...givers].join(', ')}`;
+  const more = trails.some((each) => each.trail.hasMoreGivers === true) ? ' and others' : '';
+  const others = `${givers.size === 1 ? 'by player' : 'by players'} ${[...givers].join(', ')}${more}`;
   const deeds = trails.flatMap((each) => deedsIn(each.trail, each.kind));
   const sure = verdict !== 'perhaps' ? '' : isLikely ? 'likely a helper: ' : 'perhaps a helper: ';
   const evidence = `${sure}${deeds.join('; ')}${givers.size === 0 ? '' : ` (${others})`}`;

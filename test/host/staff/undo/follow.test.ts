@@ -78,3 +78,16 @@ test('goods that travel between shards have not changed hands', async () => {
   );
   assert.equal(sources[0]?.call, 'bounty.claim');
 });
+
+test('the sources name every call that made goods, largest first', async () => {
+  const lines = [1, 2, 3, 4, 5, 6].map((order) => {
+    const moves = [{ from: 0, to: 7, gold: order, isLocked: false }];
+    return { order, atMs: 1, call: `loot.drop${order}`, player: 7, moves } as unknown as AuditLine;
+  });
+  const cause = { fromMs: 0, toMs: 9, call: 'loot.other', rightful: 0 };
+  const { sources } = await follow(new Map([['economy', pagesOf(lines)]]), cause);
+  assert.deepEqual(
+    sources.map(({ gold }) => gold),
+    [6, 5, 4, 3, 2, 1],
+  );
+});

@@ -21,3 +21,20 @@ test('the evidence counts the items that an exploit made as items, and not as go
   };
   assert.equal(lossOf(suspect as unknown as GoodsSuspect).evidence, 'used it 4 times for 4 items');
 });
+
+test('the evidence says so if more players gave than it names', () => {
+  const taint = new Taint({ fromMs: 0, toMs: 9, call: 'loot.drop', rightful: 0 });
+  let order = 0;
+  const move = (call: string, from: number, to: number) =>
+    taint.take({ log: 'economy', order: ++order, atMs: 1, call, moves: [{ from, to, gold: 50, isLocked: false }] });
+  const evidenceAfter = (givers: readonly number[]): string => {
+    for (const giver of givers) {
+      move('loot.drop', 0, giver);
+      move('trade.give', giver, 7);
+    }
+    const suspect = { trail: taint.trails.get(7), stackTrails: [], stacks: [], stacksRefund: [] };
+    return lossOf(suspect as unknown as GoodsSuspect).evidence;
+  };
+  assert.match(evidenceAfter([1, 2, 3, 4, 5, 1]), /by players 1, 2, 3, 4, 5\)/);
+  assert.match(evidenceAfter([6]), /by players 1, 2, 3, 4, 5 and others\)/);
+});
