@@ -6,7 +6,9 @@ import { simulate } from 'bluemarble/test';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import type { ItemsView } from '../../../src/wire/economy/goods.ts';
+import { ItemLedger } from '../../../src/world/ledger/item-ledger.ts';
 import { REVISE } from '../../../src/world/revision.ts';
+import { ItemShards } from '../../../src/world/shards/item-shards.ts';
 import { LinkedShards, SECOND } from '../../support/linked-shards.ts';
 import { timesReached } from '../../support/reached-limits.ts';
 import { unrevisedMachine } from '../../support/unrevised-logs.ts';
@@ -88,3 +90,48 @@ for (const [title, isRevised, kept] of [
     assert.equal(timesReached('refund-kinds') > 0, !isRevised);
   });
 }
+
+test('a command whose `spends` grows on its way reports the items that stay at home', () => {
+  let items: readonly number[] = [];
+  const smith = feature('linearizable', { holdings }).commands({
+    forge: (state) => Array.from({ length: 17 }, () => state.holdings.make(state.player, 'axe')),
+    melt: takes({}, () => null, { spends: () => ({ items }) }),
+  });
+  const shards = new LinkedShards(world({ smith }));
+  shards.enter(1, SECOND);
+  shards.play(1, 'smith.forge');
+  shards.settle();
+  const held = (shards.look(1) as { readonly value: ItemsView }).value.items.map(({ id }) => id);
+  takeReachedLimits();
+  for (const length of [16, 17]) {
+    items = [];
+    shards.ask(1, 'smith.melt', {});
+    items = held.slice(0, length);
+    shards.settle();
+    assert.equal(timesReached('carried-items') > 0, length > 16);
+  }
+});
+
+test('a player with more items than an answer lists causes a report', () => {
+  const smith = feature('linearizable', { holdings }).commandsBy('operator', {
+    forge: (state) => void Array.from({ length: 600 }, () => state.holdings.make(1, 'axe')),
+  });
+  const shards = new LinkedShards(world({ smith }));
+  shards.enter(1, SECOND);
+  takeReachedLimits();
+  for (const isTooMany of [false, true]) {
+    shards.hub.serve('smith.forge', null);
+    shards.settle();
+    shards.look(1);
+    assert.equal(timesReached('listed-holdings') > 0, isTooMany);
+  }
+});
+
+test('a shard reports the first request that it can’t delay for a lent item', (context) => {
+  const shard = new ItemShards(new ItemLedger());
+  context.mock.method(shard.lent, 'has', () => true);
+  const request = { player: 1, gold: 0, items: [1], stacks: [], event: new Uint8Array(), from: 2, log: 2 };
+  takeReachedLimits();
+  const delayed = Array.from({ length: 257 }, () => shard.delays(request));
+  assert.deepEqual([delayed.indexOf(false), timesReached('delayed-requests')], [256, 1]);
+});
