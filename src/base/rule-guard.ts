@@ -54,10 +54,10 @@ export function duringRule<Result, Given = undefined>(
   }
 }
 
-/** Forgets a rule that was cut off, so that the guards let the process go on. */
-export function abandonRule(): void {
+/** Forgets a rule that was cut off, so that the guards let the process go on. `depth` runs are still under way. */
+export function abandonRule(depth: number): void {
   underWay = '';
-  abandonRuns();
+  abandonRuns(depth);
 }
 
 /** Returns the name of the rule that runs. It's empty between rules. */

@@ -82,10 +82,10 @@ export function endRun(): void {
   if (marks[MARK.slowRun] === runs) watcher?.slowRunEnded();
 }
 
-/** Ends the runs that were cut off before their `endRun`. */
-export function abandonRuns(): void {
-  runDepth = 0;
-  marks[MARK.run] = 0;
+/** Ends the runs that were cut off before their `endRun`. `depth` runs are still under way. */
+export function abandonRuns(depth: number): void {
+  runDepth = depth;
+  if (depth === 0) marks[MARK.run] = 0;
 }
 
 /**

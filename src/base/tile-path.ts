@@ -187,11 +187,12 @@ class Search {
     if (this.#nodeOf.length < tiles.length) this.#nodeOf = new Int32Array(tiles.length);
     const capacity = Math.ceil(visits) * NEIGHBOURS + 1;
     if (this.#tileOf.length >= capacity) return;
-    this.#tileOf = new Int32Array(capacity);
     this.#costOf = new Int32Array(capacity);
     this.#parentOf = new Int32Array(capacity);
     this.#path = new Int32Array(capacity);
     this.#queue = new Queue(capacity);
+    // This comes last, because a query's time limit may end the search anywhere.
+    this.#tileOf = new Int32Array(capacity);
   }
 
   /** The order of the neighbours decides between equal paths. */

@@ -43,6 +43,7 @@ import {
 } from '../host/code/kept-code.ts';
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
+import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { planNodeStart } from '../host/node-start.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
@@ -178,6 +179,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
     adopted: (later) => adopted(later, { ...options, peers, isSupervised: parent !== undefined }),
+    limitQuery: startQueryLimit(systemClock),
     lastFile: openLastFile(),
     fail,
     tap: openTap(options.tap, plan.name),

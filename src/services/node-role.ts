@@ -154,6 +154,8 @@ export interface NodePorts {
   adopted?(topology: Topology): void;
   /** Without it, each start counts the topology's addresses and settings as edits. */
   readonly lastFile?: LastFile | undefined;
+  /** Gives this query a time limit for the next seconds. It's absent if several nodes share a process. */
+  limitQuery?(call: string): void;
   /** Called when the node can't keep its guarantees any more. It must end the process. */
   fail(cause: unknown): void;
   /** Observes each log entry. Only fault tests set it. */

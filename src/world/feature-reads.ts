@@ -4,6 +4,7 @@
 // An exception in a read costs that read, whoever wrote the feature.
 import { done, ForeignDataError, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
+import { runQueryRule } from '../base/query-runner.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
 import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
@@ -101,7 +102,8 @@ export class FeatureReads {
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
     const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here };
-    return replyOf(found, call.read(part.state, args, context), index);
+    const decision = runQueryRule(query, () => call.read(part.state, args, context));
+    return replyOf(found, decision, index);
   }
 
   /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */

@@ -17,6 +17,8 @@ import { isWhole } from '../support/world-on-machines.ts';
 import { holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { codeFolder } from '../../src/host/code/kept-code.ts';
+import { keptSkips } from '../../src/host/code/kept-skips.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 
 async function begin(t: TestContext, source: string): Promise<{ world: Up; file: string; ann: Speaker }> {
@@ -92,6 +94,8 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
 
   assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await bob('shared.count'), 10);
+  await waitUntil('the query is skipped', () => keptSkips(codeFolder(world.folder)).some(({ index }) => index === 0));
+  await until(world, allUp);
 
   writeFileSync(file, hangingWorld(CORRECTED));
   await run(world, ['publish', file, '--no-simulation']);
@@ -175,6 +179,9 @@ test('a stray rejection and a hanging query need no operator, and a timed start 
   await waitUntil('the node reports it', () => readFileSync(log, 'utf8').includes('async-code-threw'));
   assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await ann('shared.say'), 2);
+  const logOf = (node: number): string => readFileSync(join(world.folder, `global-${node}`, 'log.jsonl'), 'utf8');
+  await waitUntil('a second member has ended the query', () => /count ran for more/.test([1, 2, 3].map(logOf).join()));
+  await waitUntil('the query is skipped', () => keptSkips(codeFolder(world.folder)).length > 0);
   assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
   const poisoned = ann('shared.say', POISON);

@@ -21,7 +21,7 @@ export const GROUP: GroupPlan = {
 export const BODY: Uint8Array = Uint8Array.of(7, 7);
 
 /** What a member of the group does with an ask; `undefined` keeps silent. */
-type Conduct = (body: Uint8Array, asked: number) => GroupAnswer | undefined;
+type Conduct = (body: Uint8Array, asked: number, needsTimeLimit?: boolean) => GroupAnswer | undefined;
 
 /** A gateway's route and three members whose conduct the test decides. */
 export class RouteWorld {
@@ -134,7 +134,7 @@ export class RouteWorld {
         const message = decodePeerMessage(frame);
         if (message.kind !== 'ask') return;
         this.asked.push(member);
-        const answer = this.conduct.get(member)?.(message.body, message.number);
+        const answer = this.conduct.get(member)?.(message.body, message.number, message.needsTimeLimit);
         if (answer === undefined) return;
         end.send(from, encodePeerMessage({ kind: 'answer', number: message.number, answer }));
         end.flush();

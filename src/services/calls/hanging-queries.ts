@@ -1,9 +1,9 @@
-// Keeps a query that hangs its nodes from reaching more than two members of a log.
+// Remembers which members have left a query unanswered, so that it doesn't hang the others too.
 //
 // `route.ts` has one. A regular expression in a studio's query can stop a node until its supervisor skips that query.
-// The route can't tell that from a failed machine, so it asks the next leader, which hangs too. That one retry stays,
-// because every failover needs it. After a second silence, the caller's repeats go only to the members that are
-// already silent. The other three of five keep the log running.
+// The route can't tell that from a failed machine, so it asks the next leader, but with a time limit. That limit
+// doesn't help if the query ends its process. So after a second silence, the caller's repeats go only to the members
+// that are already silent.
 // The suspicion ends once one of those members speaks: it has restarted with the skip, or it never hung.
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -56,6 +56,10 @@ export class HangingQueries {
       if (others.length === 0) this.#suspects.delete(key);
       else this.#suspects.set(key, { silenced: others, untilMs });
     }
+  }
+
+  isSuspected(query: AskedQuery): boolean {
+    return this.#suspects.size > 0 && this.#silencedBy(keyOf(query)).length > 0;
   }
 
   /** Returns the only members that may get this query, or `undefined` if all may. */

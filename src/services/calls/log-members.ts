@@ -5,6 +5,7 @@
 //    mistaken for one that hangs.
 // 2. A member that a majority of the witnesses doubts is asked only where no other can serve.
 import type { NodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
 import type { Clock, Peers } from '../../runtime/ports.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 
@@ -83,6 +84,13 @@ export class LogMembers {
     const { clock, peers } = this.#o;
     const isSilent = this.#silent?.node === member && clock.monotonicMs() < this.#silent.untilMs;
     return !isSilent && peers.connected(member);
+  }
+
+  /** Whether members are missing, and the next one would take the majority with it. */
+  get hasNoSpare(): boolean {
+    let usable = 0;
+    for (const member of this.#all) if (this.isUsable(member)) usable += 1;
+    return usable < this.#all.length && usable <= majority(this.#all.length);
   }
 
   /** It has spoken. Returns whether another member still counts as silent. */

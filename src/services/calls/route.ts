@@ -9,7 +9,8 @@
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
 // 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
 // 5. A log that the node's topology doesn't list has no members, so an ask to it ends as `unavailable`.
-// 6. A studio's query that two members have left unanswered goes to no third one (`hanging-queries.ts`).
+// 6. A studio's query gets a time limit once a member has left it unanswered, or while its log can't spare a member.
+//    If two members have left it unanswered, it goes to no third one (`hanging-queries.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
@@ -359,7 +360,7 @@ export class Route {
         ? (preferredOf(open) ?? home.choose(open.needsPrimary))
         : confined.find((member) => home.isUsable(member));
     open.runner = undefined;
-    if (target !== undefined && this.#o.sender.send(target, open.frame)) {
+    if (target !== undefined && this.#o.sender.send(target, ask.mayHang === true ? this.#queryFrame(open) : open.frame)) {
       // A query that was lost has changed nothing: it counts as one that never left.
       if (open.ask.mode === 'command') open.unsettled += 1;
       if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
@@ -370,6 +371,12 @@ export class Route {
       open.target = undefined;
       open.againAtMs = nowMs + NO_LEADER_PAUSE_MS;
     }
+  }
+
+  #queryFrame({ ask, home, number, frame }: OpenAsk): Uint8Array {
+    if (!home.hasNoSpare && !this.#hanging.isSuspected(ask)) return frame;
+    const { group, mode, body, bound } = ask;
+    return encodePeerMessage({ kind: 'ask', number, group, mode, body, bound, needsTimeLimit: true });
   }
 
   #end(open: OpenAsk, answer: RouteAnswer): void {

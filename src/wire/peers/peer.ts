@@ -58,6 +58,8 @@ export type PeerMessage =
       readonly body: Uint8Array;
       /** Handed on once already, by a copy that is not the primary: it is not handed on again. */
       readonly isForwarded?: boolean;
+      /** This query must not hang its receiver. */
+      readonly needsTimeLimit?: boolean;
       /** Of a command to a region: how safe it must be before it is answered. */
       readonly level?: AckLevel | undefined;
       /** Of a query to a region: how new the state must be. */
@@ -212,6 +214,10 @@ export function linkFrame(news: LinkNews): Uint8Array {
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 
+/** The flags of an ask. An older node reads both together as neither, which costs one more hop at most. */
+const FORWARDED = 1;
+const TIME_LIMITED = 2;
+
 function encodeAsk(writer: ByteWriter, message: AskMessage): Uint8Array {
   const isCommand = message.mode === 'command';
   writer
@@ -220,7 +226,7 @@ function encodeAsk(writer: ByteWriter, message: AskMessage): Uint8Array {
     .varint(message.group);
   if (isCommand) writeLevel(writer, message.level);
   else writeBound(writer, message.bound);
-  writer.u8(message.isForwarded === true ? 1 : 0);
+  writer.u8((message.isForwarded === true ? FORWARDED : 0) | (message.needsTimeLimit === true ? TIME_LIMITED : 0));
   return writer.bytes(message.body).finish();
 }
 
@@ -229,13 +235,14 @@ function decodeAsk(reader: ByteReader, mode: AskMessage['mode']): AskMessage {
   const group = reader.varint();
   const level = mode === 'command' ? readLevel(reader) : undefined;
   const bound = mode === 'query' ? readBound(reader) : undefined;
-  const isForwarded = reader.u8() === 1;
+  const flags = reader.u8();
   const body = reader.view();
   let ask: AskMessage;
   if (level !== undefined) ask = { kind: 'ask', number, group, mode, body, level };
   else if (bound !== undefined) ask = { kind: 'ask', number, group, mode, body, bound };
   else ask = { kind: 'ask', number, group, mode, body };
-  return isForwarded ? { ...ask, isForwarded } : ask;
+  if ((flags & TIME_LIMITED) !== 0) ask = { ...ask, needsTimeLimit: true };
+  return (flags & FORWARDED) === 0 ? ask : { ...ask, isForwarded: true };
 }
 
 function encodeAnswer(writer: ByteWriter, number: number, answer: GroupAnswer): Uint8Array {

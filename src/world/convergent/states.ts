@@ -8,6 +8,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, ForeignDataError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
+import { runQueryRule } from '../../base/query-runner.ts';
 import { duringCall } from '../../base/running-rule.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
@@ -143,13 +144,9 @@ export class ConvergentStates implements StateMachine {
     // What a query changes by mistake is changed nowhere.
     part.state.begin();
     try {
-      return replyOf(
-        found,
-        this.#run(query, timeMs, () =>
-          call.read(part.view, args, { player: playerId(query.player), nowMs: timeMs, order: index }),
-        ),
-        index,
-      );
+      const context = { player: playerId(query.player), nowMs: timeMs, order: index };
+      const decision = this.#run(query, timeMs, () => runQueryRule(query, () => call.read(part.view, args, context)));
+      return replyOf(found, decision, index);
     } catch (cause) {
       this.#o.failed({ log: this.#o.here.name, at: query.call, cause });
       return refusal('faulty-call', index);

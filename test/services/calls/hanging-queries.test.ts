@@ -5,7 +5,7 @@ import type { NodeId } from '../../../src/base/id.ts';
 import { SUSPECT_RETRY_MS, SUSPECTED_MS } from '../../../src/services/calls/hanging-queries.ts';
 import type { RouteAnswer } from '../../../src/services/calls/route.ts';
 import { decodeQuery, encodeQuery } from '../../../src/wire/calls/command.ts';
-import { answeredBy, GROUP, MEMBERS, RouteWorld } from '../../support/route-world.ts';
+import { answeredBy, GATEWAY, GROUP, MEMBERS, RouteWorld } from '../../support/route-world.ts';
 
 const [ONE, TWO, THREE] = MEMBERS as [NodeId, NodeId, NodeId];
 const [ANN, BOB] = [1, 2];
@@ -13,15 +13,18 @@ const [ANN, BOB] = [1, 2];
 /** Ann's query hangs the member that runs it. */
 class HangingWorld extends RouteWorld {
   readonly hung = new Set<NodeId>();
+  /** Whether a time limit can end the query. */
+  isInterruptible = false;
   #leader = ONE;
   #term = 0;
 
   constructor(reads: 'leader' | 'any') {
     super(reads);
     for (const member of MEMBERS) {
-      this.conduct.set(member, (body) => {
+      this.conduct.set(member, (body, _, needsTimeLimit) => {
+        const isEnded = this.isInterruptible && needsTimeLimit === true;
         const runs = reads === 'any' || member === this.#leader;
-        if (runs && decodeQuery(body).player === ANN) this.hung.add(member);
+        if (runs && !isEnded && decodeQuery(body).player === ANN) this.hung.add(member);
         if (this.hung.has(member)) return undefined;
         return runs ? answeredBy(member) : { kind: 'moved', leader: this.#leader, term: this.#term };
       });
@@ -56,7 +59,16 @@ function afterTwoHangs(reads: 'leader' | 'any' = 'leader'): HangingWorld {
 }
 
 for (const reads of ['leader', 'any'] as const) {
-  test(`a query and its retries hang two members, and the third serves others, with reads at ${reads}`, () => {
+  test(`a hanging query stops one member of three, with reads at ${reads}`, () => {
+    const world = new HangingWorld(reads);
+    world.isInterruptible = true;
+    const answers = world.query(ANN);
+    world.elect(TWO);
+    assert.deepEqual(world.hung, new Set([ONE]));
+    assert.deepEqual(answers, [answeredBy(TWO)]);
+  });
+
+  test(`a query that no limit ends hangs two members, and the third serves others, with reads at ${reads}`, () => {
     const world = afterTwoHangs(reads);
     world.query(ANN);
     const answers = world.query(BOB);
@@ -87,4 +99,12 @@ test('a suspicion ends although the silent members never return', () => {
   world.conduct.set(THREE, () => answeredBy(THREE));
   world.clock.advance(SUSPECTED_MS);
   assert.deepEqual(world.query(ANN), [answeredBy(THREE)]);
+});
+
+test('a hanging query stops nobody while one member of three is away', () => {
+  const world = new HangingWorld('leader');
+  world.isInterruptible = true;
+  world.network.cut(GATEWAY, THREE);
+  world.clock.advance(10);
+  assert.deepEqual(world.query(ANN), [answeredBy(ONE)]);
 });

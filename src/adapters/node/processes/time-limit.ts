@@ -1,21 +1,31 @@
 // Ends synchronous work that doesn't return in time.
 //
-// `restore` replays entries under it, because a studio's rule may hang.
-import { runInNewContext } from 'node:vm';
+// `restore` replays entries under it, and `query-limit.ts` runs queries, because a studio's rule may hang.
+import { type Context, createContext, Script } from 'node:vm';
 import { abandonRule } from '../../../base/rule-guard.ts';
+import { runDepth } from '../../../base/running-rule.ts';
 import { abandonBudget } from '../../../base/step-budget.ts';
+
+const CALL = new Script('work()');
+/** A new context takes about a millisecond, so all runs share one. */
+let context: Context | undefined;
 
 /** Returns false if it ended `work`. No `finally` of `work` has run then, so drop everything that it was changing. */
 export function endsWithin(limitMs: number, work: () => void): boolean {
+  const depth = runDepth;
+  context ??= createContext();
+  context['work'] = work;
   try {
-    runInNewContext('work()', { work }, { timeout: limitMs });
+    CALL.runInContext(context, { timeout: limitMs, displayErrors: false });
     return true;
   } catch (cause) {
-    // The error belongs to the new context, so it's no instance of this one's `Error`.
+    // The error belongs to the other context, so it's no instance of this one's `Error`.
     const code = typeof cause === 'object' && cause !== null && 'code' in cause ? cause.code : undefined;
     if (code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw cause;
-    abandonRule();
+    abandonRule(depth);
     abandonBudget();
     return false;
+  } finally {
+    context['work'] = undefined;
   }
 }

@@ -1,0 +1,82 @@
+// Ends a studio's query that would hang this node while its log can't spare the node.
+//
+// A gateway marks such a query (`services/calls/route.ts`). Each limited run starts a thread, so other queries get no limit.
+import { type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
+import type { Clock } from '../../../runtime/ports.ts';
+import { endsWithin } from './time-limit.ts';
+
+/** This is the longest election timeout. A slower query would cost a leader its place anyway. */
+const QUERY_MS_MAX = 300;
+/** A marked query may wait this long before it runs. The supervisor's skip also comes within this time. */
+export const LIMITED_MS = 10_000;
+/** A query that hangs for this many players is refused for all, because each try pauses the node. */
+const HUNG_PLAYERS_MAX = 2;
+/** A run that a stalled machine has held up gets this many tries. */
+const TRIES_MAX = 3;
+/** No world has this many queries. Beyond it, the oldest mark ends. */
+const CALLS_MAX = 10_000;
+
+interface LimitedCall {
+  readonly untilMs: number;
+  /** By player: until when the query is refused. */
+  readonly hung: Map<number, number>;
+}
+
+/** Call it once in a process. Returns the function that marks a query. */
+export function startQueryLimit(clock: Pick<Clock, 'monotonicMs'>): (call: string) => void {
+  const limit = new QueryLimit(clock);
+  useQueryRunner(limit);
+  return (call) => limit.mark(call);
+}
+
+class QueryLimit implements QueryRunner {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  /** The oldest mark comes first. */
+  readonly #calls = new Map<string, LimitedCall>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+    this.#clock = clock;
+  }
+
+  /** Limits the query for all players, because a stored row may be what makes it hang. */
+  mark(call: string): void {
+    const hung = this.#calls.get(call)?.hung ?? new Map<number, number>();
+    this.#calls.delete(call);
+    this.#calls.set(call, { untilMs: this.#clock.monotonicMs() + LIMITED_MS, hung });
+    const [oldest = call] = this.#calls.keys();
+    if (this.#calls.size > CALLS_MAX) this.#calls.delete(oldest);
+  }
+
+  run<Result>({ call, player }: QueryCaller, read: () => Result): Result {
+    const limited = this.#calls.get(call);
+    if (limited === undefined) return read();
+    const { untilMs, hung } = limited;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs >= untilMs) {
+      this.#calls.delete(call);
+      return read();
+    }
+    for (const [each, refusedUntilMs] of hung) if (nowMs >= refusedUntilMs) hung.delete(each);
+    if (!hung.has(player) && hung.size < HUNG_PLAYERS_MAX) {
+      const finished = finishInTime(read);
+      if (finished !== undefined) return finished.result;
+      hung.set(player, nowMs + LIMITED_MS);
+    }
+    throw new Error(
+      `${call} ran for more than ${QUERY_MS_MAX} ms, so this node refuses it for a few seconds. ` +
+        'Look for a regular expression that backtracks, and publish a fix',
+    );
+  }
+}
+
+function finishInTime<Result>(read: () => Result): { readonly result: Result } | undefined {
+  let finished: { readonly result: Result } | undefined;
+  const before = process.cpuUsage();
+  for (let tries = 0; tries < TRIES_MAX; tries++) {
+    if (endsWithin(QUERY_MS_MAX, () => (finished = { result: read() }))) break;
+    const { user, system } = process.cpuUsage(before);
+    const hasWorked = (user + system) / 1_000 > QUERY_MS_MAX / 2;
+    if (hasWorked) break;
+  }
+  return finished;
+}

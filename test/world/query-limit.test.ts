@@ -1,0 +1,41 @@
+// A marked query that hangs in a regular expression costs that query alone.
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { LIMITED_MS, startQueryLimit } from '../../src/adapters/node/processes/query-limit.ts';
+import { useQueryRunner } from '../../src/base/query-runner.ts';
+import { ruleUnderWay } from '../../src/base/rule-guard.ts';
+import { runDepth } from '../../src/base/running-rule.ts';
+import { feature, t, table, takes, world } from '../../src/index.ts';
+import { AuthoredGroup } from '../support/authored-group.ts';
+import { POISON } from '../support/hanging-world.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
+
+function markedShop(context: TestContext) {
+  const clock = new VirtualClock();
+  const mark = startQueryLimit(clock);
+  context.after(() => useQueryRunner(undefined));
+  mark('shop.find');
+  const shop = feature('linearizable', { sales: table({ player: t.player.key, count: t.counter }) })
+    .commands({ buy: ({ sales, player }) => sales.add(player, { count: 1 }).count })
+    .queries({ find: takes({ word: t.text(80) }, (_, { word }) => /^(a+)+$/.test(word)) });
+  const group = new AuthoredGroup(world({ shop }));
+  return { clock, mark, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
+}
+
+test('a marked query that hangs is refused for its player, and the log goes on', (context) => {
+  const { ann, bob } = markedShop(context);
+  assert.equal(ann('shop.find', { word: POISON }), 'faulty-call');
+  assert.deepEqual([runDepth, ruleUnderWay()], [0, '']);
+  assert.equal(ann('shop.find', { word: 'a' }), 'faulty-call');
+  assert.equal(bob('shop.find', { word: 'a' }), true);
+  assert.equal(ann('shop.buy'), 1);
+});
+
+test('a query that hangs for two players is refused for all, for a while', (context) => {
+  const { clock, mark, ann, bob, eve } = markedShop(context);
+  for (const player of [ann, bob]) player('shop.find', { word: POISON });
+  assert.equal(eve('shop.find', { word: 'a' }), 'faulty-call');
+  clock.advance(LIMITED_MS);
+  mark('shop.find');
+  assert.equal(ann('shop.find', { word: 'a' }), true);
+});
