@@ -179,7 +179,6 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
     adopted: (later) => adopted(later, { ...options, peers, isSupervised: parent !== undefined }),
-    limitQuery: startQueryLimit(systemClock),
     lastFile: openLastFile(),
     fail,
     tap: openTap(options.tap, plan.name),
@@ -275,6 +274,7 @@ function fromOutside(
 function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodePorts['machine'] {
   return {
     pid: process.pid,
+    limitQuery: startQueryLimit(systemClock),
     residentBytes: () => process.memoryUsage.rss(),
     processorMs,
     workTimes: () => ({ loopMs: performance.eventLoopUtilization().active, processorMs: processorMs() }),

@@ -95,7 +95,7 @@ export interface NodePorts {
   readonly incarnations: Incarnations;
   /** Password hashes and signatures. */
   readonly secrets: Secrets;
-  /** Facts about the process and its machine, for the node's status. */
+  /** Facts about the process and its machine, and the limit on its queries. */
   readonly machine: {
     readonly pid: number;
     residentBytes(): number;
@@ -109,6 +109,8 @@ export interface NodePorts {
     readonly heap?: () => HeapUse;
     /** Returns the use of the disk, or `undefined` if the disk doesn't report it. It's absent if there is no disk. */
     readonly disk?: () => DiskRoom | undefined;
+    /** Gives this query a time limit for the next seconds. It's absent if several nodes share a process. */
+    limitQuery?(call: string): void;
     /** Returns a problem with this node's setup on the machine, for its operator. */
     trouble?(): string | undefined;
   };
@@ -154,8 +156,6 @@ export interface NodePorts {
   adopted?(topology: Topology): void;
   /** Without it, each start counts the topology's addresses and settings as edits. */
   readonly lastFile?: LastFile | undefined;
-  /** Gives this query a time limit for the next seconds. It's absent if several nodes share a process. */
-  limitQuery?(call: string): void;
   /** Called when the node can't keep its guarantees any more. It must end the process. */
   fail(cause: unknown): void;
   /** Observes each log entry. Only fault tests set it. */

@@ -360,7 +360,10 @@ export class Route {
         ? (preferredOf(open) ?? home.choose(open.needsPrimary))
         : confined.find((member) => home.isUsable(member));
     open.runner = undefined;
-    if (target !== undefined && this.#o.sender.send(target, ask.mayHang === true ? this.#queryFrame(open) : open.frame)) {
+    if (
+      target !== undefined &&
+      this.#o.sender.send(target, ask.mayHang === true ? this.#queryFrame(open) : open.frame)
+    ) {
       // A query that was lost has changed nothing: it counts as one that never left.
       if (open.ask.mode === 'command') open.unsettled += 1;
       if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
