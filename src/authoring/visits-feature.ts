@@ -85,7 +85,7 @@ function create() {
     { name: 'owed', columns: { player: count }, key: 'player', told: [], isFrozen: false },
     undoLog,
   );
-  /** These players are online, and their `joined` waits for their holdings. */
+  /** The `joined` of these players waits for their holdings. If one leaves meanwhile, `left` follows it. */
   const opening = createTable(
     {
       name: 'opening',
@@ -98,14 +98,15 @@ function create() {
     undoLog,
   );
   const tables = [stays, players, owed] as readonly unknown[] as readonly Table[];
-  const holdingsOpened: AwaitingHoldings['holdingsOpened'] = (player, context) => {
+  const endWait: AwaitingHoldings['endWait'] = (player, context) => {
     if (!opening.has(player)) return;
     opening.delete(player);
     players.update(player, { isTold: true });
+    if (players.get(player)?.stays.length === 0) owed.insert({ player });
     const within = nestedContextOf(context);
     for (const call of within.commandsNamed(JOINED)) callHandler(within, call, player);
   };
-  return { undoLog, tables, stays, players, owed, opening, holdingsOpened };
+  return { undoLog, tables, stays, players, owed, opening, endWait };
 }
 type State = ReturnType<typeof create>;
 
@@ -215,37 +216,33 @@ function change({ players, owed, opening }: State, stay: number, player: number,
   // The player counts as online already, so the extra gateway can be ignored.
   if (isHere && others.length === STAYS_MAX) return;
   const stays = isHere ? [...others, stay] : others;
-  if (stays.length === 0 && !known.isTold) players.delete(player);
+  if (stays.length === 0 && !known.isTold && !opening.has(player)) players.delete(player);
   else if (players.has(player)) players.update(player, { stays });
   else players.insert({ ...known, stays });
-  if (stays.length === 0) opening.delete(player);
   const isOwed = stays.length > 0 !== known.isTold && !opening.has(player);
   if (isOwed && !owed.has(player)) owed.insert({ player });
   else if (!isOwed) owed.delete(player);
 }
 
 /** Calls `joined` or `left` for as many players as one entry allows. */
-function notifyFeatures({ players, owed, opening }: State, context: EntryContext): void {
+function notifyFeatures({ players, owed, opening, endWait }: State, context: EntryContext): void {
   const { nowMs } = context;
   if (owed.size === 0 && (opening.dueMs ?? Infinity) > nowMs) return;
   const ledger = awaitedLedger(context);
   const within = nestedContextOf(context);
   const hearers = { joined: within.commandsNamed(JOINED), left: within.commandsNamed(LEFT) };
   const most = Math.max(1, hearers.joined.length, hearers.left.length);
-  const room = Math.ceil(TOLD_PER_ENTRY_MAX / most);
-  const overdue: number[] = [];
-  while (overdue.length < room) {
+  let room = Math.ceil(TOLD_PER_ENTRY_MAX / most);
+  for (; room > 0; room--) {
     const first = opening.first('untilMs');
     if (first === undefined || first.untilMs > nowMs) break;
-    overdue.push(first.player);
-    opening.delete(first.player);
+    endWait(first.player, context);
   }
   // Copy the rows, because the loop changes the table.
-  const next = Array.from(firstOf(owed, room), ({ player }) => player);
-  for (const player of [...overdue, ...next].slice(0, room)) {
+  for (const { player } of [...firstOf(owed, room)]) {
     const isHere = (players.get(player)?.stays.length ?? 0) > 0;
     owed.delete(player);
-    if (isHere && ledger !== undefined && ledger.holder(player) === undefined && !overdue.includes(player)) {
+    if (isHere && ledger !== undefined && ledger.holder(player) === undefined) {
       opening.insert({ player, untilMs: nowMs + OPENING_MS });
       continue;
     }

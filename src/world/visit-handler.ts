@@ -25,11 +25,11 @@ export function callHandler(within: NestedCommandContext, call: string, player: 
 /** The state of the feature that tracks who is online. */
 export interface AwaitingHoldings {
   /** Runs the player's `joined`, if it has waited for their holdings. */
-  readonly holdingsOpened: (player: number, context: EntryContext) => void;
+  readonly endWait: (player: number, context: EntryContext) => void;
 }
 
 /** Call it after a player's `holdings.open`. A welcome gift is then there when the player gets the answer. */
 export function welcomeOwner(parts: readonly RunningFeature[], player: number, context: EntryContext): void {
   const visits = parts.find(({ feature }) => feature.name === VISITS)?.state as AwaitingHoldings | undefined;
-  visits?.holdingsOpened(player, context);
+  visits?.endWait(player, context);
 }

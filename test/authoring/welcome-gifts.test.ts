@@ -80,13 +80,21 @@ test('a player who never opens holdings joins after a while', () => {
   assert.deepEqual(log.seen, ['not-open']);
 });
 
-test('a player who leaves before their holdings are open has not joined', () => {
+test('a player who leaves before their holdings are open gets `joined` and `left`', () => {
   const log = new Inn();
   log.report(true);
   log.report(false);
   log.ask(1, 'holdings.open');
   log.pass(OPENING_MS);
-  assert.deepEqual(log.seen, []);
+  assert.deepEqual(log.seen, ['paid', 'left']);
+});
+
+test('a short visit without holdings gets `joined` and `left`', () => {
+  const log = new Inn();
+  log.report(true);
+  log.report(false);
+  log.pass(OPENING_MS);
+  assert.deepEqual(log.seen, ['not-open', 'left']);
 });
 
 test('entries before the revision run `joined` at once', () => {
