@@ -1,12 +1,19 @@
 // Works out the topology with which a node starts, from its file and from its folder.
 //
 // `cli/node.ts` calls it. The node's kept topology wins, except where an operator has edited the file since the last start.
-import { keepLastFile, LAST_FILE, lastFileIn } from '../adapters/node/files/data-folder.ts';
+import {
+  keepLastFile,
+  keepTopology,
+  keptTopologyIn,
+  LAST_FILE,
+  lastFileIn,
+} from '../adapters/node/files/data-folder.ts';
 import { listed } from '../services/changes/unfinished-changes.ts';
 import {
   contradictionsOf,
   editedFields,
   withAddressesOf,
+  withdrawnMoves,
   withEditsAt,
   withoutOldValues,
   withSettingsOf,
@@ -35,15 +42,21 @@ export interface NodeStart {
 /** Throws `StartError` for a damaged folder. */
 export function planNodeStart(file: Topology, options: NodeStartOptions): NodeStart {
   const { topologyFile, name, data, isSupervised } = options;
-  const kept = withKeptTopology(file, data);
+  const inFolder = withKeptTopology(file, data);
+  const { stored, given } = readLastFile(data) ?? {};
+  const withdrawn = {
+    ...file,
+    nodes: stored && given && !isSupervised ? withdrawnMoves(file, given, stored, inFolder) : [],
+  };
+  const kept = withdrawn.nodes.length === 0 ? inFolder : withAddressesOf(withdrawn, inFolder);
   const self = kept.nodes.find((node) => node.name === name);
-  const stored = readLastFile(data);
   // A folder of 0.2.0 has no last file, and its kept topology won there, too. An added gateway records no edits.
   const hasNoEdits = isSupervised || (stored === undefined && (kept !== file || self?.isGateway === true));
   const found = hasNoEdits ? file : stored;
   // The addresses of external services may hold passwords.
-  const keep = ({ engines: _, ...last }: Topology): void => keepLastFile(data, last);
+  const keep = ({ engines: _, ...last }: Topology): void => keepLastFile(data, { ...last, givenNodes: file.nodes });
   const openLastFile = (): LastFile => {
+    if (kept !== inFolder) keepTopology(data, withAddressesOf(withdrawn, parseTopology(keptTopologyIn(data))));
     if (hasNoEdits && stored === undefined) keep(file);
     // The operator's own file may return after a supervisor's.
     return { found, keep: isSupervised ? () => {} : keep };
@@ -62,11 +75,13 @@ export function planNodeStart(file: Topology, options: NodeStartOptions): NodeSt
   return { topology, notes: isSupervised ? [] : notes, openLastFile };
 }
 
-function readLastFile(folder: string): Topology | undefined {
+/** `given` also has the moves that other nodes hadn't recorded yet. */
+function readLastFile(folder: string): { readonly stored: Topology; readonly given: Topology } | undefined {
   const json = lastFileIn(folder);
   if (json === undefined) return undefined;
+  const { givenNodes, ...last }: Readonly<Record<string, unknown>> = { ...json };
   return orRefuse(
-    () => parseTopology(json),
+    () => ({ stored: parseTopology(last), given: parseTopology({ ...last, nodes: givenNodes ?? last['nodes'] }) }),
     (why) => `${LAST_FILE} in ${folder} is damaged (${why}). Delete it, and start the node again.`,
   );
 }

@@ -9,7 +9,7 @@ import { keepLastFile, keepTopology, LAST_FILE } from '../../src/adapters/node/f
 import { nodeId } from '../../src/base/id.ts';
 import { type NodeStart, planNodeStart } from '../../src/host/node-start.ts';
 import { movedBy } from '../../src/host/topology-file.ts';
-import { asRecorded, withoutOldValues } from '../../src/services/topology/file-edits.ts';
+import { asRecorded, withEditsAt, withoutOldValues } from '../../src/services/topology/file-edits.ts';
 import { type NodePlan, parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { smallTopology } from '../support/small-topology.ts';
 
@@ -79,4 +79,27 @@ test("a node follows another node's new address over restarts, until that node r
   const moved = withWest(FILE, { host: '127.0.0.3' });
   assert.deepEqual(withoutOldValues(self, file, last, moved).nodes, moved.nodes);
   assert.deepEqual(asRecorded(self, file, last, file).nodes, file.nodes);
+});
+
+test("a node drops another node's mistyped address once the file is corrected", (t) => {
+  const data = folderWith(t, FILE);
+  const logged = { ...FILE, revision: 5 };
+  keepTopology(data, logged);
+  const run = (file: Topology): Topology => {
+    const planned = planNodeStart(file, { topologyFile: 'my.json', name: 'global-1', data, isSupervised: false });
+    const { found = file, keep } = planned.openLastFile();
+    keep(asRecorded(nodeId(1), file, found, logged));
+    return planned.topology;
+  };
+  const mistyped = withWest(FILE, { host: '127.0.0.99' });
+  keepTopology(data, { ...run(mistyped), revision: 6 });
+  assert.deepEqual(run(mistyped).nodes, mistyped.nodes);
+  assert.deepEqual(run(FILE).nodes, FILE.nodes);
+  assert.deepEqual(run(FILE).nodes, FILE.nodes, 'also at the next start');
+});
+
+test('a node records an edited setting of a log that a command has given it', () => {
+  const self = nodeId(20);
+  const now = { ...LATER, regions: LATER.regions.map((region) => ({ ...region, copies: [self] })) };
+  assert.equal(withEditsAt(self, withTick(FILE, 200), now).regions[0]?.tickMs, 200);
 });

@@ -57,13 +57,29 @@ export function asRecorded(self: NodeId, file: Topology, last: Topology, logged:
   return withAddressesOf({ ...logged, nodes: logged.nodes.filter(isAwaited) }, file);
 }
 
+/**
+ * Returns the nodes whose new address the file has withdrawn, each at its former address. `kept` still has the new one if
+ * this node followed it. `given` is the file from which `asRecorded` made `last`.
+ */
+export function withdrawnMoves(file: Topology, given: Topology, last: Topology, kept: Topology): readonly NodePlan[] {
+  return last.nodes.filter((node) => {
+    const moved = sameNode(given, node) ?? node;
+    const isFollowed = differs(node, moved, ADDRESS) && isAtLastAddress(node, given, kept);
+    return isFollowed && differs(moved, sameNode(file, node), ADDRESS);
+  });
+}
+
 function isAtLastAddress(node: NodePlan, last: Topology, now: Topology): boolean {
   return !differs(sameNode(now, node) ?? node, sameNode(last, node), ADDRESS);
 }
 
 /** Returns the topology with the edits that the node `self` answers for: additions, its address, and its logs' settings. */
 export function withEditsAt(self: NodeId, file: Topology, now: Topology): Topology {
-  const isHeld = (log: GroupPlan | RegionPlan): boolean => holdersOf(log).includes(self);
+  // Commands may have moved a log away from all nodes that the file gives it.
+  const held = [file, now]
+    .flatMap(({ groups, regions }) => [...groups, ...regions])
+    .filter((log) => holdersOf(log).includes(self));
+  const isHeld = ({ number }: GroupPlan | RegionPlan): boolean => held.some((log) => log.number === number);
   const nodes = file.nodes.filter(({ id }) => id === self);
   const own = { ...file, nodes, groups: file.groups.filter(isHeld), regions: file.regions.filter(isHeld) };
   const edited = withSettingsOf(own, withAddressesOf(own, withAdditionsOf(file, now)));
