@@ -10,7 +10,7 @@ import {
   type ChecksummedFile,
 } from '../../adapters/node/files/backup-files.ts';
 import { formerIncarnationsIn, keepFormerIncarnations } from '../../adapters/node/files/data-folder.ts';
-import { isKeptSource } from '../../adapters/node/code/kept-contents.ts';
+import { isKeptSource, KEPT_CODE_PATTERN } from '../../adapters/node/code/kept-contents.ts';
 import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
@@ -103,7 +103,8 @@ export function checkBackup(
   else terminal.note(`${folder} is damaged: ${faults.join('; ')}. Keep another backup.\n`);
   if (!isJson && files.some(({ path }) => isKeptSource(`${folder}/${path}`)))
     terminal.note(
-      "This backup has source files that a project's `tsc` would read. Keep it outside, or begin its name with a dot.\n",
+      "This backup has source files that a project's `tsc` would read. " +
+        `Keep it outside, or add "${KEPT_CODE_PATTERN}" to "exclude" in tsconfig.json.\n`,
     );
   return faults.length === 0 ? 0 : 1;
 }

@@ -8,6 +8,8 @@ import { basename, dirname, join } from 'node:path';
 import { publishFile } from '../files/publish.ts';
 
 export const CONTENTS = 'module.json';
+/** Matches kept code in a tsconfig.json. Its folders are named by a long digest. */
+export const KEPT_CODE_PATTERN: string = `**/code/${'?'.repeat(32)}*/*`;
 const SOURCE_NAME = /^\d+\.[cm]?[jt]sx?$/;
 const ENDING = '.kept';
 
