@@ -14,6 +14,8 @@ interface Answer {
 
 /** Names this many gaps, and counts the rest. */
 const NAMED_MAX = 5;
+const BOTH_CAUSES =
+  'Either a drained, lost or silent node had those first entries, or the world is older than its audit log. ';
 const SEE_RUNBOOK = 'See "The audit history is incomplete" in docs/operate/runbook.md.';
 
 export interface HistoryGaps {
@@ -54,11 +56,13 @@ export function missingHistory(
     return beganLate && gap.after === 0 ? 'early' : 'lost';
   });
   const isKnown = answers.every((answer) => answer.spans !== undefined);
+  // An early release left no mark that tells the two causes apart.
+  const causes = lost?.some(({ after }) => after === 0) === true && !isArchiveSilent ? BOTH_CAUSES : '';
   return {
     beganLate,
     missing: sentenceOn(lost, (entries) =>
       isKnown
-        ? `This history is incomplete: no audit log that was read has ${entries}. ${SEE_RUNBOOK}`
+        ? `This history is incomplete: no audit log that was read has ${entries}. ${causes}${SEE_RUNBOOK}`
         : `This history may lack ${entries}, because release 0.2.0 doesn't say what it has. Finish the upgrade.`,
     ),
     expected: [
