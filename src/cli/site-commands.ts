@@ -3,6 +3,10 @@ import type { Command } from 'commander';
 import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
 import { names } from './options.ts';
 
+interface SiteOptions extends ChangeCommandOptions {
+  readonly acceptLoss?: boolean;
+}
+
 export function siteCommand(program: Command): void {
   const site = program
     .command('site')
@@ -17,6 +21,10 @@ export function siteCommand(program: Command): void {
     .description('Gives a site its own witnesses, and hands it each region whose copies all lie in the site.')
     .argument('<name>', 'the name of the site')
     .argument('[nodes]', 'the nodes that join it. Nodes added with --site belong to it already', names)
+    .option(
+      '--accept-loss',
+      'if all witnesses of a new site are gone for good, start again with its running global nodes',
+    )
     .addHelpText(
       'after',
       `
@@ -26,8 +34,9 @@ Example:
   bluemarble site add europe global-6,global-7,global-8,eu,eu-2,eu-3
 ${CHANGE_HELP}`,
     )
-    .action((name: string, nodes: readonly string[] | undefined, options: ChangeCommandOptions) => {
+    .action((name: string, nodes: readonly string[] | undefined, options: SiteOptions) => {
       const finished = `Site ${name} appoints the primaries of all regions whose copies lie in it.`;
-      return sendChange({ kind: 'add-site', name, nodes: [...new Set(nodes)] }, options, finished);
+      const loss = options.acceptLoss === true && { acceptsLoss: true };
+      return sendChange({ kind: 'add-site', name, nodes: [...new Set(nodes)], ...loss }, options, finished);
     });
 }

@@ -33,6 +33,7 @@ import { loadView, overloadedRegions } from './overloaded-regions.ts';
 import { slowQueries } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
+import { emptySites, mostlyBlankRegions } from './stuck-logs.ts';
 import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
@@ -96,6 +97,8 @@ export function viewOf(
       ...(around.troubles ?? []),
       ...slowQueries(audited),
       ...lonePrimaries(regions, nodes),
+      ...mostlyBlankRegions(regions, now.statuses),
+      ...emptySites(topology, nodes),
       ...overloadedRegions(regions),
       ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
       ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>

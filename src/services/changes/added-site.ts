@@ -3,13 +3,13 @@
 // It only writes the goal. `placement/site-moves.ts` then hands the regions over. Running it again changes nothing,
 // except that regions whose copies have moved into the site since then are handed over, too.
 import type { NodeId } from '../../base/id.ts';
-import { object, oneOf } from '../../wire/schema.ts';
-import { holdersOf, nextLogNumber } from '../topology/growth.ts';
+import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
+import { highestOf, holdersOf, nextLogNumber } from '../topology/growth.ts';
 import { withFirstRules } from '../topology/log-rules.ts';
 import { SITE_MEMBERS_MAX, SITE_MEMBERS_MIN } from '../topology/site-faults.ts';
-import { groupOfSite, PLACEMENT } from '../topology/sites.ts';
+import { groupOfSite, isNewGroup, PLACEMENT } from '../topology/sites.ts';
 import { spreadNodes } from '../topology/spread-copies.ts';
-import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
+import { type GroupPlan, nodeName, type RegionPlan, type Topology } from '../topology/topology.ts';
 import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
@@ -22,14 +22,35 @@ export interface AddSite {
   readonly name: string;
   /** The names of the nodes that join the site. Nodes that have this site already needn't be named. */
   readonly nodes: readonly string[];
+  /** The operator gives up the group of a new site, if none of its members runs. */
+  readonly acceptsLoss?: boolean | null;
 }
 
 export const addSite: ChangeKind<AddSite> = {
-  schema: object({ kind: oneOf(['add-site']), name: plainName, nodes: plainNames }),
-  edit: (now, site, facts) => withSite(now, site, facts),
+  schema: object({ kind: oneOf(['add-site']), name: plainName, nodes: plainNames, acceptsLoss: nullable(boolean()) }),
+  edit(now, site, facts) {
+    const left = site.acceptsLoss === true ? withoutLostGroup(now, site.name, facts) : now;
+    return typeof left === 'string' ? left : withSite(left, site, facts);
+  },
   awaited: (now, { name }) =>
     now.regions.filter(({ wantedSite }) => wantedSite === name).flatMap((plan) => changeOf(now, plan) ?? []),
 };
+
+/**
+ * `world` still has the record of each region that it handed to a new site, so another group can start from there. That
+ * group gets a new number. A member that returns then finds its own group gone, and deletes it.
+ */
+function withoutLostGroup(topology: Topology, site: string, { running }: ChangeFacts): Topology | string {
+  const group = groupOfSite(topology, site);
+  if (group === undefined || holdersOf(group).some((id) => running.includes(nodeName(topology, id)))) return topology;
+  if (!isNewGroup(topology, group)) {
+    return (
+      `Nothing was changed, because ${group.name} already appoints primaries. Bring one of its members back. ` +
+      'If all are gone for good, start from a backup with `bluemarble up --backup FOLDER`.'
+    );
+  }
+  return { ...topology, highest: highestOf(topology), groups: topology.groups.filter((plan) => plan !== group) };
+}
 
 function withSite(topology: Topology, site: AddSite, { running, code }: ChangeFacts): Topology | string {
   const { name } = site;

@@ -68,6 +68,8 @@ export class Appointers {
   #listed: ReadonlySet<number> = new Set();
   #hasPanels = false;
   #lost = 0;
+  /** The groups of new sites that an operator has given up while this node ran. */
+  readonly #givenUp = new Set<number>();
   #ticks = 0;
   #rareTicks = 1;
   #cancel: (() => void) | undefined;
@@ -192,6 +194,7 @@ export class Appointers {
   #pushed(value: unknown): void {
     const { group, regions } = pushedChanges.parse(value, 'placement');
     const appointer = this.#all.get(group);
+    if (this.#givenUp.has(group)) return;
     if (regions.length === 0 && appointer?.isWatched === true) appointer.catchUp();
     for (const stamped of regions) {
       if (this.#sources.has(stamped.region.number)) this.#learn({ ...stamped, group });
@@ -200,7 +203,8 @@ export class Appointers {
   }
 
   #changed(group: number, regions: readonly StampedRegion[], isLast: boolean): void {
-    if (this.#lost > 0) for (const { region } of regions) this.#remind(group, region);
+    if (this.#givenUp.has(group)) return;
+    if (this.#lost > 0 || this.#givenUp.size > 0) for (const { region } of regions) this.#remind(group, region);
     const learnt = regions.filter((stamped) => this.#learn({ ...stamped, group })).map(({ region }) => region.number);
     if (!isLast) return;
     // A copy repeats its promises and reports with each answer, until placement has them.
@@ -262,12 +266,29 @@ export class Appointers {
       const appointer = this.#all.get(plan.number) ?? this.#openFor(plan, groups.callsTo(plan.number));
       appointer.isWatched = watchedBy(topology, plan).includes(self);
     }
+    this.#dropGivenUp(topology);
     // A group that has given up members may have lost entries, and then gives their stamps again.
     const lost = topology.lost?.length ?? 0;
     if (lost === this.#lost) return;
     this.#lost = lost;
     for (const appointer of this.#all.values()) appointer.forgetStamp();
     for (const [number, source] of this.#sources) this.#sources.set(number, { ...source, stamp: 0 });
+  }
+
+  /** The leases of such a group end here, and the site's next group takes its place. */
+  #dropGivenUp(topology: Topology): void {
+    for (const [group, appointer] of this.#all) {
+      if (topology.groups.some(({ number }) => number === group)) continue;
+      appointer.isWatched = false;
+      this.#all.delete(group);
+      this.#givenUp.add(group);
+      for (const [number, source] of this.#sources) {
+        const plan = source.group === group ? findRegion(topology, number) : undefined;
+        const next = plan && groupOfSite(topology, plan.site ?? plan.wantedSite);
+        if (next !== undefined) this.#sources.set(number, { ...source, group: next.number, stamp: 0 });
+      }
+      this.#appointed.extend();
+    }
   }
 
   #openFor(plan: GroupPlan, calls: PlacementCalls): Appointer {

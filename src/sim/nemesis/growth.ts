@@ -130,7 +130,10 @@ export class Growth {
     }
   }
 
-  /** A region whose copies are mostly blank waits for a forced promotion, which this operator never makes. */
+  /**
+   * A region whose copies are mostly blank waits for a forced promotion, which this operator never makes.
+   * `test/services/placement/blank-copies.test.ts` has that case.
+   */
   #canSpare(node: number): boolean {
     const { histories } = this.#cluster.world.regionInvariants;
     return this.#topology.regions.every(({ number }) => histories.get(number)?.canSpare(node) !== false);

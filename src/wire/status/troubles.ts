@@ -35,6 +35,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^keys$/, 'Keys are paused'],
   [/^replacement$/, 'A machine is gone'],
   [/^lost$/, 'A group lost most of its members'],
+  [/^blank copies$/, NO_PRIMARY],
   [/^machine$/, 'A certificate is damaged or ends soon'],
   [/^log-ins$/, 'The world is slow'],
   [/^load of /, 'A region is overloaded'],

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 
 import { type NodeId, nodeId } from '../../../src/base/id.ts';
+import { emptySites } from '../../../src/host/status/stuck-logs.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { withChange } from '../../../src/services/changes/changes.ts';
 import { nextNodeId } from '../../../src/services/topology/growth.ts';
@@ -156,4 +157,62 @@ test('a new site takes its region although a founder dies in its first second', 
   await addSite(world);
   await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
   await world.say(await world.player('far', FAR), 1);
+});
+
+const HEIRS = ['global-3', 'global-4', 'global-5'];
+const START_AGAIN = { kind: 'add-site', name: 'europe', nodes: HEIRS, acceptsLoss: true } as const;
+
+const MOMENTS: Readonly<Record<string, (world: SiteWorld) => Promise<void>>> = {
+  'at once': async () => {},
+  'during the hand-over': (world) => world.until('the hand-over begins', () => world.primaryOf('eu') === undefined, 1),
+  'after they have appointed a primary': async (world) => {
+    await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
+    await world.kill(EU);
+    await world.until('eu has another primary', () => world.primaryOf('eu') !== undefined);
+    world.join(EU);
+    await world.level();
+    world.isolate(EU_WITNESSES);
+    // As if `world` had never heard that the site took the region.
+    await world.change((now) => ({
+      ...now,
+      regions: now.regions.map(({ site, ...plan }) => (site === undefined ? plan : { ...plan, wantedSite: site })),
+    }));
+  },
+};
+
+for (const [moment, reach] of Object.entries(MOMENTS)) {
+  const skip = moment !== 'during the hand-over' && untilNight;
+  test(`a new site that loses all founders ${moment} starts again on other nodes`, { skip }, async () => {
+    const world = await started(beforeSite());
+    const player = await world.player('ada', THIRD);
+    await world.say(player, 1);
+    await addSite(world);
+    await reach(world);
+    world.isolate(EU_WITNESSES);
+    await world.clock.live(2_000);
+    const gone = EU_WITNESSES.map((id) => ({ name: `eu-${id}`, condition: 'away' }) as const);
+    assert.match(emptySites(world.latestTopology, gone)[0]?.text ?? '', /site add europe NODES --accept-loss/);
+    assert.deepEqual(emptySites(world.latestTopology, gone.slice(1)), []);
+
+    const startAgain = (): Promise<void> => world.change((now) => withChange(now, START_AGAIN, { running: HEIRS }));
+    await startAgain();
+    await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
+    const { revision } = world.latestTopology;
+    await startAgain();
+    assert.equal(world.latestTopology.revision, revision, 'a second run changes nothing');
+    await world.say(player, 2);
+
+    world.isolate([]);
+    await world.until('the founders have closed their group', () =>
+      EU_WITNESSES.every((id) => world.node(id).status().groups.length === 0),
+    );
+    const far = await world.player('far', FAR);
+    await world.kill(world.primaryOf('eu') ?? assert.fail());
+    await world.say(far, 1);
+    assert.deepEqual(await world.history(far.link), ['line 1', 'line 1', 'line 2']);
+  });
+}
+
+test("a site that has a region doesn't start again", () => {
+  assert.match(String(withChange(withSite(), START_AGAIN, { running: HEIRS })), /already appoints primaries/);
 });
