@@ -17,6 +17,7 @@ import { isWhole } from '../support/world-on-machines.ts';
 import { holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readHang } from '../../src/adapters/node/processes/watchdog.ts';
 import { codeFolder } from '../../src/host/code/kept-code.ts';
 import { keptSkips } from '../../src/host/code/kept-skips.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
@@ -101,6 +102,19 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
   await run(world, ['publish', file, '--no-simulation']);
   await waitUntil('the timer has run once', async () => (await ann('shared.count', POISON)) === 100);
   await end(world, 'SIGTERM');
+});
+
+test("a region's hanging query stops one copy, and the next gateway ends it", { skip: untilNight }, async (t) => {
+  const { world, ann } = await begin(t, hangingWorld(FAULTY));
+  const [first, second] = (await until(world, allUp)).nodes.filter(({ playersAt }) => playersAt !== undefined);
+  const bob = await speaker(t, second?.playersAt ?? '');
+  for (const player of [ann, bob]) assert.equal(await player('local.count'), 0);
+  const poisoned = ann('local.count', POISON);
+  await waitUntil('one copy hangs', () => (readHang(join(world.folder, first?.name ?? ''))?.forMs ?? 0) >= 1_000);
+  assert.equal(await bob('local.count', POISON), 'faulty-call');
+  const log = join(world.folder, second?.name ?? '', 'log.jsonl');
+  await waitUntil('the limit has ended it', () => readFileSync(log, 'utf8').includes('count ran for more'));
+  assert.equal(await poisoned, 'faulty-call');
 });
 
 test('a call that fills the heap is named while nodes restart again and again', { skip: untilNight }, async (t) => {
