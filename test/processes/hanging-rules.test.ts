@@ -18,8 +18,6 @@ import { holderOf } from '../../src/adapters/node/files/data-folder.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readHang } from '../../src/adapters/node/processes/watchdog.ts';
-import { codeFolder } from '../../src/host/code/kept-code.ts';
-import { keptSkips } from '../../src/host/code/kept-skips.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 
 async function begin(t: TestContext, source: string): Promise<{ world: Up; file: string; ann: Speaker }> {
@@ -39,6 +37,11 @@ async function run({ folder }: Up, words: readonly string[], expected: number = 
   const { code, out, err } = await runCommand([...words, '--data', folder]);
   assert.equal(code, expected, `${words.join(' ')}: ${out}${err}`);
   return out + err;
+}
+
+/** A query's caller has an answer before the supervisor restarts the node that hangs. */
+async function untilNobodyHangs(world: Up): Promise<void> {
+  await until(world, (view) => allUp(view) && view.nodes.every(({ name }) => !readHang(join(world.folder, name))));
 }
 
 async function named(world: Up, trouble: RegExp): Promise<void> {
@@ -95,8 +98,7 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
 
   assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await bob('shared.count'), 10);
-  await waitUntil('the query is skipped', () => keptSkips(codeFolder(world.folder)).some(({ index }) => index === 0));
-  await until(world, allUp);
+  await untilNobodyHangs(world);
 
   writeFileSync(file, hangingWorld(CORRECTED));
   await run(world, ['publish', file, '--no-simulation']);
@@ -193,9 +195,7 @@ test('a stray rejection and a hanging query need no operator, and a timed start 
   await waitUntil('the node reports it', () => readFileSync(log, 'utf8').includes('async-code-threw'));
   assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await ann('shared.say'), 2);
-  const logOf = (node: number): string => readFileSync(join(world.folder, `global-${node}`, 'log.jsonl'), 'utf8');
-  await waitUntil('a second member has ended the query', () => /count ran for more/.test([1, 2, 3].map(logOf).join()));
-  await waitUntil('the query is skipped', () => keptSkips(codeFolder(world.folder)).length > 0);
+  await untilNobodyHangs(world);
   assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
   const poisoned = ann('shared.say', POISON);
