@@ -4,8 +4,8 @@
 // 1. A reply closes its request, runs the rules and fills the player's session in one entry. So it takes effect once.
 // 2. Open requests are replicated state, so a new primary takes their replies.
 // 3. A request never times out, because the other log may have done it.
-// 4. A restore may lose replies. So the requests that were open then no longer count toward the limit, and are
-//    forgotten after some days. No rule runs for them without a reply, because an undo could double goods.
+// 4. A restore or an accepted loss may lose replies. So the requests that were open then no longer count toward the
+//    limit, and are forgotten after some days. No rule runs for them without a reply: an undo could double goods.
 // 5. With zones, a request stays open in the log that asked, which fetches the player's rows for the reply. If the rules
 //    need a row that has left, the request joins the player's partition, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
@@ -27,6 +27,7 @@ import { isIdle, vouched } from '../world/idle-promise.ts';
 import { runningFeaturesOf } from '../world/log-features.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { ANSWERED_EVENTS_MAX } from '../world/outboxes.ts';
+import { isRevised } from '../world/revision.ts';
 import type { RunningFeature } from '../world/running-features.ts';
 import { type Answer, answered } from '../world/shards/events.ts';
 import { createTable, ofTables } from '../world/tables/of-tables.ts';
@@ -181,8 +182,13 @@ function passOn(state: State, request: OpenRequest, answer: Reply, { here, emit 
     throw new InvalidInputError('the reply found no room on its way to another zone, because too many events wait');
 }
 
-function doubtOpenRequests({ open, doubtful }: State, _none: null, { nowMs }: CommandContext): Decision<number, never> {
-  const requests = [...open];
+function doubtOpenRequests(
+  { open, doubtful }: State,
+  _none: null,
+  { nowMs, here }: CommandContext,
+): Decision<number, never> {
+  // A passed request has its reply, and must still travel with its player.
+  const requests = [...open].filter(({ id }) => !id.startsWith(PASSED) || !isRevised(here));
   for (const request of requests) {
     open.delete(request.id);
     doubtful.put({ ...request, daysLeft: RESTORED_WAIT_DAYS, nextDayMs: nowMs + DAY_MS });

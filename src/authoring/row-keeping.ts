@@ -28,9 +28,10 @@ export const rowKeeping: RowKeeping<FeatureState> = {
       return rowOf(name, row['key']);
     };
   },
-  continueNumbers({ hidden }, newest) {
+  continueNumbers({ hidden }, newest, formerName) {
     for (const row of newest.hidden?.reached ?? []) {
-      if (!isTimer(row.name) && row.count > (hidden?.reached.get(row.name)?.count ?? 0)) hidden?.reached.put(row);
+      const name = formerName(row.name);
+      if (!isTimer(name) && row.count > (hidden?.reached.get(name)?.count ?? 0)) hidden?.reached.put({ ...row, name });
     }
   },
 };

@@ -206,8 +206,8 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
       })
       .commandsBy('service', {
         /**
-         * Asks the economy about every waiting job, after the region was restored to an earlier state. The economy
-         * doesn't repeat answers that it sent after that state. Returns how many jobs it asked about, and how many it
+         * Asks the economy about every waiting job, after a restore or an accepted loss. The economy
+         * doesn't repeat answers that the region has lost. Returns how many jobs it asked about, and how many it
          * couldn't. Events between two logs keep their order, so earlier requests get their answers first.
          */
         wentBack: call({ returns: { asked: t.int, unasked: t.int } }, ({ workshops, trySend }) => {

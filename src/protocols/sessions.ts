@@ -90,6 +90,8 @@ export interface SessionMachine extends StateMachine {
   lacks(session: Uint8Array, nowMs: number): boolean;
   /** Forgets the sessions that have ended, as each command does. */
   expire(nowMs: number): void;
+  /** Forgets all sessions, so that `learn` can bring those of a later state. */
+  forgetAll(): void;
   /** What is remembered of each session, in the same order on every copy. */
   all(): Iterable<Uint8Array>;
 }
@@ -158,6 +160,10 @@ class ExactlyOnce implements SessionMachine {
 
   expire(nowMs: number): void {
     this.#table.expire(nowMs);
+  }
+
+  forgetAll(): void {
+    this.#table = new SessionTable();
   }
 
   *all(): Iterable<Uint8Array> {

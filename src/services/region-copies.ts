@@ -32,6 +32,7 @@ import { ownersNotice } from '../world/zones/owner-notices.ts';
 import { Auditor } from './auditor.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
+import { LostAnswers } from './events/lost-answers.ts';
 import { failedFeatures } from './failed-features.ts';
 import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
@@ -93,6 +94,7 @@ export class RegionCopies {
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
+  readonly #lostAnswers = new Map<number, LostAnswers>();
   readonly #machines = new Map<number, VersionedMachine>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
@@ -170,11 +172,14 @@ export class RegionCopies {
   adopt(topology: Topology): void {
     this.#holdCopies();
     for (const plan of topology.regions) this.#adoptCopies(plan);
+    for (const answers of this.#lostAnswers.values()) answers.review();
     this.#asked.adopt(regionNodesOf(topology));
   }
 
   /** Majorities count the copies that placement names. The topology may be older or newer than the primary's epoch. */
-  described({ number, copies }: Pick<PlacedRegion, 'number' | 'copies'>): void {
+  described(placed: PlacedRegion): void {
+    const { number, copies } = placed;
+    this.#lostAnswers.get(number)?.review(placed);
     if (this.#counted.get(number)?.join() === copies.join()) return;
     this.#counted.set(number, copies);
     const plan = this.#setting.topology.regions.find((region) => region.number === number);
@@ -223,6 +228,8 @@ export class RegionCopies {
     this.#turns?.stop();
     this.#tasks?.stop();
     for (const arrivals of this.#arrivals.values()) arrivals.stop();
+    for (const answers of this.#lostAnswers.values()) answers.stop();
+    this.#lostAnswers.clear();
     for (const set of this.sets.values()) set.stop();
   }
 
@@ -256,6 +263,8 @@ export class RegionCopies {
     const { ports, outcomeChecks, preparations, troubles } = this.#setting;
     const { name, number } = set;
     this.#arrivals.get(number)?.stop();
+    this.#lostAnswers.get(number)?.stop();
+    this.#lostAnswers.delete(number);
     this.#openings.get(number)?.close();
     for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
     for (const part of [preparations, outcomeChecks]) part?.close(number);
@@ -340,8 +349,8 @@ export class RegionCopies {
     });
     isOpen = true;
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
-    const parts = (): ReturnType<VersionedMachine['parts']> => versionedMachine.parts();
-    opening.atClose(this.auditor.add(() => set, parts));
+    opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
+    this.#lostAnswers.set(number, new LostAnswers(setting, set, versionedMachine));
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
   }

@@ -17,6 +17,6 @@ export interface RowKeeping<State = unknown> {
   timers(state: State): MovingTimers | undefined;
   /** The result must get each written row of the other tables, in order. It returns the row whose timer has moved. */
   followTimers(state: State): (row: AnyRow, table: string) => TimedRow | undefined;
-  /** Makes `restored` give out no row number that `newest` has given out. */
-  continueNumbers(restored: State, newest: State): void;
+  /** Makes `restored` give out no row number that `newest` has given out. `formerName` takes a table's name in `newest`. */
+  continueNumbers(restored: State, newest: State, formerName: (table: string) => string): void;
 }

@@ -21,7 +21,7 @@ export class MemoryNetwork {
   /** Hears each frame that is sent. */
   overhear: ((from: NodeId, to: NodeId, frame: Uint8Array) => void) | undefined;
   /** Says which frames are lost on the way. No end notices. */
-  drops: ((from: NodeId, to: NodeId) => boolean) | undefined;
+  drops: ((from: NodeId, to: NodeId, frame: Uint8Array) => boolean) | undefined;
 
   constructor(clock: VirtualClock) {
     this.#clock = clock;
@@ -103,7 +103,7 @@ export class MemoryNetwork {
   #carry(from: NodeId, to: NodeId, frame: Uint8Array): void {
     this.overhear?.(from, to, frame);
     this.#clock.wakeAt(this.#clock.monotonicMs() + this.travelMs, () => {
-      if (!this.#linked(from, to) || this.#deaf.has(to) || this.drops?.(from, to) === true) return;
+      if (!this.#linked(from, to) || this.#deaf.has(to) || this.drops?.(from, to, frame) === true) return;
       this.#ends.get(to)?.listener?.received(from, frame);
     });
   }

@@ -9,16 +9,22 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { AppliedEntry } from '../../protocols/state-machine.ts';
 import { decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { openEvent } from '../../wire/events/events.ts';
-import { areSameVersions, changeRules, RULES_CHANGE } from '../../world/feature-versions.ts';
+import { areSameVersions, changeRules, type FeatureVersions, RULES_CHANGE } from '../../world/feature-versions.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import { type RunningFeature, savedWhole } from '../../world/running-features.ts';
 import { isOwnFeature, studioFeatures, traitsOf } from '../../world/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
+import { shareAnswers } from '../../world/zones/answers.ts';
+import { continueZone } from '../../world/zones/restored-zone.ts';
+import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 import { eventStateIn, nameOfEvent } from './later-exchanges.ts';
 import type { Replayed } from './later-history.ts';
+import { plotsIn } from './later-plots.ts';
+import { formerOf, movedPaths } from './later-renames.ts';
 import {
+  droppedOnTheWay,
   handWrittenFeature,
   refusedRules,
   reloadedFeature,
@@ -50,7 +56,7 @@ export function keepMovedGoods(
   replayed: Replayed,
   options: KeepOptions,
 ): { readonly kept: KeptRows; readonly risks: readonly RestoreRisk[] } {
-  const { newest, exchanges, rows } = replayed;
+  const { newest, exchanges, rows, renames } = replayed;
   const risks: RestoreRisk[] = [];
   if (exchanges.hasOwn)
     risks.push(...handWritten(restored.parts(), newest.parts()), ...Array.from(rows.reloaded, reloadedFeature));
@@ -58,6 +64,8 @@ export function keepMovedGoods(
   const lacksStock = [...tablesIn(newest.parts())].some(
     ([name, { part }]) => !isOwnFeature(part.feature) && !tablesIn(restored.parts()).has(name),
   );
+  for (const stop of renames.stops) risks.push(...(takeRules(restored, stop, options) ?? []));
+  risks.push(...renames.dropped().map(droppedOnTheWay));
   if (exchanges.hasOwn || lacksStock) risks.push(...takeNewestRules(restored, newest, options));
   const [old, now] = [tablesIn(restored.parts()), tablesIn(newest.parts())];
   const kept: Record<string, number> = {};
@@ -66,12 +74,11 @@ export function keepMovedGoods(
     if (typeof outcome === 'string') risks.push(unkeptTable(name, outcome));
     else if (outcome > 0) kept[name] = outcome;
   }
-  for (const { feature, state } of restored.parts()) {
-    const later = newest.parts().find((part) => part.feature.name === feature.name);
-    if (later?.feature.keeping !== undefined) feature.keeping?.continueNumbers(state, later.state);
-  }
-  keepEvents(restored.parts(), replayed, options.log);
-  for (const session of newest.machine.all()) restored.machine.learn(session);
+  continueNumbers(restored.parts(), newest.parts());
+  // Without an exchange, the log's events to itself go back, and so do its retries of skipped events.
+  const isKept = (origin: number): boolean => exchanges.hasOwn || origin !== options.log;
+  keepEvents(restored.parts(), replayed, isKept);
+  keepAnswers(restored, newest, isKept);
   // The machine didn't see these changes, so it must work out again what is due.
   restored.machine.restore(restored.machine.snapshot());
   return { kept, risks };
@@ -95,18 +102,40 @@ function handWritten(old: readonly RunningFeature[], now: readonly RunningFeatur
 function takeNewestRules(
   restored: VersionedMachine,
   newest: VersionedMachine,
-  { place, digest }: KeepOptions,
+  options: KeepOptions,
 ): readonly RestoreRisk[] {
+  const wanted = newest.featureVersions();
+  const refusals = takeRules(restored, wanted, options);
+  const isReplaced = wanted.some(({ code, isAsleep }) => !isAsleep && code !== '' && code !== options.digest);
+  return refusals?.length === 0 && isReplaced ? [replacedRules()] : (refusals ?? []);
+}
+
+/** Returns `undefined` if the state has these rules already. */
+function takeRules(
+  restored: VersionedMachine,
+  versions: FeatureVersions,
+  { place }: KeepOptions,
+): readonly RestoreRisk[] | undefined {
   const known = restored.featureVersions();
-  const wanted = newest
-    .featureVersions()
-    .filter(({ name, isAsleep }) => !isAsleep || known.some((f) => f.name === name));
-  if (areSameVersions(wanted, known)) return [];
+  const wanted = versions.filter(({ name, isAsleep }) => !isAsleep || known.some((f) => f.name === name));
+  if (areSameVersions(wanted, known)) return undefined;
   const command = serviceCommand({ name: RULES_CHANGE, shape: changeRules }, wanted);
   const reply = decodeReply(restored.machine.apply({ ...place, command }).reply);
-  if (reply.kind === 'rejected') return [refusedRules(reply.detail ?? reply.reason)];
-  const isReplaced = wanted.some(({ code, isAsleep }) => !isAsleep && code !== '' && code !== digest);
-  return isReplaced ? [replacedRules()] : [];
+  return reply.kind === 'rejected' ? [refusedRules(reply.detail ?? reply.reason)] : [];
+}
+
+function continueNumbers(old: readonly RunningFeature[], now: readonly RunningFeature[]): void {
+  const formerPaths = new Map(Array.from(movedPaths(old, now), ([from, to]) => [to, from]));
+  for (const later of now) {
+    const part = later.feature.keeping && formerOf(later, old);
+    part?.feature.keeping?.continueNumbers(
+      part.state,
+      later.state,
+      (table) => formerPaths.get(`${later.feature.name}.${table}`)?.slice(part.feature.name.length + 1) ?? table,
+    );
+  }
+  const plots = plotsIn(now);
+  if (plots !== undefined) plotsIn(old)?.register.continueNumbers(plots.register);
 }
 
 function tablesIn(parts: readonly RunningFeature[]): ReadonlyMap<string, PartTable> {
@@ -171,13 +200,26 @@ function keepRows(old: PartTable | undefined, now: PartTable | undefined, keys: 
   return fault ?? count;
 }
 
-function keepEvents(parts: readonly RunningFeature[], { newest, exchanges }: Replayed, log: number): void {
+function keepEvents(
+  parts: readonly RunningFeature[],
+  { newest, exchanges }: Replayed,
+  isKept: (origin: number) => boolean,
+): void {
   const [old, now] = [eventStateIn(parts), eventStateIn(newest.parts())];
   if (old === undefined || now === undefined) return;
   const carriers = parts.flatMap(({ feature }) => traitsOf(feature).outlivesRestore?.events ?? []);
   const names = new Set([...carriers.map(({ name }) => name), ...(exchanges.hasOwn ? exchanges.ownNames : [])]);
   old.outboxes.takeOver(now.outboxes, (body) => names.has(nameOfEvent(body)));
-  // Without an exchange, the log's events to itself go back, and so do its retries of skipped events.
-  for (const cursor of now.cursors) if (exchanges.hasOwn || cursor.origin !== log) old.cursors.put(cursor);
+  for (const cursor of now.cursors) if (isKept(cursor.origin)) old.cursors.put(cursor);
   if (exchanges.hasOwn) old.skipped.takeOver(now.skipped);
+}
+
+function keepAnswers(restored: VersionedMachine, newest: VersionedMachine, isKept: (origin: number) => boolean): void {
+  // A reply has replaced the first answer of a command that asked another log.
+  restored.machine.forgetAll();
+  for (const session of newest.machine.all()) restored.machine.learn(session);
+  const [old, now] = [restored, newest].map((each) => zoneStateIn({ all: each.parts() }));
+  if (now === undefined) return;
+  if (old === undefined) shareAnswers(now, restored.machine);
+  else continueZone(old, now, isKept);
 }

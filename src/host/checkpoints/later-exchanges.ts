@@ -16,6 +16,8 @@ import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
 import { answered } from '../../world/shards/events.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
+import type { WaitingEvent } from '../../world/zones/zone-state.ts';
+import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 
 /** Primaries report visits again, and `later-moves.ts` checks the letters of zones. */
 const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name];
@@ -59,7 +61,8 @@ export class ExchangeWatch {
   /** Call it after each step, from the restored position on. Returns whether a studio's rule sent or took an event in it. */
   see(step: ReplayStep): boolean {
     const command = step.kind === 'entry' ? readable(step.command, decodeCommand) : undefined;
-    const events = [...this.#events.sent(), ...this.#events.taken(command && deliveryIn(command))];
+    const taken = this.#events.taken(command && deliveryIn(command));
+    const events = [...this.#events.sent(), ...taken, ...this.#events.resumed()];
     if (step.kind !== 'entry') return false;
     const call = command?.call ?? '';
     let isOwn = call === `${EVENTS}.retry`;
@@ -104,6 +107,7 @@ class EventWatch {
   readonly #log: WatchedLog;
   readonly #sent = new Map<number, number>();
   readonly #taken = new Map<number, number>();
+  #waiting: readonly WaitingEvent[] = [];
 
   constructor(log: WatchedLog) {
     this.#log = log;
@@ -129,6 +133,14 @@ class EventWatch {
     return delivery.events
       .filter(({ number }) => number > before && number <= upTo)
       .map(({ body }) => ({ body, isLocal }));
+  }
+
+  /** In a log with zones, an event may wait for its players, and run in a later entry. */
+  resumed(): readonly SeenEvent[] {
+    const waiting = zoneStateIn({ all: this.#log.parts() })?.waiting;
+    const gone = this.#waiting.filter(({ id }) => waiting?.has(id) !== true);
+    this.#waiting = [...(waiting ?? [])];
+    return gone.map(({ body, origin }) => ({ body, isLocal: origin === this.#log.number }));
   }
 
   get #state(): EventState | undefined {

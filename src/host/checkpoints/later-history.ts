@@ -9,6 +9,8 @@ import type { ReadDisk } from '../../runtime/ports.ts';
 import type { RegionName } from '../../runtime/stored-log.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 import { ExchangeWatch } from './later-exchanges.ts';
+import { LateArrivals } from './later-moves.ts';
+import { LaterRenames } from './later-renames.ts';
 import { failedEntry, missingEntries, type RestoreRisk } from './restore-risks.ts';
 import { TiedRows } from './tied-rows.ts';
 
@@ -32,6 +34,8 @@ export interface Replayed {
   readonly newest: VersionedMachine;
   readonly exchanges: ExchangeWatch;
   readonly rows: TiedRows;
+  readonly renames: LaterRenames;
+  readonly arrivals: LateArrivals;
 }
 
 export interface LaterHistory {
@@ -58,7 +62,8 @@ function replayWithout(failures: ReadonlyMap<number, string>, region: RegionName
   const { copies, sequence, isStockFeature, entryMsMax = ENTRY_MS_MAX } = options;
   const newest = options.create();
   const exchanges = new ExchangeWatch({ number: region.number, parts: newest.parts, isStockFeature });
-  const [rows, unread] = [new TiedRows(), new Array<RestoreRisk>()];
+  const [rows, renames, unread] = [new TiedRows(), new LaterRenames(), new Array<RestoreRisk>()];
+  const arrivals = new LateArrivals();
   let [at, isOver] = [sequence, false];
   const isLeftOut = (index: number): boolean => failures.has((at = index));
   const steps = replayFrom(region, { copies, machine: newest.machine, isLeftOut }, sequence);
@@ -66,7 +71,8 @@ function replayWithout(failures: ReadonlyMap<number, string>, region: RegionName
     const next: IteratorResult<ReplayStep> = steps.next();
     if (next.done === true) return void (isOver = true);
     const [step, how] = [next.value, failures.get(at)];
-    rows.endEntry(exchanges.see(step), newest.parts());
+    rows.endEntry(exchanges.see(step), newest.parts(), renames.see(newest));
+    arrivals.see(step.index, newest.parts());
     if (step.kind !== 'gap') return;
     unread.push(how === undefined ? missingEntries(at, step.index) : failedEntry(at, step.index, how));
   };
@@ -83,7 +89,7 @@ function replayWithout(failures: ReadonlyMap<number, string>, region: RegionName
     if (isFileGone(cause)) throw cause;
     return { failedAt: at, how: `throws (${cause instanceof Error ? cause.message : String(cause)})` };
   }
-  return { replayed: { newest, exchanges, rows }, unread };
+  return { replayed: { newest, exchanges, rows, renames, arrivals }, unread };
 }
 
 /** A running node may delete an obsolete file at any moment. */

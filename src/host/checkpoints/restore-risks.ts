@@ -55,7 +55,7 @@ export function unkeptTable(name: string, why: string): RestoreRisk {
 export function refusedRules(why: string): RestoreRisk {
   return {
     kind: 'rules',
-    text: `The rows that must stay need newer rules, and the restored state refuses those: ${why}.`,
+    text: `The restored state needs newer rules, and refuses them: ${why}.`,
   };
 }
 
@@ -63,6 +63,11 @@ export function replacedRules(): RestoreRisk {
   const text =
     'The rows that must stay need the rules that ran last, and a publish has replaced those. ' +
     'The restored state passes through them, and loses any column that they lack. Each of those columns then has its default.';
+  return { kind: 'rules', text };
+}
+
+export function droppedOnTheWay(path: string): RestoreRisk {
+  const text = `${path} loses its restored values. The state must follow a rename, and the rules of that publish lack it.`;
   return { kind: 'rules', text };
 }
 

@@ -33,9 +33,9 @@ import { logRules, type WorldCode } from '../../services/topology/log-rules.ts';
 import { featuresNamed, surroundingsOf } from '../../services/topology/surroundings.ts';
 import { nodePlan, type NodePlan, type RegionPlan } from '../../services/topology/topology.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
-import { includesStock, isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
+import { includesStock, traitsOf } from '../../world/stock-mark.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
-import { callOf } from '../../world/named-calls.ts';
+import { settlingCalls, type WaitingJobs } from '../../world/settling-calls.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import type { NodeControl } from '../node-process.ts';
@@ -47,15 +47,13 @@ import { pauseUntil } from '../waits.ts';
 import { findWorld, isHere, type World } from '../world-folder.ts';
 import { keepMovedGoods, type KeptRows } from './keep-moved-goods.ts';
 import { type EventCounts, exchangingFeatures } from './later-exchanges.ts';
-import { isFileGone, laterHistory } from './later-history.ts';
+import { isFileGone, laterHistory, type Replayed } from './later-history.ts';
 import { laterMoves } from './later-moves.ts';
 import { refusalFor, type RestoreRisk, type Risks, skippedEntries } from './restore-risks.ts';
 import { noteRestore } from '../../adapters/node/audit/audit-history.ts';
 
 /** The suffix of a folder that may be half written, and is ignored. */
 const DRAFT = '.draft';
-/** A stock feature declares this command if it has work to settle after a restore. */
-const WENT_BACK = 'wentBack';
 /** How many times to try reading a folder that keeps changing. */
 const LOOKS_MAX = 10;
 const NO_JOBS = { asked: 0, unasked: 0 };
@@ -64,12 +62,6 @@ export interface CopyCheckpoints {
   readonly region: string;
   readonly node: string;
   readonly files: readonly CheckpointFile[];
-}
-
-/** Counts the jobs that wait for the economy. The economy is queried about `asked`. `unasked` didn't fit. */
-export interface WaitingJobs {
-  readonly asked: number;
-  readonly unasked: number;
 }
 
 export interface RestoreOptions {
@@ -205,7 +197,7 @@ export function restoreRegion(
       mark.sequence,
       mark.timeMs,
     );
-    const settling = settlingCalls(plan, wanted.code);
+    const settling = settlingCalls(featuresNamed(plan.features, wanted.code.features));
     const counts = found.replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
     const jobs = counts.reduce(
       (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
@@ -243,7 +235,7 @@ function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
   const create = () => createVersionedMachine(logRules(plan, code), surroundingsOf(topology, plan.number));
   const restored = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
-  let amended: Amended = { kept: {}, risks: [], needsConsent: false, newest: undefined };
+  let amended: Amended = { kept: {}, risks: [], needsConsent: false, replayed: undefined };
   const found = findState(name, {
     copies,
     target,
@@ -251,16 +243,16 @@ function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
     machine: restored.machine,
     amend: (places) => void (amended = amend({ name, copies, create, restored }, places, wanted)),
     afterwards: [
-      ...settlingCalls(plan, code).map((call) => serviceCommand(call, null)),
+      ...settlingCalls(featuresNamed(plan.features, code.features)).map((call) => serviceCommand(call, null)),
       ...(plan.features.includes(REPLIES) ? [serviceCommand(regionRestored, null)] : []),
     ],
   });
   if (found.kind === 'refused') return found;
-  const { newest, ...oneSided } = amended;
+  const { replayed, ...oneSided } = amended;
   if (zonesOf(topology, plan.zoneOf ?? plan.number).length > 0) {
-    const later = newest ?? create();
-    if (newest === undefined) loadNewest(name, copies, later.machine);
-    const moved = laterMoves(plan.name, later.parts(), found.sequence);
+    const later = replayed?.newest ?? create();
+    if (replayed === undefined) loadNewest(name, copies, later.machine);
+    const moved = laterMoves(plan.name, later.parts(), found.sequence, replayed?.arrivals.lastIndex);
     if (moved !== undefined) return { kind: 'refused', sentence: moved, isBinding: true };
   }
   const faults = retiredGoodsFaults(plan, restored.parts());
@@ -276,7 +268,7 @@ interface RestoredLog {
 
 interface Amended extends OneSided {
   /** It's `undefined` if the later entries weren't replayed. */
-  readonly newest: VersionedMachine | undefined;
+  readonly replayed: Replayed | undefined;
 }
 
 /** Changes the restored state, so that it fits the other logs as far as the later entries can be read. */
@@ -288,7 +280,7 @@ function amend(
   const { index: sequence, timeMs } = reached;
   if (skipReplay === true) {
     const risks = sequence < end.index ? [skippedEntries(sequence + 1, end.index)] : [];
-    return { kept: {}, risks, needsConsent: risks.length > 0, newest: undefined };
+    return { kept: {}, risks, needsConsent: risks.length > 0, replayed: undefined };
   }
   const isStockFeature = (each: string): boolean => includesStock(code.features, each);
   const { replayed, unread } = laterHistory(name, {
@@ -299,7 +291,7 @@ function amend(
     isStockFeature,
     entryMsMax,
   });
-  if (replayed === undefined) return { kept: {}, risks: unread, needsConsent: true, newest: undefined };
+  if (replayed === undefined) return { kept: {}, risks: unread, needsConsent: true, replayed: undefined };
   const parts = [...restored.parts(), ...replayed.newest.parts()];
   const isStudios = exchangingFeatures(parts).length > 0;
   const movesGoods = isStudios || parts.some(({ feature }) => traitsOf(feature).outlivesRestore !== undefined);
@@ -312,7 +304,7 @@ function amend(
     risks: [...named, ...risks],
     needsConsent,
     stockEvents: replayed.exchanges.stock,
-    newest: replayed.newest,
+    replayed,
   };
 }
 
@@ -326,12 +318,6 @@ function retiredGoodsFaults({ name, features }: RegionPlan, parts: readonly Runn
         `Add \`${feature.name}\` to \`stock\`, take it out of \`retired\`, and publish the file before you restore.`,
     ];
   });
-}
-
-function settlingCalls(plan: RegionPlan, code: WorldCode): readonly ReturnType<typeof callOf<null, WaitingJobs>>[] {
-  return featuresNamed(plan.features, code.features)
-    .filter((feature) => !isOwnFeature(feature) && Object.hasOwn(feature.commands, WENT_BACK))
-    .map((feature) => callOf(feature, WENT_BACK));
 }
 
 /** Empties this machine's copies, so that a copy on another machine can fill them. Their nodes must be down. */

@@ -10,6 +10,8 @@ import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
+import { LaterPlots } from './later-plots.ts';
+import type { MovedPaths } from './later-renames.ts';
 
 interface Tie {
   parent: Tie | undefined;
@@ -19,8 +21,8 @@ interface Tie {
 
 interface TableTies {
   readonly rows: Map<Value, Tie>;
-  /** Rows that have had the same unique value must stay together, or both could end with it. */
-  readonly values: Map<string, Tie>;
+  /** Rows that have had the same unique value must stay together, or both could end with it. They're listed by column. */
+  readonly values: Map<string, Map<string, Tie>>;
 }
 
 /** Returns the tables that a studio's rules write. Stock features declare what stays of theirs. */
@@ -34,17 +36,23 @@ export class TiedRows {
   readonly reloaded: Set<string> = new Set();
   readonly #byTable = new Map<string, TableTies>();
   readonly #followed = new WeakMap<RunningFeature, unknown>();
+  /** Lists by plot the entries that have written a row on it. */
+  readonly #byPlot = new Map<number, Set<Tie>>();
+  #plots: LaterPlots | undefined;
   #entry: Tie | undefined;
 
   /** Call it before the first entry, and after each. `parts` are the features that the next entry finds. */
-  endEntry(stays: boolean, parts: readonly RunningFeature[]): void {
+  endEntry(stays: boolean, parts: readonly RunningFeature[], moved: MovedPaths | undefined): void {
     if (stays && this.#entry !== undefined) this.#entry.stays = true;
     this.#entry = undefined;
+    if (moved !== undefined) this.#rename(moved);
+    (this.#plots ??= new LaterPlots(parts)).follow(parts);
     for (const part of parts) if (this.#followed.get(part) !== part.state) this.#follow(part);
   }
 
   /** Returns the keys of the rows that stay, by their table's newest name. */
   staying(): ReadonlyMap<string, ReadonlySet<Value>> {
+    for (const plot of this.#plots?.changed ?? []) [...(this.#byPlot.get(plot) ?? [])].reduce(join, newTie());
     const keys = Array.from(this.#byTable, ([table, { rows }]) => {
       return [table, new Set([...rows].filter(([, tie]) => rootOf(tie).stays).map(([key]) => key))] as const;
     });
@@ -58,7 +66,6 @@ export class TiedRows {
     this.#followed.set(part, state);
     const undoLog = feature.undoLog?.(state);
     if (tables.size === 0 || undoLog === undefined) return;
-    for (const table of tables.values()) this.#followRename(table, tables);
     const timedRow = feature.keeping?.followTimers(state);
     undoLog.onKeptRow = (row, name) => {
       const table = tables.get(name);
@@ -68,28 +75,37 @@ export class TiedRows {
     };
   }
 
-  #followRename({ name, plan: { wasNamed = name } }: Table, beside: ReadonlyMap<string, Table>): void {
-    const former = this.#byTable.get(wasNamed);
-    if (former === undefined || beside.has(wasNamed) || this.#byTable.has(name)) return;
-    this.#byTable.delete(wasNamed);
-    this.#byTable.set(name, former);
+  #rename(moved: MovedPaths): void {
+    const renamed = [...this.#byTable].filter(([name]) => moved.has(name));
+    for (const [name] of renamed) this.#byTable.delete(name);
+    for (const [name, { rows, values }] of renamed) {
+      const columns = Array.from(values, ([path, ties]) => [moved.get(path) ?? path, ties] as const);
+      this.#byTable.set(moved.get(name) ?? name, { rows, values: new Map(columns) });
+    }
   }
 
   #tieRow(table: Table, row: AnyRow): void {
+    const write = this.#plots?.see(table.name, row);
+    if (write === 'ties-nothing') return;
     const { rows, values } = this.#tiesOf(table.name);
-    this.#tie(rows, table.keyOf(row));
-    for (const column of table.plan.unique ?? [])
-      if (row[column] !== null) this.#tie(values, `${column} ${String(row[column])}`);
+    const entry = this.#tie(rows, table.keyOf(row));
+    entry.stays ||= write === 'stays';
+    for (const plot of this.#plots?.of(table.name, row) ?? [])
+      this.#byPlot.set(plot, (this.#byPlot.get(plot) ?? new Set<Tie>()).add(entry));
+    for (const column of table.plan.unique ?? []) {
+      const path = `${table.name}.${column}`;
+      const ties = values.get(path) ?? new Map<string, Tie>();
+      values.set(path, ties);
+      if (row[column] !== null) this.#tie(ties, String(row[column]));
+    }
   }
 
-  #tie<Key>(ties: Map<Key, Tie>, key: Key): void {
+  /** Returns the tie of the entry under way. */
+  #tie<Key>(ties: Map<Key, Tie>, key: Key): Tie {
     const known = ties.get(key);
-    const root = known && rootOf(known);
-    const entry = (this.#entry ??= root ?? { parent: undefined, stays: false });
+    const entry = (this.#entry ??= known === undefined ? newTie() : rootOf(known));
     ties.set(key, entry);
-    if (root === undefined || root === entry) return;
-    root.parent = entry;
-    entry.stays ||= root.stays;
+    return known === undefined ? entry : join(entry, known);
   }
 
   #tiesOf(table: string): TableTies {
@@ -97,6 +113,18 @@ export class TiedRows {
     this.#byTable.set(table, ties);
     return ties;
   }
+}
+
+function newTie(): Tie {
+  return { parent: undefined, stays: false };
+}
+
+/** Returns `root`, which must have no parent. */
+function join(root: Tie, other: Tie): Tie {
+  const joined = rootOf(other);
+  if (joined !== root) joined.parent = root;
+  root.stays ||= joined.stays;
+  return root;
 }
 
 /** It halves the path on its way, so that long logs take linear time. */

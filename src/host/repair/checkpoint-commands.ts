@@ -20,8 +20,8 @@ import {
   holdersOf,
   type Restored,
   restoreRegion,
-  type WaitingJobs,
 } from '../checkpoints/restoring.ts';
+import type { WaitingJobs } from '../../world/settling-calls.ts';
 import { listed } from '../checkpoints/later-exchanges.ts';
 import { refusalFor, type RestoreRisk, riskLines, type Risks } from '../checkpoints/restore-risks.ts';
 import { toType, unknownName } from '../refusals.ts';

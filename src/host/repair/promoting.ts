@@ -34,6 +34,7 @@ const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble stat
 /** Nobody can read the lost entries any more, so the warning can't name their calls as `restore` does. */
 const ONE_SIDED =
   'Other logs keep the requests and events of lost entries, so their goods may be doubled or lost. ' +
+  'Regions log each request that has lost its reply as `request-unanswered`. ' +
   'Check a player with `bluemarble audit player NUMBER`';
 
 export interface Promotion {

@@ -14,7 +14,7 @@ export const REQUESTS = '$requests';
 export const REPLIES = '$replies';
 /** Its table of the requests that wait for a reply. */
 export const OPEN_REQUESTS = `${REPLIES}.open`;
-/** This table has the requests that were open when their region was restored. */
+/** This table has the requests that were open at a restore or an accepted loss. */
 export const DOUBTFUL_REQUESTS = '$replies.doubtful';
 /** Limits a request's arguments and its result, as JSON. Each must fit in an event, also between shards. */
 export const REQUEST_BYTES_MAX = 1_800;
@@ -41,7 +41,7 @@ const passed = object({
 /** Carries a reply on to the zone that has a row which its rules need. */
 export const replyPassed: EventShape<Infer<typeof passed>> = { name: `${REPLIES}.passed`, args: passed };
 
-/** A restore makes this call in the region's first new entry. It returns how many requests were open. */
+/** A region gets this call after a restore or an accepted loss. It returns how many requests were open. */
 export const regionRestored: ServiceCall<null, number> = {
   name: `${REPLIES}.restored`,
   shape: shape(nothing, count, []),

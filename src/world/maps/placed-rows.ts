@@ -125,6 +125,13 @@ export class PlacedRows {
     return this.#doors.flatMap(({ table, place }) => table.by(ON_PLOT, plot).map((row) => row[place] as LatLon));
   }
 
+  /** Returns the plots of a row's places. */
+  plotsOf(name: string, row: Row): readonly number[] {
+    const placed = this.#tables.find(({ table }) => table.name === name);
+    const columns = placed === undefined ? [] : [placed.place, ...placed.morePlaces];
+    return columns.flatMap((column) => (row[column] ? [plotAt(row[column] as LatLon)] : []));
+  }
+
   /** Finds a stored place on a map. It skips the rows of objects, which `.opened` looks after. */
   find(
     map: MapOnPlot,

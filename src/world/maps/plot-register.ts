@@ -192,6 +192,14 @@ export class PlotRegister {
     this.totals.put({ ...this.#totals, lastId });
   }
 
+  /** After a restore, no ID or stamp of the `newest` state is given out again. */
+  continueNumbers(newest: PlotRegister): void {
+    for (const later of newest.totals) {
+      const { code, settled } = this.totals.get(later.key) ?? NO_TOTALS;
+      this.totals.put({ ...later, code, settled });
+    }
+  }
+
   close(id: number, nowMs: number, stamp: number): void {
     this.rows.update(id, { isClosing: true, listedAs: null, changed: stamp, opensAtMs: null, dueAtMs: nowMs });
   }

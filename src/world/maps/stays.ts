@@ -18,7 +18,7 @@ import { PLOTS, type SavedStay, type Stay } from './terrain.ts';
 export const STAYS: string = `${PLOTS}.stays`;
 
 /** The stamp of a world's first code. A player without a row keeps it, so no publish sends them to the spawn point. */
-const NEWCOMER_MOVES = 1;
+export const NEWCOMER_MOVES = 1;
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const coordinate = integer(-1_800_000_000, 1_800_000_000);
@@ -39,7 +39,7 @@ const columns = {
   /** In millimetres per second. It's `null` while the world's speed applies. */
   speed: nullable(count),
 };
-type StayRow = RowOf<typeof columns>;
+export type StayRow = RowOf<typeof columns>;
 
 const personal = { player: { kind: 'player' } } as const;
 export const staysPlan: Plan<typeof columns, 'player'> = {

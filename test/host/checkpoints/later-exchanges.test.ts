@@ -1,21 +1,8 @@
 // A restore keeps the rows that other logs rely on, and names whatever it can't keep.
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { event, feature, reject, t, table, takes, world } from 'bluemarble';
-import { claimDataFolder } from '../../../src/adapters/node/files/data-folder.ts';
-import { openFolder } from '../../../src/adapters/node/files/disk.ts';
-import {
-  copiesOf,
-  findRestorable,
-  type RestoreOptions,
-  restoreRegion,
-} from '../../../src/host/checkpoints/restoring.ts';
-import { publishWorld } from '../../../src/host/world-folder.ts';
 import { crafting, freight, spoils, stash, wilds } from '../../../src/presets/stock.ts';
-import { COPY_SEGMENT_BYTES } from '../../../src/runtime/copy-journal.ts';
-import { writeRestored } from '../../../src/runtime/copy-restore.ts';
-import { Journal } from '../../../src/runtime/journal.ts';
 import type { HoldingsView } from '../../../src/wire/calls/calls.ts';
 import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { idIn } from '../../../src/wire/economy/journeys.ts';
@@ -28,7 +15,7 @@ import { nothing } from '../../../src/wire/schema.ts';
 import { thingLeft } from '../../../src/demo/wilds-events.ts';
 import { encodeEvent } from '../../../src/wire/events/events.ts';
 import { ECONOMY, EU, StoredWorld } from '../../support/stored-world.ts';
-import { studioFolder } from '../../support/studio-folder.ts';
+import { restorerOf } from '../../support/restored-region.ts';
 
 const ANN = 7;
 const STOCK = [crafting, freight, spoils, stash, wilds];
@@ -79,10 +66,6 @@ function worldWith(more = {}) {
   return world({ bag, field, bank }, OPTIONS);
 }
 
-interface Wanted extends Partial<RestoreOptions> {
-  readonly keptUpTo?: number;
-}
-
 function begin(context: TestContext, file: readonly Feature[] = worldWith()) {
   const game = new StoredWorld(file);
   const region = game.log(EU);
@@ -98,45 +81,7 @@ function begin(context: TestContext, file: readonly Feature[] = worldWith()) {
   });
   const payments = (): unknown => valueOf(game.log(ECONOMY).query(ANN, 'bank.count'));
   act('wave');
-  /** One copy has the entries up to `keptUpTo`, and another has a checkpoint of the newest state. */
-  const store = async (keptUpTo: number): Promise<string> => {
-    const stored = { ...game.stored, folder: join(studioFolder(context), 'node_modules'), basePort: 7_400 };
-    publishWorld(stored);
-    const plan = stored.topology.regions.find(({ number }) => number === EU) ?? assert.fail();
-    for (const { id, data } of copiesOf(stored, plan))
-      claimDataFolder({ folder: data, world: stored.topology.world, node: id }).release();
-    const diskOf = (copy: number) => openFolder(copiesOf(stored, plan)[copy]?.copy ?? assert.fail());
-    const at = { sequence: region.index, timeMs: region.timeMs };
-    const mark = { ...at, epoch: 1, digest: 0, runs: [{ epoch: 1, first: 1 }] };
-    const state = region.machine.snapshot();
-    writeRestored(
-      diskOf(0),
-      { ...plan, world: stored.topology.world },
-      { kind: 'found', ...at, state, replies: [], mark, newestEpoch: 1 },
-    );
-    const { journal } = Journal.open(diskOf(1), { segmentBytes: COPY_SEGMENT_BYTES });
-    const entries = game
-      .entriesOf(EU)
-      .map(({ command, ...place }) => ({ ...place, term: 1, kind: 'command', data: command }) as const);
-    journal.stage(EU, { hardState: { term: 1, votedFor: undefined }, entries: entries.slice(0, keptUpTo) });
-    await new Promise<void>((resolve) => journal.flush(resolve));
-    journal.close();
-    return stored.folder;
-  };
-  /** Unless the restore is refused, the region goes on with its state. */
-  const restoreTo = async (sequence: number, { keptUpTo = region.index, ...rest }: Wanted = {}) => {
-    const wanted = { target: { kind: 'sequence', sequence }, code: game.code, ...rest } as const;
-    const folder = await store(keptUpTo);
-    const found = findRestorable(folder, 'eu', wanted);
-    if (found.kind === 'refused') return assert.fail(found.sentence);
-    const isRefused = found.needsConsent && wanted.acceptLoss !== true;
-    if (isRefused) assert.equal(restoreRegion(folder, 'eu', wanted).kind, 'refused');
-    else {
-      region.restore(found.state);
-      [region.index, region.timeMs] = [found.mark.sequence, found.mark.timeMs];
-    }
-    return { ...found, isRefused, named: found.risks.map(({ text }) => text).join(' ') };
-  };
+  const restoreTo = restorerOf(context, game);
   return { game, region, act, exchange, gold, payments, restoreTo, before: region.index };
 }
 
