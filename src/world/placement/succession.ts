@@ -90,7 +90,7 @@ export function succeeded(
     primary,
     start,
     // Each earlier primary may have written one empty entry without serving anybody.
-    isBegun: region.isBegun || start.sequence > (isRevised ? region.appointments.length : 0),
+    isBegun: region.isBegun || start.sequence > (isRevised ? lastEmptyEntry(region.appointments) : 0),
     search: null,
     appointments: lastWithin([...region.appointments, appointment], APPOINTMENTS_MAX, 'appointments'),
   };
@@ -113,8 +113,8 @@ function choose(
   const isComplete = ({ node, isBlank, last }: CopyPromise): boolean =>
     node === primary && !isBlank && !hasFailed(node) && comparePositions(last, start) >= 0;
   // A log that isn't begun has served nobody, so a blank copy lacks nothing. Older entries needed all copies for that.
-  // Each primary writes one empty entry. A further entry would show that placement has lost the beginning.
-  const emptyEntries = Math.max(1, appointments.length);
+  // An entry after the empty ones would show that placement has lost the beginning.
+  const emptyEntries = Math.max(1, lastEmptyEntry(appointments));
   const isUnused =
     isRevised && present.every(({ last, heard }) => Math.max(last.sequence, heard.sequence) <= emptyEntries);
   const isNew = cause === 'founded' || (!isBegun && (isUnused || isAllBlank));
@@ -130,6 +130,11 @@ function choose(
   const counted = cause === 'deserted' && isMajority ? others : sound;
   const preferred = to === null ? [primary] : [to, primary];
   return counted.reduce((best, other) => (isBetter(other, best, preferred) ? other : best));
+}
+
+/** Returns how far a log can reach before it serves anybody. Each primary writes one empty entry after its start. */
+function lastEmptyEntry(appointments: readonly Appointment[]): number {
+  return Math.max(0, ...appointments.map(({ start }) => start.sequence + 1));
 }
 
 function isPatientAt({ sinceMs }: Pick<Search, 'sinceMs'>, nowMs: number): boolean {

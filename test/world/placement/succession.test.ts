@@ -256,3 +256,19 @@ test('a region that has served nobody survives several primaries, but not a forg
   }
   assert.equal(electAmongBlank(region, 4), undefined);
 });
+
+/** A region that has served nobody. Its primaries began at these sequences. */
+function unusedAfter(starts: readonly number[]): SoughtRegion {
+  return starts.reduce(
+    (region, start) => electAmongBlank(region, start) ?? assert.fail(`no primary after ${start} entries`),
+    { ...new Drill(0, succeeded).region, copies: [6, 7, 8].map(nodeId) } as SoughtRegion,
+  );
+}
+
+test('a region that has served nobody survives more primaries than it remembers', () => {
+  assert.equal(unusedAfter(Array.from({ length: 20 }, (_, start) => start)).isBegun, false);
+});
+
+test('empty entries that were lost with their primaries excuse no later entry', () => {
+  assert.equal(electAmongBlank(unusedAfter([0, 0, 0]), 2), undefined);
+});
