@@ -145,7 +145,7 @@ export class EntryWork {
     try {
       const reply = this.#guarded(scope, step);
       this.#blame.end(step);
-      scope.did(step);
+      scope.did(step, this.#o.here);
       return reply;
     } finally {
       useStepLimits(outerLimits);

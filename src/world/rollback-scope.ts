@@ -12,7 +12,8 @@ import { atOnce } from '../base/slices.ts';
 import type { CommandEnvelope } from '../wire/calls/command.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAKE, Duties, hasDuties, isAdvanced, isStudios, type WatchedLog } from './duties.ts';
-import type { Command, Feature } from './feature.ts';
+import type { Command, Feature, Surroundings } from './feature.ts';
+import { isRevised } from './revision.ts';
 import { neededBy, type RunningFeature, savedWhole } from './running-features.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 
@@ -118,7 +119,7 @@ export class RollbackScope {
   }
 
   /** It is part of the states from now on. */
-  did(step: Step): void {
+  did(step: Step, here: Surroundings): void {
     const count = this.changedCount;
     this.#commit();
     const wasDue = this.wakeMs <= step.timeMs;
@@ -128,7 +129,9 @@ export class RollbackScope {
     if (this.#unwatched.length > 0) isMoved = this.#review(this.#unwatched) || isMoved;
     if (isMoved) this.#reschedule();
     if (!this.isReloaded) return;
-    if (step.asked !== undefined || step.edits !== undefined || this.#hasDueWork) this.#since.push(step);
+    // A studio's `advance(...args)` has no length, but may have work. A log forgets that work until it's revised.
+    const mayHaveAdvanced = this.#hasDueWork || (this.advanced.length > 0 && isRevised(here));
+    if (step.asked !== undefined || step.edits !== undefined || mayHaveAdvanced) this.#since.push(step);
   }
 
   /** Marks this moment in the undo logs that have changed. `undo` takes the others back to their last commit. */

@@ -3,8 +3,12 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, positions, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
-import type { Feature } from '../../src/world/feature.ts';
+import { nothing } from '../../src/wire/schema.ts';
+import { command, type Feature } from '../../src/world/feature.ts';
+import { createGroupMachine } from '../../src/world/group-machine.ts';
 import { missingSpends } from '../../src/world/shards/missing-spends.ts';
+import { AskedGroup, reasonOf } from '../support/asked-group.ts';
+import { unrevisedMachine } from '../support/unrevised-machine.ts';
 
 const STALL = { lat: 488_566_000, lon: 23_522_000 };
 const LEVEL_3 = { apiLevel: 3, stock: [] };
@@ -87,4 +91,36 @@ test('at level 2, a helper without positions fails with the same advice', () => 
     const ann = await game.player('ann');
     await assert.rejects(async () => ann.stall.buy(), /write feature\('regional', \{ positions \}\)/);
   });
+});
+
+/** Counts the entries of its log. Its `advance` has a rest parameter, as a wrapper would. */
+const counter: Feature<{ entries: number }> = {
+  name: 'counter',
+  promise: 'linearizable',
+  version: 1,
+  needs: [],
+  commands: { fail: command('player', { args: nothing, value: nothing, refusals: [] }, () => assert.fail()) },
+  queries: {},
+  create: () => ({ entries: 0 }),
+  save: ({ entries }, writer) => void writer.varint(entries),
+  *load(reader) {
+    yield;
+    return { entries: reader.varint() };
+  },
+  advance: (...words) => void words[0].entries++,
+};
+
+function savedAfterException(machineOf: typeof createGroupMachine, restarts: boolean): Uint8Array {
+  const other = feature('linearizable', {}).commands({ pass: () => null });
+  const group = new AskedGroup([counter, ...world({ other })], undefined, machineOf);
+  group.ask(1, 'other.pass');
+  if (restarts) group.restart();
+  assert.equal(reasonOf(group.ask(1, 'counter.fail')), 'faulty-call');
+  return group.machine.snapshot();
+}
+
+test('below level 3, an exception keeps the earlier work of an `advance` with a rest parameter on every copy', () => {
+  assert.deepEqual(savedAfterException(createGroupMachine, false), savedAfterException(createGroupMachine, true));
+  const [running, restarted] = [false, true].map((restarts) => savedAfterException(unrevisedMachine, restarts));
+  assert.notDeepEqual(running, restarted, 'old entries replay as they were decided');
 });
