@@ -50,7 +50,7 @@ export async function loadWorld({ worldFile, beforeFile, shards = 1 }: WorldFile
 /** What happens in a run of the seed in this world. */
 export function planOf(
   { seed, chaosMs }: { readonly seed: number; readonly chaosMs: number | undefined },
-  { topology, codeChanges, stores, hasMarkets }: WorldUnderTest,
+  { topology, codeChanges, stores, hasMarkets, isPublishable }: WorldUnderTest,
 ): Plan {
   const plan = drawPlan({
     seed,
@@ -60,7 +60,7 @@ export function planOf(
     hasMarkets,
     ...(chaosMs === undefined ? {} : { chaosMs }),
   });
-  return withGrowth(plan, { topology, hasMarkets });
+  return withGrowth(plan, { topology, hasMarkets, isPublishable });
 }
 
 function worldIn({ file, features, drawDeed }: DrawnWorldFile, shards: number, topology?: Topology): WorldUnderTest {

@@ -1,7 +1,8 @@
 // Worlds whose code changes while they live: nothing of the past is decided anew, and nobody loses anything.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, t, table, world as authored } from 'bluemarble';
+import { type Column, feature, t, table, takes, world as authored } from 'bluemarble';
+import { planOf as seedPlanOf } from '../../src/cli/world-file.ts';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
 import { hasNewCode, type Plan } from '../../src/sim/plan/plan.ts';
 import { hoard, type Hoard } from '../../src/sim/play/hoards.ts';
@@ -74,4 +75,27 @@ test('tables whose columns change keep every row on every copy, whatever fails m
     assert.equal(verdict.result, 'ok', `seed ${seed}: ${verdict.invariant} ${verdict.what}`);
     assert.ok((verdict.decidedOf['shop'] ?? 0) > 0);
   }
+});
+
+function publishingPlans(world: WorldUnderTest): readonly Plan[] {
+  const plans = Array.from({ length: 20 }, (_, seed) => seedPlanOf({ seed, chaosMs: 3_000 }, world));
+  return plans.filter(({ faults }) => faults.some(({ kind }) => kind === 'publish'));
+}
+
+test("seeds publish a studio's code to running nodes, and catch a migration that loses something", async () => {
+  const drawn = publishingPlans(migrating())[0] ?? assert.fail('no seed publishes');
+  // A plan may name more codes than a studio has.
+  const plan: Plan = { ...drawn, growth: [], faults: [{ kind: 'publish', atMs: 2_000, forMs: 100, to: 2 }] };
+  assert.equal((await runPlan(plan, migrating())).what, '');
+  const losing = migrating(() => new Map());
+  assert.equal((await runPlan(plan, losing)).invariant, 'KEEP');
+});
+
+test('seeds restart all nodes for code that changes the arguments of a call', () => {
+  const coded = (digest: string, gold: Column<number> | Column<string>) => {
+    const shop = feature('linearizable', {}).commands({ put: takes({ gold }, () => null) });
+    return { digest, world: worldOf(authored({ shop }), () => ({ call: 'shop.put', args: null })) };
+  };
+  assert.notDeepEqual(publishingPlans(changingWorld([coded('before', t.int), coded('today', t.int)])), []);
+  assert.deepEqual(publishingPlans(changingWorld([coded('before', t.int), coded('today', t.text(8))])), []);
 });

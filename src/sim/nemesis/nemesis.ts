@@ -169,7 +169,7 @@ export class Nemesis {
       case 'new-code':
         return changeCode(cluster, this.#later, fault);
       case 'publish':
-        return publish(cluster, this.#later, fault.to);
+        return publish(cluster, this.#later, Math.min(fault.to, this.#later.length - 1));
       case 'clock':
         cluster.machine(this.#choose(fault.target)).jumpWall(fault.jumpMs);
         cluster.machine(this.#choose(fault.target)).drift(fault.driftPpm);

@@ -32,11 +32,13 @@ const FEW_CLIENTS = 5;
 const SLOW_THINK_MS = 300;
 
 /** `hasMarkets` marks the stock world, which can get things and creatures for its zones. */
-export function withGrowth(plan: Plan, world: { readonly topology: Topology; readonly hasMarkets: boolean }): Plan {
+export function withGrowth(
+  plan: Plan,
+  world: { readonly topology: Topology; readonly hasMarkets: boolean; readonly isPublishable: boolean },
+): Plan {
   const random = new Random(`growth ${plan.seed}`);
   const growth = drawSteps(random, plan).toSorted((a, b) => a.atMs - b.atMs);
-  // These players bypass the gateway's hold on changed calls, so only code that keeps its arguments is published.
-  const isLive = world.hasMarkets && random.split('publish').chance(1, 2);
+  const isLive = world.isPublishable && random.split('publish').chance(1, 2);
   // Members and identities now change only through the topology.
   const kept = plan.faults
     .filter(({ kind }) => kind !== 'reconfigure' && kind !== 'replace')

@@ -10,6 +10,7 @@ import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../protocols/crdt/registers.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { withAllFeatures } from '../../presets/world-topology.ts';
+import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { featureVersionsOf, foundingOf, type StudioCode } from '../../services/topology/log-rules.ts';
 import { withShards } from '../../services/topology/shards.ts';
 import { featuresNamed } from '../../services/topology/surroundings.ts';
@@ -41,6 +42,8 @@ export interface WorldUnderTest {
   /** What its code may become, in this order. */
   readonly later: readonly WorldUnderTest[];
   readonly codeChanges: CodeChanges;
+  /** Whether running nodes can get the later code. Otherwise they all restart with it. */
+  readonly isPublishable: boolean;
   /** In how many of the runs with regions its features without one order live. */
   readonly stores: StoreShare;
   /** Whether some of the other runs with regions have a market. */
@@ -74,7 +77,14 @@ export const OF_STAFF: readonly string[] = [
   'succession',
 ];
 
-const CHANGELESS = { studio: undefined, later: [], codeChanges: 'never', stores: 'never', hasMarkets: false } as const;
+const CHANGELESS = {
+  studio: undefined,
+  later: [],
+  codeChanges: 'never',
+  isPublishable: false,
+  stores: 'never',
+  hasMarkets: false,
+} as const;
 const FIRST: Topology = seedTopology({ world: 'simulated' });
 /** Whose economy is one log: what shards share it is for a world that has some. */
 const SEED: Topology = simulated(withAllFeatures(FIRST, []));
@@ -89,6 +99,7 @@ export const stockWorld: WorldUnderTest = {
   hasOwnMint: false,
   ...CHANGELESS,
   codeChanges: 'some',
+  isPublishable: true,
   stores: 'some',
   hasMarkets: true,
 };
@@ -180,9 +191,16 @@ export function changingWorld(codes: readonly [CodedWorld, ...CodedWorld[]]): Wo
     hasOwnMint: codes.some(({ world }) => world.hasOwnMint),
     later,
     codeChanges: 'always',
+    isPublishable: keepTheirCalls(codes),
     stores: codes.some(({ world }) => world.stores === 'always') ? 'always' : 'never',
     hasMarkets: false,
   };
+}
+
+/** Simulated players bypass the gateway's hold on changed calls. So a publish must keep arguments and results. */
+function keepTheirCalls(codes: readonly CodedWorld[]): boolean {
+  const calls = codes.map(({ world }) => groupCalls(world.topology, world.features));
+  return calls.every((former, at) => misreadCalls(former, calls[at + 1] ?? former).length === 0);
 }
 
 /** What each log began with, unless that is said already. */
