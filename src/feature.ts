@@ -64,6 +64,7 @@ export {
   asFeature,
   type Feature,
   type GivenFeature,
+  type HandWrittenFeature,
   type Keep,
   type NeededStates,
   type Query,

@@ -262,6 +262,9 @@ export type GivenFeature<State = unknown> = Omit<Feature<State>, 'promise' | 'fo
   readonly renamedFrom?: string;
 };
 
+/** A `Feature` with only the members that you write. Use it, so that your editor suggests none of the engine's. */
+export type HandWrittenFeature<State = unknown> = Omit<Feature<State>, keyof EngineHooks<State>>;
+
 /** Converts a `GivenFeature` to a `Feature`. It returns a `Feature` unchanged. */
 export function asFeature<State>(given: Feature<State> | GivenFeature<State>): Feature<State> {
   if ('promise' in given) return given;
