@@ -6,7 +6,7 @@ import { planOf as seedPlanOf } from '../../src/cli/world-file.ts';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
 import { hasNewCode, type Plan } from '../../src/sim/plan/plan.ts';
 import { hoard, type Hoard } from '../../src/sim/play/hoards.ts';
-import { changingWorld, stockWorld, worldOf, type WorldUnderTest } from '../../src/sim/play/worlds.ts';
+import { changingWorld, readyForShards, stockWorld, worldOf, type WorldUnderTest } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
 import type { Feature } from '../../src/world/feature.ts';
 
@@ -98,4 +98,10 @@ test('seeds restart all nodes for code that changes the arguments of a call', ()
   };
   assert.notDeepEqual(publishingPlans(changingWorld([coded('before', t.int), coded('today', t.int)])), []);
   assert.deepEqual(publishingPlans(changingWorld([coded('before', t.int), coded('today', t.text(8))])), []);
+});
+
+test('a run that adds a shard lists `shards` once in later code that has it already', () => {
+  const { later } = readyForShards({ ...migrating(), later: [readyForShards(migrating())] });
+  const features = later.flatMap((world) => world.topology.groups.flatMap((group) => group.features));
+  assert.equal(features.filter((name) => name === 'shards').length, 1);
 });

@@ -222,7 +222,10 @@ export function beganAs(
 /** Gives the economy the feature that `simulated` has left out, so that it can get shards. */
 export function readyForShards(world: WorldUnderTest): WorldUnderTest {
   if (world.topology.groups.some(({ features }) => features.includes(SHARDS))) return world;
-  const asHub = ({ began: _, ...plan }: GroupPlan): GroupPlan => ({ ...plan, features: [...plan.features, SHARDS] });
+  const asHub = ({ began: _, ...plan }: GroupPlan): GroupPlan => ({
+    ...plan,
+    features: [...new Set([...plan.features, SHARDS])],
+  });
   const withHub = ({ topology }: WorldUnderTest): Topology => ({
     ...topology,
     groups: topology.groups.map((plan) => (plan.features.includes('holdings') ? asHub(plan) : plan)),
