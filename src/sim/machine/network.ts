@@ -288,11 +288,9 @@ export class Network {
   #carry(link: Link, direction: Direction, frames: Uint8Array[], waitUs: number): void {
     const { queue } = this.#o;
     const { generation } = link;
-    let atUs = queue.nowUs + waitUs + this.#delayUs(direction);
-    if (!direction.isDatagram) {
-      atUs = Math.max(atUs, direction.lastArrivalUs);
-      direction.lastArrivalUs = atUs;
-    }
+    // Datagrams overtake each other, but never the opening of their link.
+    const atUs = Math.max(queue.nowUs + waitUs + this.#delayUs(direction), direction.lastArrivalUs);
+    if (!direction.isDatagram) direction.lastArrivalUs = atUs;
     queue.at(atUs, () => {
       const end = this.#ends.get(direction.to);
       if (end === undefined || !link.joined || link.generation !== generation) return;

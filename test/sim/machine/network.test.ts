@@ -179,17 +179,19 @@ test('a link on demand stands only while one end dials, and an attempt that fail
   assert.deepEqual(pair.heard, ['2 lost 1']);
 });
 
-test('a frame that is sent as soon as a link is up arrives, although the other end is up later', () => {
-  const pair = new Pair();
-  const peers = pair.peers.get(B);
-  const greet = (): void => {
-    peers?.send(A, Uint8Array.of(7));
-    peers?.flush();
-  };
-  peers?.listen({ received: () => {}, lost: () => {}, up: greet });
-  for (let round = 0; round < 50; round++) {
-    pair.network.break(A, B);
-    pair.run(1_000);
-    assert.ok(pair.take().includes('1 hears 7 from 2'), `round ${round}`);
-  }
-});
+for (const isDatagram of [false, true]) {
+  test(`a ${isDatagram ? 'datagram' : 'frame'} that is sent as soon as a link is up arrives, although the other end is up later`, () => {
+    const pair = new Pair({ isDatagram });
+    const peers = pair.peers.get(B);
+    const greet = (): void => {
+      peers?.send(A, Uint8Array.of(7));
+      peers?.flush();
+    };
+    peers?.listen({ received: () => {}, lost: () => {}, up: greet });
+    for (let round = 0; round < 50; round++) {
+      pair.network.break(A, B);
+      pair.run(1_000);
+      assert.ok(pair.take().includes('1 hears 7 from 2'), `round ${round}`);
+    }
+  });
+}
