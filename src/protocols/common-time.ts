@@ -33,6 +33,11 @@ export class CommonTime {
   /** Of the other clocks, in order. */
   #offsets: readonly number[] = [];
 
+  /** Whether the own clock is the only one that counts so far. */
+  get isAlone(): boolean {
+    return this.#offsets.length === 0;
+  }
+
   /** A node said what its clock shows; it was asked at `askedMs` (monotonic). */
   heard(node: NodeId, o: { readonly askedMs: number; readonly wallMs: number }, nowMs: number): void {
     const roundTripMs = nowMs - o.askedMs;

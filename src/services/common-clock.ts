@@ -11,6 +11,8 @@ import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 
 /** A jump of the own clock shows without asking; this is how late one of another node may be noticed. */
 const ASK_EVERY_MS = 5_000;
+/** Applies while no answer has counted, because nothing corrects the own clock until then. */
+const ASK_AGAIN_MS = 250;
 const TROUBLE = 'clock';
 
 export interface CommonClockOptions {
@@ -26,6 +28,7 @@ export class CommonClock {
   readonly clock: Clock;
   readonly #o: CommonClockOptions;
   readonly #time = new CommonTime();
+  #askedMs = Number.NEGATIVE_INFINITY;
   #cancel: () => void = () => {};
 
   constructor(options: CommonClockOptions) {
@@ -56,6 +59,11 @@ export class CommonClock {
     this.#ask([node]);
   }
 
+  /** Another node has sent something. If a stall has spoilt all answers so far, this node asks again. */
+  askIfAlone(): void {
+    if (this.#time.isAlone && this.#o.own.monotonicMs() - this.#askedMs >= ASK_AGAIN_MS) this.#ask(this.#o.others);
+  }
+
   /** Whether the message was about clocks, and is done with. */
   received(from: NodeId, message: PeerMessage): boolean {
     const { own, peers } = this.#o;
@@ -71,7 +79,8 @@ export class CommonClock {
 
   #ask(nodes: readonly NodeId[]): void {
     const { own, peers } = this.#o;
-    const frame = encodePeerMessage({ kind: 'clock-asked', askedMs: own.monotonicMs() });
+    this.#askedMs = own.monotonicMs();
+    const frame = encodePeerMessage({ kind: 'clock-asked', askedMs: this.#askedMs });
     for (const node of nodes) peers.send(node, frame);
     peers.flush();
   }

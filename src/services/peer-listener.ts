@@ -33,6 +33,7 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         if (forbidden !== undefined) return logger.log('warn', 'gateway-refused', { from, sent: forbidden });
         if (message.kind === 'ask' && message.needsTimeLimit === true)
           ports.machine.limitQuery?.(decodeQuery(message.body).call);
+        common.askIfAlone();
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);
         else if (message.kind === 'prepared') setting.preparations?.received(from, message);

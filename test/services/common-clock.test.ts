@@ -14,15 +14,18 @@ interface Member {
   readonly clock: Clock;
   /** How wrong its machine's clock is. */
   wrongMs: number;
+  /** It stands still for this long before it reads its first answer. */
+  stallMs: number;
   readonly says: () => string | undefined;
 }
 
 /** Linked nodes, each with a machine's clock that may be wrong. */
-function world(count: number): { readonly clock: VirtualClock; readonly members: readonly Member[] } {
+function world(count: number, stallMs = 0): { readonly clock: VirtualClock; readonly members: readonly Member[] } {
   const clock = new VirtualClock();
   const network = new MemoryNetwork(clock);
   const ids = Array.from({ length: count }, (_, i) => nodeId(i + 1));
   const members = ids.map((self) => join(self, ids, { clock, network }));
+  for (const member of members) member.stallMs = stallMs;
   clock.advance(100);
   return { clock, members };
 }
@@ -32,8 +35,9 @@ function join(
   ids: readonly NodeId[],
   { clock, network }: { readonly clock: VirtualClock; readonly network: MemoryNetwork },
 ): Member {
+  let stalledMs = 0;
   const own: Clock = {
-    monotonicMs: () => clock.monotonicMs(),
+    monotonicMs: () => clock.monotonicMs() + stalledMs,
     wallMs: () => clock.wallMs() + member.wrongMs,
     wakeAt: (atMs, wake) => clock.wakeAt(atMs, wake),
     defer: (run) => clock.defer(run),
@@ -42,9 +46,14 @@ function join(
   const troubles = new Troubles(own);
   const others = ids.filter((id) => id !== self);
   const common = new CommonClock({ own, peers, others, troubles });
-  const member = { clock: common.clock, wrongMs: 0, says: () => troubles.list()[0]?.text };
+  const member = { clock: common.clock, wrongMs: 0, stallMs: 0, says: () => troubles.list()[0]?.text };
   peers.listen({
-    received: (from, frame) => assert.ok(common.received(from, decodePeerMessage(frame))),
+    received: (from, frame) => {
+      const message = decodePeerMessage(frame);
+      if (message.kind === 'clock') stalledMs = member.stallMs;
+      common.askIfAlone();
+      assert.ok(common.received(from, message));
+    },
     up: (node) => common.up(node),
     lost: () => undefined,
   });
@@ -77,4 +86,12 @@ test('of two nodes the one that is ahead asks to have one of the two clocks set 
   assert.equal(ahead.clock.wallMs(), clock.wallMs());
   assert.match(ahead.says() ?? '', /3600 s ahead of another one, and no majority agrees/);
   assert.equal(other.says(), undefined);
+});
+
+test('a node that stood still during its first answers asks again at once', () => {
+  const { clock, members } = world(3, 3_000);
+  const [wrong] = members;
+  assert.ok(wrong !== undefined);
+  wrong.wrongMs = HOUR_MS;
+  assert.equal(wrong.clock.wallMs(), clock.wallMs());
 });
