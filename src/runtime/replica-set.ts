@@ -10,7 +10,7 @@ import type { NodeId } from '../base/id.ts';
 import { decodeMessage, encodeMessage } from '../protocols/primary/codec.ts';
 import { type CopySummary, type Effects, RegionCopy } from '../protocols/primary/copy.ts';
 import type { Appointment } from '../protocols/primary/fencing.ts';
-import type { Envelope, Promised } from '../protocols/primary/messages.ts';
+import type { Envelope, Mark, Promised, StateTransfer } from '../protocols/primary/messages.ts';
 import { COPY_DEFAULTS, type CopyOptions } from '../protocols/primary/state.ts';
 import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
 import type { AckLevel, ReadBound } from '../wire/calls/levels.ts';
@@ -79,6 +79,8 @@ export interface ReplicaSetOptions {
   readonly holdQuery?: (request: Uint8Array) => QueryHold | undefined;
   /** An entry was applied or committed, the audit log got a mark, or the copy's role changed. */
   readonly onProgress?: () => void;
+  /** The primary's state at `mark` is about to replace this copy's. Both contain the entries up to `shared`. */
+  readonly onInstall?: (mark: Mark, shared: Pick<Mark, 'sequence' | 'timeMs'>) => void;
   /** A promise of ours is broken: the process must end now. */
   readonly fail: (cause: unknown) => void;
   readonly tap?: Tap | undefined;
@@ -363,7 +365,7 @@ export class ReplicaSet implements Group, RuledLog {
     this.#reportRollback();
     if (effects.deposed) this.#deposed();
     for (const { ticket, serves } of effects.reads) this.#answerRead(ticket, serves);
-    if (effects.install !== undefined) this.#state.install(toJournalMark(effects.install.mark), effects.install.parts);
+    if (effects.install !== undefined) this.#install(effects.install);
     if (effects.stateWanted) this.#state.provide();
     this.#showAll();
     const applied = this.#admission.measure(() => this.#apply());
@@ -372,6 +374,11 @@ export class ReplicaSet implements Group, RuledLog {
     this.#notices.notify(this.#copy.reached('quorum'), this.#options.onNotices);
     this.#state.checkpointIfDue();
     return this.#rulesBarrier.askAgain() || applied;
+  }
+
+  #install({ mark, parts }: StateTransfer): void {
+    this.#options.onInstall?.(mark, this.#copy.sharedWith(mark));
+    this.#state.install(toJournalMark(mark), parts);
   }
 
   #apply(): boolean {

@@ -338,6 +338,7 @@ export class RegionCopies {
       },
       look: (command) => this.#look(number, versionedMachine.space, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
+      onInstall: (mark, shared) => held?.keepShared(mark, shared),
       onProgress: () => {
         held?.release(() => set.standing);
         this.#dispatcher.changed(number);

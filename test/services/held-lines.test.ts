@@ -1,9 +1,11 @@
 // Lines of a region's copy, before and after they are safe.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { nodeId } from '../../src/base/id.ts';
 import { HeldLines } from '../../src/services/history/held-lines.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { type AuditLine, COVERED, markOf, RESUMED } from '../../src/wire/staff/audit-log.ts';
+import { Copies } from '../support/copies.ts';
 
 const line = (order: number): AuditLine => ({
   order,
@@ -13,6 +15,8 @@ const line = (order: number): AuditLine => ({
   commandId: '',
   moves: [],
 });
+
+const place = (sequence: number): { sequence: number; timeMs: number } => ({ sequence, timeMs: sequence });
 
 test("a line is written once its entry can't be undone", () => {
   const written: number[] = [];
@@ -32,6 +36,7 @@ test('lines of entries that the log has lost are never written', () => {
   for (const order of [1, 2, 3]) held.hold(line(order));
   // Another primary's log is at 5; this copy had entries that are not in it, and is given the state.
   held.release(() => ({ role: 'catching-up', committed: 5 }));
+  held.keepShared(place(5), place(0));
   held.hold(markOf(RESUMED, 5, 5));
   held.hold(line(6));
   held.release(() => ({ role: 'replica', committed: 6 }));
@@ -68,4 +73,49 @@ test('saved lines are dropped if they belong to another checkpoint, or are damag
   assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 4)), [`3 ${RESUMED}`]);
   const damage = (disk: VirtualDisk): void => disk.flipBit('held-lines.bin', 70);
   assert.deepEqual(writtenAfterRestart(markOf(RESUMED, 3, 3), damage), [`3 ${RESUMED}`]);
+});
+
+/** Holds `lines` and gets a state at 9 that shares the entries up to 2. It may restart from a checkpoint then. */
+function writtenAfterState(lines: readonly AuditLine[], restartAt?: number): string {
+  const disk = new VirtualDisk();
+  const written: string[] = [];
+  const open = (): HeldLines => new HeldLines(({ order, call }) => written.push(`${order} ${call}`), disk);
+  let held = open();
+  for (const each of lines) held.hold(each);
+  held.keepShared(place(9), place(2));
+  if (restartAt === undefined) held.hold(markOf(RESUMED, 9, 9));
+  else {
+    held = open();
+    held.resume(markOf(RESUMED, restartAt, restartAt));
+  }
+  held.release(() => ({ role: 'replica', committed: 9 }));
+  return written.join(', ');
+}
+
+test("a copy keeps the lines whose entries are in the primary's state, also if it crashes meanwhile", () => {
+  const lines = [line(1), line(3), markOf(COVERED, 3, 3)];
+  assert.equal(writtenAfterState(lines), '1 chat.say, 2 =, 9 >');
+  assert.equal(writtenAfterState(lines, 9), '1 chat.say, 2 =, 9 >');
+  assert.equal(writtenAfterState(lines, 3), '1 chat.say, 3 chat.say, 3 =, 3 >');
+});
+
+test('a second state does not hide the gap that the first one left', () => {
+  assert.equal(writtenAfterState([line(1), markOf(RESUMED, 4, 4)]), '1 chat.say, 2 >, 9 >');
+});
+
+test("a former primary learns which of its entries the new primary's state contains", () => {
+  const [former, copies] = [nodeId(6), new Copies()];
+  copies.propose(former, 1);
+  copies.clock.advance(100);
+  const { committed } = copies.set(former).standing;
+  for (const other of [7, 8]) copies.network.cut(former, nodeId(other));
+  copies.propose(former, 2, 'one');
+  copies.clock.advance(100);
+  copies.kill(former);
+  copies.propose(copies.promote(2), 3);
+  const shared: number[] = [];
+  copies.restart(former, { onInstall: (_, { sequence }) => shared.push(sequence) });
+  copies.clock.advance(2_000);
+  assert.deepEqual(shared, [committed]);
+  copies.healthy();
 });

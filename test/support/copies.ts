@@ -43,7 +43,7 @@ export function summing(): StateMachine {
   };
 }
 
-type Listeners = Pick<ReplicaSetOptions, 'auditLog' | 'onProgress'>;
+type Listeners = Pick<ReplicaSetOptions, 'auditLog' | 'onProgress' | 'onInstall'>;
 
 interface Running {
   readonly set: ReplicaSet;

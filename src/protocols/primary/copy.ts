@@ -260,6 +260,13 @@ export class RegionCopy {
     return level === 'quorum' ? s.committed : Math.min(s.everywhere, s.committed);
   }
 
+  /** Returns the last applied entry that the state at `mark` contains too. A compacted entry has the time 0. */
+  sharedWith({ sequence: last, runs }: Mark): Pick<Mark, 'sequence' | 'timeMs'> {
+    const { log, applied } = this.#s;
+    const sequence = Math.min(applied, log.common({ last, runs }));
+    return { sequence, timeMs: log.entryAt(sequence)?.timeMs ?? 0 };
+  }
+
   runsUpTo(sequence: number): readonly EpochRun[] {
     return this.#s.log.runsUpTo(sequence);
   }

@@ -5,6 +5,7 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { CopySummary } from '../../protocols/primary/copy.ts';
+import type { Mark } from '../../protocols/primary/messages.ts';
 import type { Disk } from '../../runtime/ports.ts';
 import { type AuditLine, COVERED, decodeLines, encodeLine, markOf, RESUMED } from '../../wire/staff/audit-log.ts';
 
@@ -12,6 +13,8 @@ import { type AuditLine, COVERED, decodeLines, encodeLine, markOf, RESUMED } fro
 const HELD_MAX = 100_000;
 const FILE = 'held-lines.bin';
 const SUM_BYTES = 4;
+
+type Place = Pick<Mark, 'sequence' | 'timeMs'>;
 
 export class HeldLines {
   readonly #write: (line: AuditLine) => void;
@@ -28,18 +31,29 @@ export class HeldLines {
   /** The copy starts from its own checkpoint, which `mark` names. It holds again what it held there. */
   resume(mark: AuditLine): void {
     const saved = this.#saved();
-    const end = saved.findIndex(
-      ({ call, order, atMs }) => call === COVERED && order === mark.order && atMs === mark.atMs,
+    const end = saved.findLastIndex(
+      ({ call, order, atMs }) => (call === COVERED || call === RESUMED) && order === mark.order && atMs === mark.atMs,
     );
-    this.#held = [...saved.slice(0, end + 1), mark];
+    this.#held = withoutUndone([...saved.slice(0, saved[end]?.call === RESUMED ? end : end + 1), mark]);
+  }
+
+  /**
+   * The primary's state at `state` is about to replace the copy's, and undoes the entries after `shared`. The earlier
+   * lines stay. No other copy may have them, if this one has sent its own state before they were committed.
+   */
+  keepShared(state: Place, { sequence, timeMs }: Place): void {
+    const last = this.#held.findLast(({ order }) => order <= sequence) ?? this.#written;
+    const isInGap = this.#held.find(({ order }) => order > sequence)?.call === RESUMED;
+    this.#held.push(markOf(isInGap ? RESUMED : COVERED, sequence, Math.max(timeMs, last?.atMs ?? 0)));
+    // After a crash the copy starts from either state, so the file still has the undone lines.
+    this.#save([...this.#held, markOf(RESUMED, state.sequence, state.timeMs)]);
+    this.#held = withoutUndone(this.#held);
   }
 
   hold(line: AuditLine): void {
-    // The primary has sent its state, which may lack the entries of the held lines.
-    if (line.call === RESUMED) this.#held = [];
     if (this.#held.length >= HELD_MAX) this.#held = [markOf(RESUMED, line.order, line.atMs)];
     else this.#held.push(line);
-    if (line.call === COVERED) this.#save();
+    if (line.call === COVERED) this.#save(this.#held);
   }
 
   /** Writes the lines whose entries are committed by now. */
@@ -54,10 +68,10 @@ export class HeldLines {
     this.#written = ready.at(-1);
   }
 
-  #save(): void {
+  #save(lines: readonly AuditLine[]): void {
     // A crash may lose the lines before the held ones. This mark then shows the gap, and is dropped otherwise.
     const before = this.#written === undefined ? [] : [markOf(RESUMED, this.#written.order, this.#written.atMs)];
-    const parts = [...before, ...this.#held].map((line) => encodeLine(line));
+    const parts = [...before, ...lines].map((line) => encodeLine(line));
     const sum = parts.reduce((sofar, part) => crc32c(part, 0, part.length, sofar), 0);
     this.#disk.publish(FILE, [new ByteWriter().u32(sum).finish(), ...parts]);
   }
@@ -69,4 +83,14 @@ export class HeldLines {
     const lines = bytes.subarray(SUM_BYTES);
     return lines.length > 0 && new ByteReader(bytes).u32() === crc32c(lines) ? [...decodeLines(lines)] : [];
   }
+}
+
+/** A mark that goes back undoes the lines beyond its position. One at 0 leaves nothing. */
+function withoutUndone(lines: readonly AuditLine[]): AuditLine[] {
+  const kept: AuditLine[] = [];
+  for (const line of lines) {
+    while ((kept.at(-1)?.order ?? 0) > line.order) kept.pop();
+    if (line.order > 0) kept.push(line);
+  }
+  return kept;
 }
