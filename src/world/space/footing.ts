@@ -13,6 +13,11 @@ export const SPEED_METRES_PER_SECOND = 12;
 export const BURST_METRES = 36;
 
 const BURST_MM: number = BURST_METRES * 1_000;
+/**
+ * An entry with this allowance says that a rule has moved the player. One on foot has at least a millimetre less.
+ * A flag would be plainer, but gateways of every release already send this number for a rule's move.
+ */
+export const MOVED_ALLOWED_MM: number = BURST_MM;
 
 export class Footing {
   #place: Place;

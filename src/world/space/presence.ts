@@ -19,7 +19,7 @@
 import { type Decision, done, rejected } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import type { Entered } from '../../wire/space/position-calls.ts';
-import { Footing } from './footing.ts';
+import { Footing, MOVED_ALLOWED_MM } from './footing.ts';
 
 /** An entry that is not answered is repeated after so long: messages between nodes may be lost. */
 export const ENTER_REPEAT_MS = 200;
@@ -76,6 +76,8 @@ interface Entry extends Stay {
   readonly footing: Footing;
   /** A client waits for the answer: he leaps in, and does not walk. */
   readonly isAsked: boolean;
+  /** A rule has moved the player there. */
+  readonly isMoved?: boolean;
   readonly beganAtMs: number;
   askedAtMs: number;
   /** The player goes to another log of the same region. If that log is full, they go `back`. */
@@ -196,7 +198,7 @@ export class Presence {
     if (this.#entry?.isAsked === true) this.#settle(unavailable());
     this.#abandonEntry();
     this.#unsent = undefined;
-    this.#ask({ footing: new Footing(place, nowMs), isAsked: false, beganAtMs: nowMs }, nowMs);
+    this.#ask({ footing: new Footing(place, nowMs), isAsked: false, isMoved: true, beganAtMs: nowMs }, nowMs);
     return this.#take();
   }
 
@@ -369,7 +371,7 @@ export class Presence {
     if (at === region) return;
     this.#abandonEntry();
     this.#unsent = undefined;
-    this.#ask({ footing, isAsked, beganAtMs: nowMs }, nowMs);
+    this.#ask({ footing, isAsked, isMoved: entry.isMoved === true, beganAtMs: nowMs }, nowMs);
   }
 
   /** He did not get away: who was in the world, and was forgotten there meanwhile, enters where he was. */
@@ -384,7 +386,7 @@ export class Presence {
     if (footing !== undefined) this.#ask({ footing, isAsked: false, beganAtMs: nowMs }, nowMs);
   }
 
-  #ask(what: Pick<Entry, 'footing' | 'isAsked' | 'beganAtMs' | 'handOver'>, nowMs: number): void {
+  #ask(what: Pick<Entry, 'footing' | 'isAsked' | 'isMoved' | 'beganAtMs' | 'handOver'>, nowMs: number): void {
     this.#epoch += 1;
     this.#over = undefined;
     const region = this.#regionOf(what.footing.place);
@@ -395,7 +397,8 @@ export class Presence {
   #pushEnter(entry: Entry, nowMs: number): void {
     entry.askedAtMs = nowMs;
     const { region, epoch, footing, isAsked } = entry;
-    const allowedMm = isAsked ? undefined : Math.floor(footing.allowedMm(nowMs));
+    const onFootMm = Math.min(Math.floor(footing.allowedMm(nowMs)), MOVED_ALLOWED_MM - 1);
+    const allowedMm = isAsked ? undefined : entry.isMoved === true ? MOVED_ALLOWED_MM : onFootMm;
     const handedOver = entry.handOver && ({ isHandedOver: true } as const);
     this.#effects.push({ kind: 'enter', region, epoch, place: footing.place, allowedMm, ...handedOver });
   }

@@ -26,7 +26,7 @@ import type { InRegion } from '../../wire/space/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import type { Sighting } from '../../wire/zones/zone-space.ts';
 import { widened } from './cells.ts';
-import { BURST_METRES, Footing, SPEED_METRES_PER_SECOND } from './footing.ts';
+import { BURST_METRES, Footing, MOVED_ALLOWED_MM, SPEED_METRES_PER_SECOND } from './footing.ts';
 import { Follower } from './follower.ts';
 import { Interest, PHASES, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
@@ -250,11 +250,13 @@ export class Region {
     // A new primary accepts any place, unless it already knows the player and they arrive on foot.
     const isTrusted = this.#isNew(nowMs) && (isLeap || last === undefined);
     const isSeen = isTrusted || kept !== undefined || (spawn !== undefined && isStranger);
-    // Players who are here and come on foot from afar were moved by a rule.
-    const ownMs = isSeen ? 0 : !isLeap && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
+    const isMoved = allowedMm === MOVED_ALLOWED_MM;
+    const ownMs = isSeen ? 0 : isMoved && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
     const unseenMs = kept === undefined && here === undefined ? (inRegion?.unseenMs ?? ownMs) : ownMs;
     const isFromBeyond = !isLeap && kept === undefined && inRegion === undefined;
-    const known = spareMm >= 0 ? last : isFromBeyond ? this.#ghosts.get(player) : undefined;
+    // A stay that missed steps, or its own end, is still here when the player walks in. Rules follow from there.
+    const isBehind = !isLeap && !isMoved && kept === undefined && isClose(here?.follower, place, nowMs);
+    const known = spareMm >= 0 || isBehind ? last : isFromBeyond ? this.#ghosts.get(player) : undefined;
     const follower = known?.follower ?? new Follower(stands, nowMs, nowMs + unseenMs);
     follower.turns(stands, spareMm >= 0 ? (last?.atMs ?? nowMs) : nowMs);
     const footing = new Footing(place, nowMs, allowedMm ?? (spareMm >= 0 ? spareMm : undefined));
@@ -406,7 +408,7 @@ export class Region {
   /** Players who have just left over an edge keep their follower; those who leap beyond it get another one. */
   #showGhost(player: PlayerId, track: Track, nowMs: number): void {
     let follower = (this.#ghosts.get(player) ?? this.#left.get(player))?.follower;
-    if (follower === undefined || distanceMm(follower.at(nowMs), track) > LEAP_MM) {
+    if (follower === undefined || !isClose(follower, track, nowMs)) {
       const isSeen = this.#isNew(nowMs) || nowMs - this.#gainedAtMs < FORGET_AFTER_MS;
       follower = new Follower(track, nowMs, isSeen ? nowMs : nowMs + UNSEEN_MS);
       this.#left.delete(player);
@@ -452,6 +454,11 @@ export function enteredOf(options: Pick<RegionOptions, 'name' | 'tickMs' | 'sigh
 function walkedMm({ footing, atMs }: { readonly footing: Footing; readonly atMs: number }, nowMs: number): number {
   // Metres per second are millimetres per millisecond.
   return footing.allowedMm(atMs) + (nowMs - atMs) * SPEED_METRES_PER_SECOND;
+}
+
+/** Returns whether rules follow the player to that place on foot. Anything farther is a leap. */
+function isClose(follower: Follower | undefined, place: Place, nowMs: number): boolean {
+  return follower !== undefined && distanceMm(follower.at(nowMs), place) <= LEAP_MM;
 }
 
 function standing({ lat, lon }: Place, nowMs: number): Track {

@@ -7,6 +7,7 @@ import { type PlayerId, playerId } from '../../../src/base/id.ts';
 import { ahead } from '../../../src/crowd/great-circle.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { BURST_METRES, SPEED_METRES_PER_SECOND } from '../../../src/world/space/footing.ts';
+import { Presence, type PresenceEffect } from '../../../src/world/space/presence.ts';
 import { PHASES, Region, type RegionOptions, UNSEEN_MS } from '../../../src/world/space/region.ts';
 import { anywhere, degrees, direction } from './earth.ts';
 
@@ -139,6 +140,39 @@ test('a new primary shows rules no leap of a player who left it, and walks back 
   region.leave(ANN, 2_100);
   assert.equal(region.enter(ANN, ahead(HOME, 1, 2 * BURST_METRES), 2_200, 0).kind, 'done');
   assert.deepEqual(region.seenAt(ANN, 2_200), { inMs: UNSEEN_MS });
+});
+
+/** Ann stands at home. After a minute, the region gets the entry that her gateway has made. */
+function stillHomeAt(effects: readonly PresenceEffect[]): Cheater {
+  const ann = new Cheater();
+  ann.enter(HOME, 0);
+  const entry = effects.find((effect) => effect.kind === 'enter');
+  assert.ok(entry);
+  ann.enter(entry.place, 60_000, entry.allowedMm);
+  return ann;
+}
+
+/** Returns the entry on foot of a player who has rested at that place. */
+function onFootAt(place: Place): readonly PresenceEffect[] {
+  const presence = new Presence(() => 1, 0);
+  presence.enter(place, 0);
+  presence.entered({ region: 1, epoch: 1 }, new Region(whole).described, 0);
+  return presence.regionLost(1, 60_000);
+}
+
+test('players who walk in while their former stay still stands gain no leap', () => {
+  const near = ahead(HOME, 1, 60);
+  const ann = stillHomeAt(onFootAt(near));
+  assert.ok(ann.isSeenAt(HOME, 60_000));
+  assert.ok(ann.isSeenAt(near, 65_000));
+  assert.deepEqual(stillHomeAt(onFootAt(FAR)).region.seenAt(ANN, 60_000), { inMs: UNSEEN_MS });
+});
+
+test('players whom a rule moves are seen there at once, even if they walk on before the entry is repeated', () => {
+  const presence = new Presence(() => 1, 0);
+  assert.ok(stillHomeAt(presence.put(FAR, 0)).isSeenAt(FAR, 60_000));
+  presence.moved(ahead(FAR, 1, 2), new Uint8Array(), 200);
+  assert.ok(stillHomeAt(presence.time(200)).isSeenAt(FAR, 60_000));
 });
 
 test('where there are spawn points, players who come from elsewhere appear there, and hop to the next one unseen', () => {

@@ -297,7 +297,7 @@ test('he is entered anew where he was believed last, with what he may still go b
   const again = entry(player.time(10 + ENTER_REPEAT_MS));
   assert.equal(again.allowedMm, first.allowedMm + gainedMm);
   const much = entry(player.time(60_000));
-  assert.equal(much.allowedMm, BURST_METRES * 1_000);
+  assert.equal(much.allowedMm, BURST_METRES * 1_000 - 1);
 });
 
 test('who runs on while nobody has him is entered where he is by now, and not thrown back', () => {
@@ -353,7 +353,7 @@ test('a leap begins a new burst where it ends, and what was reported on the way 
   player.moved(paces(1), update(1), 20);
   const effects = player.entered(stay(WEST, 2), entered, 30);
   assert.deepEqual(effects.at(-1), { kind: 'hold', ...stay(WEST, 2), place: far, update: update(1) });
-  assert.deepEqual(entry(player.regionLost(WEST, 40)), { place: far, allowedMm: BURST_METRES * 1_000 });
+  assert.deepEqual(entry(player.regionLost(WEST, 40)), { place: far, allowedMm: BURST_METRES * 1_000 - 1 });
 });
 
 test('a step over 180 degrees or over a pole is believed as the step that it is', () => {
