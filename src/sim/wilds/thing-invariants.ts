@@ -44,6 +44,8 @@ const ENTERING_US = 4_000_000;
 interface Stood {
   readonly place: Place;
   readonly atUs: number;
+  /** When they first saw the player at this very place. A stay outlasts its connection, and then stands still. */
+  readonly sinceUs: number;
   /** The space that saw them. */
   readonly by: string;
 }
@@ -232,12 +234,14 @@ export class ThingInvariants {
     this.#openedUs.set(by, openedUs);
     const key = `${region} ${player}`;
     const before = this.#stood.get(key);
-    this.#stood.set(key, { place, atUs, by });
+    const isStill = before?.by === by && distanceMm(before.place, place) === 0;
+    this.#stood.set(key, { place, atUs, sinceUs: isStill ? before.sinceUs : atUs, by });
     const passedUs = atUs - (before?.atUs ?? -Infinity);
     // After so long players may have appeared anywhere, and sooner where a primary is new.
     if (before?.by !== by || passedUs > UNSEEN_US * 0.85) return;
-    const isNew = atUs - openedUs < UNSEEN_US * 1.2;
-    if (isNew && this.appearedUs(player) >= before.atUs - ENTERING_US) return;
+    // The primary may have accepted the leap at any time since the last look.
+    const wasNew = before.atUs - openedUs < UNSEEN_US * 1.2;
+    if (wasNew && this.appearedUs(player) >= before.sinceUs - ENTERING_US) return;
     const farMm = distanceMm(before.place, place);
     if (farMm <= SPARE_MM + passedUs * SPEED_MM_PER_US) return;
     const from = `${Math.round(farMm / 1_000)} metres from where they stood ${Math.round(passedUs / 1_000)} ms ago`;
