@@ -29,7 +29,7 @@ const GAP_US_MIN = 1_000_000;
 const GAP_REST_US = 1_200_000;
 
 /** What a gateway gave a player: the one place at which this epoch may be entered. */
-interface Issued {
+interface Issued extends Pick<ResidentStay, 'gateway' | 'player' | 'epoch'> {
   /** Who issued it: another link of his begins anew, by another clock perhaps. */
   readonly by: Presence | undefined;
   readonly region: number;
@@ -215,7 +215,7 @@ export class SpaceInvariants {
       this.#verdicts.broken('STAY', `${what} at ${known.node} too`);
     }
     const places = gateway === node ? undefined : new Set<string>();
-    this.#issued.set(key, { by, region, node, places });
+    this.#issued.set(key, { gateway, player, epoch, by, region, node, places });
     return places;
   }
 
@@ -318,8 +318,19 @@ export class SpaceInvariants {
     const { nowUs } = this.#queue;
     const namedUs = gateway === node ? nowUs : (opening.namedUs.get(keyOf(gateway, player, epoch)) ?? 0);
     if (nowUs < lateUntilUs || nowUs - namedUs > NAMED_US_MAX) return;
+    if (this.#isSuperseded(gone, node, region)) return;
     const what = `${this.#nameOf(region)} at ${node} lets ${player} go, whom it has under ${epoch}`;
     this.#verdicts.broken('STAY', `${what}, and nobody has taken him since`);
+  }
+
+  /**
+   * Returns whether another gateway has asked this space for the player, under a higher epoch.
+   * Giving that entry up ends the older stay too. No step shows an entry that was lost, or given up at once.
+   */
+  #isSuperseded({ gateway, player, epoch }: ResidentStay, node: number, region: number): boolean {
+    return [...this.#issued.values()]
+      .filter((issued) => issued.player === player && issued.node === node && issued.region === region)
+      .some((issued) => issued.gateway !== gateway && issued.epoch > epoch);
   }
 
   /** What a gateway takes for true, some region has done. */
