@@ -29,7 +29,10 @@ const GAP_US_MIN = 1_000_000;
 const GAP_REST_US = 1_200_000;
 
 /** What a gateway gave a player: the one place at which this epoch may be entered. */
-interface Issued extends Pick<ResidentStay, 'gateway' | 'player' | 'epoch'> {
+interface Issued {
+  readonly gateway: number;
+  readonly player: number;
+  readonly epoch: number;
   /** Who issued it: another link of his begins anew, by another clock perhaps. */
   readonly by: Presence | undefined;
   readonly region: number;
