@@ -4,20 +4,24 @@
 // 1. It waits until the site's witnesses hear most of the region's copies.
 // 2. `world` appoints the region once more, and lets go of it in the same entry. That election ends the old lease, and
 //    the new primary takes its lease from the site's witnesses.
-// 3. The site's group takes the region's record, with its epoch.
+// 3. The site's group takes the region's record, with its epoch. If it follows a lost group, it elects in a far later epoch.
 // 4. The topology records the site.
 // Invariant: at most one group has the region's record among its regions, so no epoch is given twice.
 import type { Outcome } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import type { Group } from '../../runtime/group.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
-import { handRegion, readChanges, takeRegion } from '../../wire/topology/placement-groups.ts';
+import { handRegion, readChanges, recallRegion, takeRegion } from '../../wire/topology/placement-groups.ts';
+import type { SoughtRegion } from '../../wire/topology/placement.ts';
 import type { GroupCalls } from '../calls/group-calls.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { groupOfSite } from '../topology/sites.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../topology/topology.ts';
 import { callsTo } from './calls-to.ts';
+
+/** No group holds this many elections for a region before the topology records its site. */
+const EPOCHS_PER_GROUP = 10_000;
 
 interface SiteMoveParts {
   readonly groups: ReadonlyMap<number, Group>;
@@ -54,8 +58,32 @@ export class SiteMoves implements TaskSource {
     if (!(await this.#hearsCopies(site, plan))) return;
     const handed = await this.#ask(world, 'hand', handRegion, { region: plan.number, to: site.number });
     if (handed.kind !== 'done' || handed.value === null) return;
-    if ((await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;
+    const first = await this.#firstTaker(world, plan.number);
+    if (first === undefined || (await this.#ask(site, 'take', takeRegion, handed.value)).kind !== 'done') return;
+    if (first < site.number && !(await this.#skipLostEpochs(site, handed.value, first))) return;
     await this.#setting.topologyLog?.change((now) => withArrived(now, plan.number));
+  }
+
+  /** Returns the group to which `world` first handed the region. */
+  async #firstTaker(world: GroupPlan, number: number): Promise<number | undefined> {
+    for (let after = 0; ;) {
+      const outcome = await this.#ask(world, 'since', readChanges, { after });
+      if (outcome.kind !== 'done') return undefined;
+      const found = outcome.value.regions.find(({ region }) => region.number === number);
+      if (found !== undefined || outcome.value.isLast) return found?.handedTo ?? undefined;
+      after = outcome.value.upTo;
+    }
+  }
+
+  /**
+   * A lost group may have given later epochs. Restarted copies can't name those appointments, yet refuse older ones.
+   * Each new group has a higher number, so it gets epochs of its own. Returns whether the group has answered.
+   */
+  async #skipLostEpochs(site: GroupPlan, { search: _, ...region }: SoughtRegion, first: number): Promise<boolean> {
+    const epoch = region.epoch + (site.number - first) * EPOCHS_PER_GROUP;
+    const fence = { epoch: epoch + 1, cause: 'failed', to: null, promised: [] } as const;
+    const { kind } = await this.#ask(site, 'recall', recallRegion, { ...region, epoch, fence });
+    return kind === 'done' || kind === 'rejected';
   }
 
   async #hearsCopies(site: GroupPlan, { copies }: RegionPlan): Promise<boolean> {

@@ -162,21 +162,29 @@ test('a new site takes its region although a founder dies in its first second', 
 const HEIRS = ['global-3', 'global-4', 'global-5'];
 const START_AGAIN = { kind: 'add-site', name: 'europe', nodes: HEIRS, acceptsLoss: true } as const;
 
+async function appointUnrecorded(world: SiteWorld): Promise<void> {
+  await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
+  await world.kill(EU);
+  await world.until('eu has another primary', () => world.primaryOf('eu') !== undefined);
+  world.join(EU);
+  await world.level();
+  world.isolate(EU_WITNESSES);
+  // As if `world` had never heard that the site took the region.
+  await world.change((now) => ({
+    ...now,
+    regions: now.regions.map(({ site, ...plan }) => (site === undefined ? plan : { ...plan, wantedSite: site })),
+  }));
+}
+
 const MOMENTS: Readonly<Record<string, (world: SiteWorld) => Promise<void>>> = {
   'at once': async () => {},
   'during the hand-over': (world) => world.until('the hand-over begins', () => world.primaryOf('eu') === undefined, 1),
-  'after they have appointed a primary': async (world) => {
-    await world.until('the site has eu', () => world.planOf('eu')?.site === 'europe');
-    await world.kill(EU);
-    await world.until('eu has another primary', () => world.primaryOf('eu') !== undefined);
-    world.join(EU);
-    await world.level();
+  'after they have appointed a primary': appointUnrecorded,
+  'after an appointment that all copies forget': async (world) => {
+    await appointUnrecorded(world);
+    for (const id of EU_COPIES) await world.kill(id);
+    for (const id of EU_COPIES) world.join(id);
     world.isolate(EU_WITNESSES);
-    // As if `world` had never heard that the site took the region.
-    await world.change((now) => ({
-      ...now,
-      regions: now.regions.map(({ site, ...plan }) => (site === undefined ? plan : { ...plan, wantedSite: site })),
-    }));
   },
 };
 
@@ -184,7 +192,7 @@ for (const [moment, reach] of Object.entries(MOMENTS)) {
   const skip = moment !== 'during the hand-over' && untilNight;
   test(`a new site that loses all founders ${moment} starts again on other nodes`, { skip }, async () => {
     const world = await started(beforeSite());
-    const player = await world.player('ada', THIRD);
+    const player = await world.player('ada', FAR);
     await world.say(player, 1);
     await addSite(world);
     await reach(world);
