@@ -92,6 +92,8 @@ interface LogHead {
 }
 
 export interface VersionedMachine {
+  /** Returns the revision that decides the next entry. */
+  readonly revision: () => number;
   readonly machine: SessionMachine;
   /** What is in force at the last entry that was applied. */
   featureVersions(): FeatureVersions;
@@ -159,6 +161,7 @@ export function createVersionedMachine(
     machine,
     featureVersions: () => inner.featureVersions,
     features: () => inner.features,
+    revision: () => inner.revision,
     parts: () => inner.parts,
     states: () => inner.states,
     facts: () => inner.allFacts(),
@@ -282,6 +285,10 @@ class FeatureMachine implements StateMachine {
 
   get states(): ReadonlyMap<string, Uint8Array> {
     return new Map(this.#parts.all.map((part) => [part.featureVersion.name, savedWhole(part)]));
+  }
+
+  get revision(): number {
+    return this.#revision;
   }
 
   get #isRevisionDue(): boolean {

@@ -70,6 +70,8 @@ export class LostAnswers {
       while (((yield* this.#commit(call))?.unasked ?? 0) > 0) yield;
     }
     if (!this.#machine.features().some(({ name }) => name === REPLIES)) return;
+    // Before its revision, a log would also strand the replies that are following their players to other zones.
+    while (this.#machine.revision() === 0) yield;
     yield* this.#commit(regionRestored);
     for (let waitedMs = 0; waitedMs < REPLY_MS_MAX; waitedMs += LOOK_MS) yield;
     this.#nameRequests();
