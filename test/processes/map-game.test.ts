@@ -51,14 +51,18 @@ async function walk(page: Page, key: string, isThere: (x: number, y: number) => 
   await page.keyboard.up(key);
 }
 
+async function togglesDoor(page: Page): Promise<boolean> {
+  await page.evaluate(`document.querySelector('[role=status]').replaceChildren()`);
+  await page.keyboard.press('Space');
+  await page.getByRole('status').getByText(/\w/).waitFor();
+  return (await page.getByRole('status').innerText()) === 'toggle: done';
+}
+
 /** A player whose gateway dies with the primary returns to their saved place, so each try walks to the door first. */
 async function openDoor(page: Page): Promise<void> {
   await waitUntil('the door opens', async () => {
     await walk(page, 'ArrowRight', (x) => x > 5.5);
-    await page.evaluate(`document.querySelector('[role=status]').replaceChildren()`);
-    await page.keyboard.press('Space');
-    await page.getByRole('status').getByText(/\w/).waitFor();
-    return (await page.getByRole('status').innerText()) === 'toggle: done';
+    return togglesDoor(page);
   });
 }
 
@@ -83,6 +87,12 @@ test(
     await order(world, { kind: 'kill', nodes: ['primary:east'] });
     await openDoor(page);
     await waitUntil('the wolf has caught the player', async () => Number((await find(page, GOLD))?.[0]) < 3);
-    assert.deepEqual(errors, []);
+    assert.equal(await togglesDoor(page), false, 'an earlier answer counts for a call that is refused');
+    // The browser itself logs each try to reach the dead gateway.
+    const refused = new RegExp(`^WebSocket connection .*:${basePort + 5}/.*ERR_CONNECTION_REFUSED$`);
+    assert.deepEqual(
+      errors.filter((error) => !refused.test(error)),
+      [],
+    );
   },
 );
