@@ -100,9 +100,21 @@ export function withinBudget<Result, Given = undefined>(
   }
 }
 
-/** Forgets the budget of a rule that was cut off. */
-export function abandonBudget(): void {
-  [limits, stepsLeft, runningRule, runningLimit, overrun] = [USUAL_LIMITS, UNLIMITED, '', undefined, undefined];
+/** Counts the rows that tables have read, modulo 2^32. It shows progress within one step. No decision of a log reads it. */
+export const rowsRead: { count: number } = { count: 0 };
+
+/**
+ * Call it before work that may be cut off. The result brings back the present budget, and returns how far the work
+ * came. That number compares only with other runs of the same work.
+ */
+export function markBudget(): () => number {
+  const marked = [limits, stepsLeft, runningRule, runningLimit, overrun] as const;
+  const rowsBefore = rowsRead.count;
+  return () => {
+    const progress = (runningLimit ?? UNLIMITED) - stepsLeft + ((rowsRead.count - rowsBefore) >>> 0);
+    [limits, stepsLeft, runningRule, runningLimit, overrun] = marked;
+    return progress;
+  };
 }
 
 /** Whether `withinBudget` is running a rule. */

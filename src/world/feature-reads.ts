@@ -7,6 +7,7 @@ import { playerId } from '../base/id.ts';
 import { runQueryRule } from '../base/query-runner.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import { decodeQuery, encodeReply, type QueryEnvelope } from '../wire/calls/command.ts';
+import { callerOf } from '../wire/calls/query-caller.ts';
 import { HELD_GOODS, heldGoods } from '../wire/economy/held-goods.ts';
 import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
@@ -95,14 +96,15 @@ export class FeatureReads {
     const found = parts.query(query.call);
     if (found === undefined) return refusal('unknown-call', index);
     const { part, call } = found;
-    enterCall(isOwnFeature(part.feature) ? query.call : '', query.player, 0);
+    const caller = callerOf(query);
+    enterCall(isOwnFeature(part.feature) ? caller.call : '', caller.player, 0);
     if (!mayAsk(call.by, query.player > 0)) return refusal('not-allowed', index);
     const args = argsOf(call.args, query.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
     const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here };
-    const decision = runQueryRule(query, () => call.read(part.state, args, context));
+    const decision = runQueryRule(caller, () => call.read(part.state, args, context));
     return replyOf(found, decision, index);
   }
 

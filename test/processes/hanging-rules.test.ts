@@ -6,7 +6,15 @@ import test, { type TestContext } from 'node:test';
 import type bossWorld from '../../examples/boss.ts';
 import { connect } from '../../src/client/index.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
-import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
+import {
+  CORRECTED,
+  FAULTY,
+  firstShown,
+  hangingWorld,
+  POISON,
+  type Speaker,
+  speaker,
+} from '../support/hanging-world.ts';
 import { loopbackWorld, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { PROGRAM, runCommand } from '../support/program.ts';
@@ -115,8 +123,16 @@ test("a region's hanging query stops one copy, and the next gateway ends it", { 
   await waitUntil('one copy hangs', () => (readHang(join(world.folder, first?.name ?? ''))?.forMs ?? 0) >= 1_000);
   assert.equal(await bob('local.count', POISON), 'faulty-call');
   const log = join(world.folder, second?.name ?? '', 'log.jsonl');
-  await waitUntil('the limit has ended it', () => readFileSync(log, 'utf8').includes('count ran for more'));
+  await waitUntil('the limit has ended it', () => readFileSync(log, 'utf8').includes("count didn't finish"));
   assert.equal(await poisoned, 'faulty-call');
+});
+
+test("a hanging live query needs no operator, and costs no other player's", { skip: untilNight }, async (t) => {
+  const { world } = await begin(t, hangingWorld(FAULTY));
+  const [url = ''] = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
+  assert.equal(await firstShown(t, url, POISON), 'faulty-call');
+  await untilNobodyHangs(world);
+  assert.equal(await firstShown(t, url, 'a'), 0);
 });
 
 test('a call that fills the heap is named while nodes restart again and again', { skip: untilNight }, async (t) => {

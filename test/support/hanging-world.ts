@@ -60,6 +60,23 @@ export async function speaker(t: Ending, url: string | readonly string[]): Promi
   };
 }
 
+type Watch = (args: { word: string }, shown: (value: unknown) => void, failed: (error: CallError) => void) => void;
+
+/** A new player watches `shared.count`. Returns the first value, or the reason of its rejection. */
+export async function firstShown(t: Ending, url: string, word: string): Promise<unknown> {
+  const me = await connect(url, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS }).enter();
+  t.after(() => me.session.close());
+  const shown: unknown[] = [];
+  const { count } = (me as unknown as { shared: { count: { watch: Watch } } }).shared;
+  count.watch(
+    { word },
+    (value) => shown.push(value),
+    ({ reason }) => shown.push(reason),
+  );
+  await waitUntil('the live query shows something', () => shown.length > 0);
+  return shown[0];
+}
+
 /** The client throws for a faulty call. */
 function asRejection(cause: unknown): Outcome<unknown> {
   if (cause instanceof CallError) return { kind: 'rejected', reason: cause.reason };

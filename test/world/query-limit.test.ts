@@ -4,7 +4,7 @@ import test, { type TestContext } from 'node:test';
 import { LIMITED_MS, startQueryLimit } from '../../src/adapters/node/processes/query-limit.ts';
 import { useQueryRunner } from '../../src/base/query-runner.ts';
 import { ruleUnderWay } from '../../src/base/rule-guard.ts';
-import { runDepth } from '../../src/base/running-rule.ts';
+import { runDepth, skipInReads, skipKey } from '../../src/base/running-rule.ts';
 import { feature, t, table, takes, world } from '../../src/index.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { POISON } from '../support/hanging-world.ts';
@@ -17,9 +17,20 @@ function markedShop(context: TestContext) {
   mark('shop.find');
   const shop = feature('linearizable', { sales: table({ player: t.player.key, count: t.counter }) })
     .commands({ buy: ({ sales, player }) => sales.add(player, { count: 1 }).count })
-    .queries({ find: takes({ word: t.text(80) }, (_, { word }) => /^(a+)+$/.test(word)) });
+    .queries({
+      find: takes({ word: t.text(80) }, (_, { word }) => /^(a+)+$/.test(word)),
+      slow: ({ sales, player }) => {
+        for (let round = 0; round < 100; round++) {
+          sales.get(player);
+          Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4);
+        }
+        return true;
+      },
+    });
   const group = new AuthoredGroup(world({ shop }));
-  return { clock, mark, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
+  const watch = (player: number, word: string): string =>
+    group.query(0, 'shop.$look', { player, call: 'find', args: group.argsOf('shop.find', { word }) }).kind;
+  return { clock, mark, watch, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
 }
 
 test('a marked query that hangs is refused for its player, and the log goes on', (context) => {
@@ -38,4 +49,23 @@ test('a query that hangs for two players is refused for all, for a while', (cont
   clock.advance(LIMITED_MS);
   mark('shop.find');
   assert.equal(ann('shop.find', { word: 'a' }), true);
+});
+
+test('a marked query that is only slow gets its answer', (context) => {
+  const { mark, ann } = markedShop(context);
+  mark('shop.slow');
+  assert.equal(ann('shop.slow'), true);
+});
+
+test('a live query shares the limit of its player, and others go on watching', (context) => {
+  const { watch, ann } = markedShop(context);
+  ann('shop.find', { word: POISON });
+  assert.deepEqual([watch(1, 'a'), watch(2, 'a')], ['rejected', 'done']);
+});
+
+test("a player's skipped query is skipped in their live query too", (context) => {
+  const { watch } = markedShop(context);
+  skipInReads(new Set([skipKey('shop.find', 1)]));
+  context.after(() => skipInReads(new Set()));
+  assert.deepEqual([watch(1, 'a'), watch(2, 'a')], ['rejected', 'done']);
 });

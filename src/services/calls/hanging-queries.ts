@@ -8,6 +8,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { decodeQuery } from '../../wire/calls/command.ts';
+import { callerOf } from '../../wire/calls/query-caller.ts';
 
 const SILENCED_MAX = 2;
 /** A supervisor skips a hanging query after five seconds. Members that are still silent after this time may be gone. */
@@ -80,6 +81,6 @@ export class HangingQueries {
 }
 
 function keyOf({ group, body }: AskedQuery): string {
-  const { player, call } = decodeQuery(body);
+  const { player, call } = callerOf(decodeQuery(body));
   return `${group} ${player} ${call}`;
 }

@@ -14,9 +14,8 @@ import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { QueryHold, ReplicaSet } from '../../runtime/replica-set.ts';
 import { decodeCommand, decodeQuery, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
-import { LOOK, look } from '../../wire/clients/live-queries.ts';
+import { callerOf } from '../../wire/calls/query-caller.ts';
 import { REPORTED_MAX, reportVisits } from '../../wire/accounts/region-visits.ts';
-import { decodeWith } from '../../wire/schema.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
 
@@ -81,8 +80,7 @@ export class Arrivals {
   holdQuery(bytes: Uint8Array): QueryHold | undefined {
     const query = this.#hasVisits ? readable(bytes, decodeQuery) : undefined;
     if (query === undefined) return undefined;
-    const isWatch = query.call.endsWith(`.${LOOK}`);
-    const { player = 0 } = (isWatch ? readable(query.args, (args) => decodeWith(look.args, args)) : query) ?? {};
+    const { player } = callerOf(query);
     return this.#lacksJoined(player, query.call) ? { retryAfterMs: this.#joinMs(player) } : undefined;
   }
 

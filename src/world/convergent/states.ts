@@ -29,6 +29,7 @@ import {
   decodeQuery,
   type QueryEnvelope,
 } from '../../wire/calls/command.ts';
+import { callerOf } from '../../wire/calls/query-caller.ts';
 import { deliverEvents, openEvent } from '../../wire/events/events.ts';
 import { mustBeNotice } from '../../wire/peers/peer.ts';
 import { ERASE_PLAYER, FIND_PERSONAL } from '../../wire/personal.ts';
@@ -145,7 +146,8 @@ export class ConvergentStates implements StateMachine {
     part.state.begin();
     try {
       const context = { player: playerId(query.player), nowMs: timeMs, order: index };
-      const decision = this.#run(query, timeMs, () => runQueryRule(query, () => call.read(part.view, args, context)));
+      const caller = callerOf(query);
+      const decision = this.#run(caller, timeMs, () => runQueryRule(caller, () => call.read(part.view, args, context)));
       return replyOf(found, decision, index);
     } catch (cause) {
       this.#o.failed({ log: this.#o.here.name, at: query.call, cause });

@@ -2,6 +2,7 @@
 //
 // A snapshot keeps the list of pages. From then on the first write to a page copies it, so a snapshot never changes. When a
 // table's columns change, its rows take no time: a page that is touched gets today's columns, and `renew` does the others.
+import { rowsRead } from '../../base/step-budget.ts';
 import type { RowPacking } from './row-packing.ts';
 
 export const PAGE_BITS = 8;
@@ -45,6 +46,7 @@ export class RowPages<Row extends object> {
   }
 
   row(slot: number): Row {
+    rowsRead.count = (rowsRead.count + 1) | 0;
     const page = this.#pages[slot >>> PAGE_BITS] as Page;
     if (page.changes === this.#changes.length && page.packing === undefined) return page.rows[slot & PAGE_MASK] as Row;
     return rowIn(this.#page(slot >>> PAGE_BITS), slot) as Row;

@@ -3,10 +3,14 @@
 // A gateway marks such a query (`services/calls/route.ts`). Each limited run starts a thread, so other queries get no limit.
 import { type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
 import type { Clock } from '../../../runtime/ports.ts';
-import { endsWithin } from './time-limit.ts';
+import { endsWithin, progressAtLimit } from './time-limit.ts';
 
 /** This is the longest election timeout. A slower query would cost a leader its place anyway. */
 const QUERY_MS_MAX = 300;
+/** A query that came no farther after this time is stuck. */
+const PROBE_MS = 50;
+/** A query that makes progress gets this long. The supervisor would skip it a moment later anyway. */
+const SLOW_MS_MAX = 4_000;
 /** A marked query may wait this long before it runs. The supervisor's skip also comes within this time. */
 export const LIMITED_MS = 10_000;
 /** A query that hangs for this many players is refused for all, because each try pauses the node. */
@@ -20,6 +24,8 @@ interface LimitedCall {
   readonly untilMs: number;
   /** By player: until when the query is refused. */
   readonly hung: Map<number, number>;
+  /** Until then the query counts as slow, and skips the short runs. */
+  slowUntilMs: number;
 }
 
 /** Call it once in a process. Returns the function that marks a query. */
@@ -40,9 +46,9 @@ class QueryLimit implements QueryRunner {
 
   /** Limits the query for all players, because a stored row may be what makes it hang. */
   mark(call: string): void {
-    const hung = this.#calls.get(call)?.hung ?? new Map<number, number>();
+    const known = this.#calls.get(call) ?? { hung: new Map<number, number>(), slowUntilMs: -Infinity };
     this.#calls.delete(call);
-    this.#calls.set(call, { untilMs: this.#clock.monotonicMs() + LIMITED_MS, hung });
+    this.#calls.set(call, { ...known, untilMs: this.#clock.monotonicMs() + LIMITED_MS });
     const [oldest = call] = this.#calls.keys();
     if (this.#calls.size > CALLS_MAX) this.#calls.delete(oldest);
   }
@@ -58,25 +64,39 @@ class QueryLimit implements QueryRunner {
     }
     for (const [each, refusedUntilMs] of hung) if (nowMs >= refusedUntilMs) hung.delete(each);
     if (!hung.has(player) && hung.size < HUNG_PLAYERS_MAX) {
-      const finished = finishInTime(read);
+      let finished: { readonly result: Result } | undefined;
+      const work = (): void => void (finished = { result: read() });
+      if (nowMs < limited.slowUntilMs) endsWithin(SLOW_MS_MAX, work);
+      else if (needsMoreTime(work) && endsWithin(SLOW_MS_MAX, work)) limited.slowUntilMs = nowMs + LIMITED_MS;
       if (finished !== undefined) return finished.result;
       hung.set(player, nowMs + LIMITED_MS);
     }
     throw new Error(
-      `${call} ran for more than ${QUERY_MS_MAX} ms, so this node refuses it for a few seconds. ` +
+      `${call} didn't finish in time, so this node refuses it for a few seconds. ` +
         'Look for a regular expression that backtracks, and publish a fix',
     );
   }
 }
 
-function finishInTime<Result>(read: () => Result): { readonly result: Result } | undefined {
-  let finished: { readonly result: Result } | undefined;
+/** Returns how far the work came, or `undefined` if it finished. */
+function runFor(limitMs: number, work: () => void): number | undefined {
+  let farthest = 0;
   const before = process.cpuUsage();
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    if (endsWithin(QUERY_MS_MAX, () => (finished = { result: read() }))) break;
+    const progress = progressAtLimit(limitMs, work);
+    if (progress === undefined) return undefined;
+    farthest = Math.max(farthest, progress);
     const { user, system } = process.cpuUsage(before);
-    const hasWorked = (user + system) / 1_000 > QUERY_MS_MAX / 2;
+    const hasWorked = (user + system) / 1_000 > limitMs / 2;
     if (hasWorked) break;
   }
-  return finished;
+  return farthest;
+}
+
+/** Node.js can't extend a timeout, so a shorter run tells stuck work from slow work: it ends at the same step. */
+function needsMoreTime(work: () => void): boolean {
+  const progress = runFor(QUERY_MS_MAX, work);
+  if (progress === undefined) return false;
+  const earlier = runFor(PROBE_MS, work);
+  return earlier !== undefined && earlier !== progress;
 }

@@ -1,0 +1,22 @@
+// Tells whose query a log runs. A gateway asks for a live query in its own name, and puts the player into the arguments.
+//
+// Time limits and skips go by the result, so that one player's live query can't cost the others theirs.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { QueryCaller } from '../../base/query-runner.ts';
+import { LOOK, look } from '../clients/live-queries.ts';
+import { decodeWith } from '../schema.ts';
+import type { QueryEnvelope } from './command.ts';
+
+const WATCHED = `.${LOOK}`;
+
+export function callerOf(query: QueryEnvelope): QueryCaller {
+  if (query.player > 0 || !query.call.endsWith(WATCHED)) return query;
+  try {
+    const { player, call } = decodeWith(look.args, query.args);
+    return { player, call: query.call.slice(0, -LOOK.length) + call };
+  } catch (cause) {
+    // The log refuses such a query before any rule runs.
+    if (cause instanceof InvalidInputError) return query;
+    throw cause;
+  }
+}
