@@ -331,11 +331,7 @@ export class RegionCopies {
       timing: topology.lagEntriesMax === undefined ? {} : { lagEntriesMax: topology.lagEntriesMax },
       lease: 'granted',
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(number, notices) ?? notices),
-      shown: () => {
-        const rows = this.#space === undefined ? undefined : versionedMachine.space.shown();
-        const owners = versionedMachine.space.tileOwners;
-        return [...(rows === undefined ? [] : [shownNotice(rows, true)]), ...(owners ? [ownersNotice(owners)] : [])];
-      },
+      shown: () => this.#shownIn(versionedMachine),
       look: (command) => this.#look(number, versionedMachine.space, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
       onInstall: (mark, shared) => held?.keepShared(mark, shared),
@@ -354,6 +350,13 @@ export class RegionCopies {
     this.#lostAnswers.set(number, new LostAnswers(setting, set, versionedMachine));
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
+  }
+
+  /** Returns the notices with which a new primary shows its things and its cells. */
+  #shownIn({ space }: VersionedMachine): readonly Notice[] {
+    const rows = this.#space === undefined ? undefined : space.shown();
+    const owners = space.tileOwners;
+    return [...(rows === undefined ? [] : [shownNotice(rows, true)]), ...(owners ? [ownersNotice(owners)] : [])];
   }
 
   /** Starts the work by which a copy's log learns of the players in its region. */
