@@ -29,6 +29,7 @@ import {
   lastWordSaid,
   makeItem,
 } from '../system/events/crafting-events.ts';
+import { isRevised } from '../world/revision.ts';
 import { type CraftingRules, gathered, type Recipe, stockRules } from './recipes.ts';
 import { countOf, withMore } from './materials.ts';
 import { goodsInRows } from '../stock/held-goods.ts';
@@ -49,7 +50,7 @@ const region = feature('regional', {
   ask: eventTo(lastWord),
 }).savedAs(1, { workshops: { name: 'workshops', told: [], ordered: [] } });
 
-type Region = Pick<ContextOf<typeof region>, 'workshops' | 'now' | 'tell'>;
+type Region = Pick<ContextOf<typeof region>, 'workshops' | 'now' | 'tell' | 'trySend'>;
 type Workshop = ReturnType<Region['workshops']['put']>;
 
 export const crafting: Crafting = craftingBy(stockRules);
@@ -229,9 +230,10 @@ function callsBy({ recipes, gatherEveryMs, workshopsMax = 1_000_000 }: CraftingR
       .onEvent(itemMade, (state, { player, job: made, item, reason }) =>
         settleDelivery(state, player, made, (each) => deliveredAs(each, item, reason)),
       )
-      // If the job still waits, the restore lost its answer. The job must not send its request again.
+      // If the job still waits, its question or its answer is lost. A claim must not be sent again.
       .onEvent(lastWordSaid, (state, { player, job: waiting, state: waits }) => {
         if (waits === 'claiming') claimed(state, player, { job: waiting, reason: WENT_BACK });
+        else if (isRevised(state.here)) deliverAgain(state, player, waiting);
         else settleDelivery(state, player, waiting, (each) => ({ ...each, state: 'made', reason: WENT_BACK }));
       })
   );
@@ -245,6 +247,14 @@ function settleDelivery({ workshops, tell }: Region, player: number, delivery: n
   const answered = next(waiting);
   workshops.update(player, { jobs: replaced(workshop, answered) });
   tell(player, 'changed', answered);
+}
+
+/** Only the economy knows whether the product exists, and it makes each product once. */
+function deliverAgain(state: Region, player: number, delivery: number): void {
+  const waiting = waitingJob(state.workshops.get(player), delivery, 'delivering');
+  if (waiting === undefined) return;
+  if (!state.trySend('make', { player, job: delivery, item: waiting.item, kind: waiting.recipe }))
+    settleDelivery(state, player, delivery, (each) => deliveredAs(each, 0, WENT_BACK));
 }
 
 function deliveredAs(job: Job, item: number, reason: string): Job {

@@ -10,6 +10,7 @@ import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf } from '../support/asked-group.ts';
 import { ECONOMY, EU, LinkedLogs } from '../support/linked-logs.ts';
 import { Seen } from '../support/seen-refusals.ts';
+import { unrevisedMachine } from '../support/unrevised-logs.ts';
 
 const ADA = 1;
 /** In the order in which a player's first items come. */
@@ -46,11 +47,18 @@ function provide(log: AskedGroup, player: number, kinds: readonly string[]): voi
   }
 }
 
-function opened(): LinkedLogs {
-  const logs = new LinkedLogs();
+function opened(revision = 1): LinkedLogs {
+  const logs = new LinkedLogs(revision === 0 ? unrevisedMachine : undefined);
   logs.economy.ask(ADA, 'holdings.open');
   logs.economy.ask(2, 'holdings.open');
   return logs;
+}
+
+function fillBag(logs: LinkedLogs): void {
+  for (let giver = 10; holdingsOf(logs, ADA).items.length < HELD_ITEMS_MAX; giver++) {
+    const { items } = valueOf<HoldingsView>(logs.economy.ask(giver, 'holdings.open'));
+    for (const { id } of items) logs.economy.ask(giver, 'trade.give', { to: ADA, gold: 0, items: [id] });
+  }
 }
 
 function audited(logs: LinkedLogs): Audit {
@@ -181,12 +189,7 @@ test('a product that finds no room in the holdings stays, and is collected later
   const { job } = valueOf<Job>(start(eu, ADA, 'sextant', COMPASS));
   logs.settle();
   eu.timeMs += 4_000;
-  for (let giver = 10; holdingsOf(logs, ADA).items.length < HELD_ITEMS_MAX; giver++) {
-    const { items } = valueOf<HoldingsView>(economy.ask(giver, 'holdings.open'));
-    for (const { id } of items) {
-      economy.ask(giver, 'trade.give', { to: ADA, gold: 0, items: [id] });
-    }
-  }
+  fillBag(logs);
   collect(eu, ADA, job);
   logs.settle();
   assert.deepEqual([jobsOf(eu, ADA)[0]?.state, jobsOf(eu, ADA)[0]?.reason], ['working', 'too-many-items']);
@@ -278,6 +281,26 @@ test('a product that was made before its region was put back is not made again f
   assert.deepEqual([settled?.state, settled?.made, settled?.reason], ['made', 0, 'went-back']);
   assert.equal(audited(logs).itemsMinted, itemsMinted);
 });
+
+for (const [log, revision, state] of [
+  ['a revised log', 1, 'working'],
+  ['a log of 0.2.0', 0, 'made'],
+] as const) {
+  test(`if ${log} loses the refusal of a delivery, the job is ${state}`, () => {
+    const logs = opened(revision);
+    provide(logs.eu, ADA, ['plank', 'plank', 'cord']);
+    const { job } = valueOf<Job>(start(logs.eu, ADA, 'rope-ladder', ROPE));
+    logs.settle();
+    logs.eu.timeMs = jobsOf(logs.eu, ADA)[0]?.finishesAtMs ?? assert.fail();
+    fillBag(logs);
+    collect(logs.eu, ADA, job);
+    const before = logs.eu.machine.snapshot();
+    logs.settle();
+    goBack(logs.eu, before);
+    logs.settle();
+    assert.equal(jobsOf(logs.eu, ADA)[0]?.state, state);
+  });
+}
 
 test('a claim that the economy never had is answered after its region was put back, and goes on', () => {
   const logs = opened();

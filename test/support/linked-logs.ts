@@ -23,11 +23,11 @@ export class LinkedLogs extends LogLinks {
   readonly eu: AskedGroup;
   readonly asia: AskedGroup;
 
-  constructor() {
+  constructor(machineOf?: ConstructorParameters<typeof AskedGroup>[2]) {
     const topology = seedTopology({ world: 'linked' });
     const regional = [chat, crafting, stash];
     const log = (number: number, features: AskedGroup['features']): AskedGroup =>
-      new AskedGroup(features, surroundingsOf(topology, number));
+      new AskedGroup(features, surroundingsOf(topology, number), machineOf);
     const [economy, guild] = [log(ECONOMY, [holdings, trade, freight]), log(GUILD, [names, guilds])];
     const [eu, asia] = [log(EU, regional), log(ASIA, regional)];
     super(
