@@ -129,6 +129,8 @@ async function rescue(
 }
 
 const TWO_LEFT: Told = { logs: { 'global-4': { last: 80, decided: 85 }, 'global-5': { last: 90, decided: 90 } } };
+/** Each group has a survivor. */
+const ENDS_LEFT: Told = { logs: { 'global-1': { last: 80, decided: 85 }, 'global-5': { last: 90, decided: 90 } } };
 
 test('it first says of each group how many members answer, whose log is the longest, and what is lost', async () => {
   const { done, text, topology } = await rescue({}, TWO_LEFT);
@@ -140,19 +142,35 @@ test('it first says of each group how many members answer, whose log is the long
   assert.match(text, /^auth: none of its 3 members answers: nothing is left of it, and only a backup brings it back$/m);
   assert.doesNotMatch(text, /guild/, 'it has a majority');
   assert.match(
-    text,
-    /^Nothing is changed\. Bring global-1 or global-2 or global-3 back.*add --accept-loss: what only/m,
+    (await rescue({}, ENDS_LEFT)).text,
+    /^Nothing is changed\. Bring global-2 or global-3 or global-4 back.*add --accept-loss: what only/m,
   );
   const known = await rescue({}, { logs: { 'global-4': { last: 80, decided: 85 } } });
   assert.match(known.text, /entries 81 to 85 are lost/);
 });
 
 test('with the loss accepted the topology says who is lost, and whoever has most leads', async () => {
-  const { text, topology } = await rescue({ acceptLoss: true }, TWO_LEFT);
-  assert.deepEqual(topology.lost, [1, 2, 3].map(nodeId));
+  const { text, topology } = await rescue({ acceptLoss: true }, ENDS_LEFT);
+  assert.deepEqual(topology.lost, [2, 3, 4].map(nodeId));
   assert.equal(topology.rewind?.cause, 'loss');
   assert.match(text, /^global-5 leads economy:/m);
-  assert.match(text, /`bluemarble replace global-1`, `bluemarble replace global-2`/);
+  assert.match(text, /`bluemarble replace global-2`, `bluemarble replace global-3`/);
+});
+
+test('the last copies of the accounts are never given up, and the preview says so', async () => {
+  for (const acceptLoss of [false, true]) {
+    const { done, text, topology } = await rescue({ acceptLoss }, TWO_LEFT);
+    assert.deepEqual([done, topology], [false, founded]);
+    assert.match(text, /nobody could play without auth\. Bring global-1 or global-2 or global-3 back.*--backup/);
+    assert.doesNotMatch(text, /--accept-loss/);
+  }
+});
+
+test('another group that is lost whole is named by the answer and by status', async () => {
+  const logs = { 'global-1': { last: 9 }, 'global-2': { last: 9 } };
+  const { text, topology } = await rescue({ acceptLoss: true }, { logs });
+  assert.match(text, /^guild: none of its 3 members answers: .*only a backup brings it back$/m);
+  assert.match(lostTroubles(topology)[0]?.text ?? '', /^guild has lost all its members/);
 });
 
 test('a survivor that has less than another is refused, one that has as much is not', async () => {
@@ -207,7 +225,7 @@ test('nothing is given up while a node runs a release before 0.2.0', async () =>
 test('of two machines that change the members at the same moment at most one does', async () => {
   const { text, topology } = await rescue(
     { acceptLoss: true },
-    { ...TWO_LEFT, elsewhere: 'global-1 is being replaced from mars-2' },
+    { ...ENDS_LEFT, elsewhere: 'global-1 is being replaced from mars-2' },
   );
   assert.match(text, /^global-1 is being replaced from mars-2: try again/);
   assert.equal(topology, founded);
@@ -254,7 +272,7 @@ test('every supervisor chooses the same survivor, and nobody while another one i
   const unaware = new Map([first, [second[0], { ...second[1], replaced: 0 }]]);
   assert.deepEqual(takeOversIn(topology, unaware), [], 'a node would still let in the lost ones');
   assert.match(
-    lostTroubles(topology)[0]?.text ?? '',
+    lostTroubles({ ...founded, lost: [1, 2, 4].map(nodeId) })[0]?.text ?? '',
     /^auth, economy, world continue without it, .*`bluemarble replace global-1`/,
   );
 });

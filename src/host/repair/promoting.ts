@@ -251,12 +251,29 @@ async function rescue(world: ChangeableWorld, { group, node, acceptLoss }: Rescu
   const others = stranded.filter((each) => each !== wanted && each.silent.every((node) => lost.includes(node)));
   const concerned = [wanted, ...others];
   const names = lost.map(({ name }) => name);
-  if (!acceptLoss) return refused(`${concerned.map(lineOf).join('\n')}\n${adviceOn(names)}`);
+  const advice = adviceIfFatal(topology, concerned) ?? (acceptLoss ? undefined : adviceOn(names));
+  if (advice !== undefined) return refused(`${concerned.map(lineOf).join('\n')}\n${advice}`);
   if (unsettled !== undefined) return refused(unsettled);
   const elsewhere = world.inHandElsewhere?.();
   return elsewhere === undefined
     ? goOnWithout(world, lost, { concerned, stranded }, untilMs)
     : refused(busyWith(elsewhere));
+}
+
+/** A node that is given up never returns, and nobody can play without the accounts or the primaries of regions. */
+function adviceIfFatal(topology: Topology, concerned: readonly StrandedGroup[]): string | undefined {
+  const needed = [topology.groups.find(({ features }) => features.includes('accounts')), worldGroupOf(topology)];
+  const emptied = concerned.find((each) => !canGoOn(each) && needed.some((plan) => plan?.name === each.group));
+  if (emptied === undefined) return undefined;
+  return (
+    `Nothing is changed, because nobody could play without ${emptied.group}. ` +
+    `Bring ${emptied.silent.map(({ name }) => name).join(' or ')} back. ` +
+    'If all are gone for good, start from a backup with `bluemarble up --backup FOLDER`.'
+  );
+}
+
+function canGoOn({ survivors, opener }: StrandedGroup): boolean {
+  return survivors.length > 0 || opener !== undefined;
 }
 
 /** Finds what may change within seconds which members are lost. */
@@ -290,13 +307,14 @@ async function goOnWithout(
       stranded,
     ),
   );
-  const rescued = concerned.filter((each) => each.survivors.length > 0 || each.opener).map(({ group }) => group);
+  const rescued = concerned.filter(canGoOn).map(({ group }) => group);
   const leaders = new Map<string, string>();
   const isDone = await pollUntil(world, untilMs - world.clock.monotonicMs(), async () => {
     for (const { group, leader } of (await world.view()).groups) if (leader !== undefined) leaders.set(group, leader);
     return rescued.every((group) => leaders.has(group));
   });
   const lines = concerned.map((each) => {
+    if (!canGoOn(each)) return lineOf(each);
     const leader = leaders.get(each.group);
     return leader === undefined ? `${each.group} has no leader yet` : `${leader} leads ${each.group}: ${restOf(each)}`;
   });

@@ -213,9 +213,18 @@ function hasMore(one: GroupStatus, other: GroupStatus): number {
 
 /** Reports each lost node that hasn't been replaced yet. */
 export function lostTroubles(topology: Topology): readonly TroubleView[] {
+  const { lost = [] } = topology;
   return lostIn(topology).map(({ id, name }) => {
-    const groups = topology.groups.filter(({ members }) => members.includes(id)).map(({ name: group }) => group);
-    const text = `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble replace ${name}\``;
+    const held = topology.groups.filter(({ members }) => members.includes(id));
+    const emptied = held.find(
+      (plan) =>
+        plan.log !== 'etcd' && !isNewGroup(topology, plan) && holdersOf(plan).every((node) => lost.includes(node)),
+    );
+    const groups = held.map(({ name: group }) => group);
+    const text =
+      emptied === undefined
+        ? `${groups.join(', ')} ${groups.length === 1 ? 'continues' : 'continue'} without it, and can't lose many more nodes: run \`bluemarble replace ${name}\``
+        : `${emptied.name} has lost all its members, so its calls fail. Only \`bluemarble up --backup FOLDER\` brings it back`;
     return { node: name, about: 'lost', text, times: 1, lastsMs: 0 };
   });
 }
