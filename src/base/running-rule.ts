@@ -122,7 +122,7 @@ export function enterRule(name: string): void {
   const skipped = isEntry ? skippedInEntry : skippedInReads;
   if (skipped.size === 0) return;
   if (skipped.has(skipKey(name)))
-    throw new SkippedRuleError(`${name} hung, so an operator turned it off until the next publish`);
+    throw new SkippedRuleError(`${name} hung, so the world turned it off until the next publish`);
   if (skipped.has(skipKey(name, isEntry ? eventPlace : eventPlace || caller)))
-    throw new SkippedRuleError(`${name} hung, so an operator skipped it`);
+    throw new SkippedRuleError(`${name} hung, so the world skipped it`);
 }

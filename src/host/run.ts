@@ -53,7 +53,7 @@ import type { Hang } from '../wire/status/hangs.ts';
 import { HangWatch } from './hangs/hang-watch.ts';
 import { MachineSkips } from './hangs/machine-skips.ts';
 import { SkipDesk } from './hangs/skip-desk.ts';
-import { hangText } from './status/hanging-rules.ts';
+import { hangText, skippedQueries } from './status/hanging-rules.ts';
 
 const LOOK_EVERY_MS = 1_000;
 /** A ready node learns the primaries with its next heartbeat. The first screen waits this long for them. */
@@ -428,6 +428,7 @@ export class Run {
       clock: this.#ports.clock,
       facts: () => this.#facts(),
       lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
+      troubles: () => skippedQueries(now(), this.#skips.all, this.#world.own?.digest ?? ''),
       linkFaults: () => this.#network.faults,
       inHand: () => this.#inHand.work ?? this.#apart?.machines.inHand,
       crowd: () => this.#crowd?.stats,

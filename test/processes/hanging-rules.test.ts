@@ -111,6 +111,7 @@ test("a region's command, a timer, a handler and a query that hang are skipped",
   writeFileSync(file, hangingWorld(CORRECTED));
   await run(world, ['publish', file, '--no-simulation']);
   await waitUntil('the timer has run once', async () => (await ann('shared.count', POISON)) === 100);
+  await until(world, (view) => !troublesOf(view).some((text) => text.includes('hung, so it fails')));
   await end(world, 'SIGTERM');
 });
 
@@ -212,6 +213,7 @@ test('a stray rejection and a hanging query need no operator, and a timed start 
   assert.equal(await ann('shared.count', POISON), 'faulty-call');
   assert.equal(await ann('shared.say'), 2);
   await untilNobodyHangs(world);
+  await named(world, /shared\.count \(a query of \w+, player \d+\) hung, so it fails for this player/);
   assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
   const poisoned = ann('shared.say', POISON);

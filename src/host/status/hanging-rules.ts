@@ -4,13 +4,25 @@
 import { shellWord } from '../../base/shell-word.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import type { Hang, RuleRun } from '../../wire/status/hangs.ts';
+import type { Hang, RuleRun, Skip } from '../../wire/status/hangs.ts';
 import type { NodeFacts, TroubleView } from '../../wire/status/world-view.ts';
 
 export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): readonly TroubleView[] {
   return nodes.flatMap(({ name, hang, unfinishedSkip }) => {
     const text = unfinishedSkip === undefined ? hang && hangText(topology, hang) : unfinishedText(unfinishedSkip);
     return text === undefined ? [] : { node: name, about: 'hang', text, times: 1, lastsMs: hang?.forMs ?? 0 };
+  });
+}
+
+/** Names each query that players can't use until the next publish. `code` is the digest of the world's present code. */
+export function skippedQueries(topology: Topology, skips: readonly Skip[], code: string): readonly TroubleView[] {
+  return skips.flatMap((skip) => {
+    const log = logsOf(topology).find(({ number }) => number === skip.log);
+    if (log === undefined || skip.index > 0 || skip.event > 0 || skip.code !== code) return [];
+    const text =
+      `${describeRun(topology, skip)} hung, so it fails for ${skip.isOff ? 'everybody' : 'this player'}. ` +
+      'Correct it, and run `bluemarble publish`';
+    return { node: log.name, about: 'hang', text, times: 1, lastsMs: 0 };
   });
 }
 

@@ -13,7 +13,7 @@ import { Agreement, type ReplicaStanding } from './agreement.ts';
 import { readJsonOf } from '../ask-node.ts';
 import { Primaries } from './primaries.ts';
 import { leaderStatus, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
-import type { HoldingsTotals } from '../../wire/status/world-view.ts';
+import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.ts';
 import { holdingsTotals } from './audits.ts';
 
 const ANSWER_MS_MAX = 400;
@@ -36,6 +36,8 @@ export interface WatchOptions {
   facts(): readonly NodeFacts[];
   /** Polls the other machines, which updates what `facts` returns about them. */
   lookElsewhere?(answerMs: number): Promise<void> | undefined;
+  /** Returns the troubles that only the supervisor knows. */
+  troubles?(): readonly TroubleView[];
   linkFaults(): readonly string[];
   inHand(): string | undefined;
   crowd(): CrowdStats | undefined;
@@ -168,7 +170,11 @@ export class Watch {
       leaderChanges: this.#leaders.changes,
       linkFaults: linkFaults(),
       inHand: inHand(),
-      troubles: [...lostTroubles(topology), ...awaitedTroubles(topology, known, facts())],
+      troubles: [
+        ...lostTroubles(topology),
+        ...awaitedTroubles(topology, known, facts()),
+        ...(this.#options.troubles?.() ?? []),
+      ],
       crowd: crowd(),
     });
   }
