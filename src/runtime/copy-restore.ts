@@ -36,6 +36,8 @@ export interface FindStateOptions {
   readonly copies: readonly ReadDisk[];
   readonly target: RestoreTarget;
   readonly machine: StateMachine;
+  /** Where the log went on after its last restore. */
+  readonly restoredAt?: number | undefined;
   /** Runs once the machine has the wanted state, and may change that state. */
   readonly amend?: ((places: RestorePlaces) => void) | undefined;
   /** What a region that goes back must do, as part of the entry at which its log goes on. */
@@ -91,7 +93,7 @@ function findInLog(region: RegionName, { target, machine, ...o }: FindStateOptio
   const isWanted = ({ index, timeMs }: LogPlace): boolean =>
     target.kind === 'sequence' ? index <= target.sequence : timeMs <= target.ms;
   const reached = replay(region, log, machine, isWanted);
-  if (reached === undefined) return refused(nothing(region, log));
+  if (reached === undefined) return refused(nothing(region, log, o.restoredAt));
   const mark = nextMark(copies, o.beyond);
   const { index: sequence, timeMs } = reached;
   o.amend?.({ reached, end: log.end, goesOnAt: mark.sequence });
@@ -227,13 +229,18 @@ function nextMark(copies: readonly StoredCopy[], beyond: LogEnd = { epoch: 1, se
   return { epoch, sequence, timeMs, digest: 0, runs: [{ epoch, first: sequence }] };
 }
 
-function nothing({ name }: RegionName, { checkpoints, end }: StoredLog): string {
+function nothing({ name }: RegionName, { checkpoints, end }: StoredLog, restoredAt: number | undefined): string {
   const [oldest] = checkpoints;
   const why =
     oldest === undefined
       ? `there is no whole checkpoint of its log, which ends at entry ${end.index}`
       : `the oldest checkpoint is of entry ${oldest.mark.index}`;
-  return `Nothing of ${name} is that old: ${why}.`;
+  const sentence = `Nothing of ${name} is that old: ${why}.`;
+  if (restoredAt === undefined) return sentence;
+  return (
+    `An earlier restore ended all points before entry ${restoredAt}. ${sentence} ` +
+    `Choose a point from \`bluemarble checkpoints ${name}\`, or restore an older backup of the whole world.`
+  );
 }
 
 function refused(sentence: string): Restorable {

@@ -56,6 +56,6 @@ export function restorerOf(context: TestContext, game: StoredWorld) {
       region.restore(found.state);
       [region.index, region.timeMs] = [found.mark.sequence, found.mark.timeMs];
     }
-    return { ...found, isRefused, named: found.risks.map(({ text }) => text).join(' ') };
+    return { ...found, folder, isRefused, named: found.risks.map(({ text }) => text).join(' ') };
   };
 }

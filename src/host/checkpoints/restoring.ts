@@ -10,6 +10,7 @@
 // folders show the progress: while a draft exists, no copy has been replaced.
 import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
 import { lookInto, openFolder, putInPlace, setAside } from '../../adapters/node/files/disk.ts';
+import { type LastRestore, readLastRestore, writeLastRestore } from '../../adapters/node/files/last-restore.ts';
 import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type CheckpointFile, listCheckpoints } from '../../runtime/checkpoints.ts';
@@ -98,6 +99,8 @@ export type Restored =
       readonly goesOnAt: number;
       /** The folders with the previous data, one for each copy that had any. */
       readonly aside: readonly string[];
+      /** An earlier restore had already gone to this point. */
+      readonly isRepeat?: boolean;
       readonly jobs: WaitingJobs;
       readonly stockEvents?: OneSided['stockEvents'];
       /** Machines with a release before 0.3.0 send neither of these. */
@@ -185,12 +188,17 @@ export function restoreRegion(
     if (sentence !== undefined) return { kind: 'refused', sentence, risks: found.risks };
     warn(found.risks);
     const name = { number: plan.number, name: plan.name, world: topology.world };
-    for (const { copy } of copies) writeRestored(openFolder(copy + DRAFT), name, found);
+    const { repeated } = earlierRestore(copies, wanted.target);
+    const { sequence, timeMs } = repeated ?? found;
+    const { mark, stockEvents, kept, risks } = found;
+    for (const { copy } of copies) {
+      writeRestored(openFolder(copy + DRAFT), name, found);
+      writeLastRestore(copy + DRAFT, { sequence, timeMs, asked: inWords(wanted.target), goesOnAt: mark.sequence });
+    }
     for (const { parent } of copies) {
       putInPlace(parent, { from: plan.name + DRAFT, to: plan.name + RESTORED });
     }
     const aside = copies.flatMap(({ parent }) => takePlace(parent, plan.name));
-    const { sequence, timeMs, mark, stockEvents, kept, risks } = found;
     noteRestore(
       copies.map(({ data }) => data),
       plan.name,
@@ -215,6 +223,7 @@ export function restoreRegion(
       stockEvents,
       kept,
       risks,
+      isRepeat: repeated !== undefined,
     } as const;
     return requests === undefined ? restored : { ...restored, requests };
   } finally {
@@ -222,8 +231,22 @@ export function restoreRegion(
   }
 }
 
+function inWords(target: RestoreTarget): string {
+  return target.kind === 'sequence' ? `entry ${target.sequence}` : `time ${target.ms}`;
+}
+
+/** A restore gives its state a new position. If the operator names the same point again, `target` is that position. */
+function earlierRestore(
+  copies: readonly Copy[],
+  target: RestoreTarget,
+): { readonly target: RestoreTarget; readonly restoredAt: number | undefined; readonly repeated?: LastRestore } {
+  const [last] = copies.flatMap(({ copy }) => readLastRestore(copy) ?? []).toSorted((a, b) => b.goesOnAt - a.goesOnAt);
+  if (last === undefined || last.asked !== inWords(target)) return { target, restoredAt: last?.goesOnAt };
+  return { target: { kind: 'sequence', sequence: last.goesOnAt }, restoredAt: last.goesOnAt, repeated: last };
+}
+
 function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
-  const { target, code, beyond } = wanted;
+  const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
   const plan = regionIn({ topology }, region);
   const change = changeOf(topology, plan);
@@ -236,7 +259,9 @@ function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
   const restored = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
   let amended: Amended = { kept: {}, risks: [], needsConsent: false, replayed: undefined };
+  const { target, restoredAt } = earlierRestore(copiesOf(world, plan), wanted.target);
   const found = findState(name, {
+    restoredAt,
     copies,
     target,
     beyond,

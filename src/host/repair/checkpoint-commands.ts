@@ -56,6 +56,8 @@ export interface RestoreRequest extends AskOptions {
   readonly skipReplay?: boolean;
 }
 
+const POINTS_END = 'After a restore, you can no longer go to any other point from before it.';
+
 export async function restore(request: RestoreRequest, terminal: Terminal): Promise<number> {
   const { folder, region, target, isForced, acceptLoss, skipReplay } = request;
   const others = await openOthers(folder, []);
@@ -73,7 +75,7 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
       `The world in ${folder} is running. Stop it first with ${toType('down', folder)}, or add --force. With --force, ` +
         `${holders.join(', ')} ` +
         'restart: their players are disconnected, and other regions ' +
-        'pause for a few seconds.\n',
+        `pause for a few seconds. ${POINTS_END}\n`,
     );
     return 1;
   }
@@ -126,6 +128,9 @@ function reportRestored(
   const json = { region, sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents, kept, risks };
   printResult(terminal, isJson, json, [
     `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
+    ...(restored.isRepeat
+      ? [`${region} was already restored to that point. Any play since then has now gone back too.`]
+      : []),
     ...aside.map((before) => `The data from before is in ${before}.`),
     ...(rows === '' ? [] : [`These tables kept rows in their newest state, because other logs rely on them: ${rows}.`]),
     ...(risks.length === 0
@@ -222,7 +227,7 @@ async function restoreApart(
   const hosts = addressesOf(topology).filter(({ names }) => names.some((name) => holders.includes(name)));
   if (!request.isForced) {
     return untouched(
-      `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds.`,
+      `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds. ${POINTS_END}`,
     );
   }
   const choose = () => askCopies(request, others, new Set(hosts.map(({ host }) => host)));
