@@ -146,7 +146,10 @@ Exit codes: 0 all are intact; 1 one is damaged, or from another world or a newer
 function restoreCommand(program: Command): void {
   withJson(withData(program.command('restore')), 'print one line of JSON')
     .summary('restore a region to an earlier state')
-    .description('Restores all copies of a region to an earlier state. The current data is kept beside it.')
+    .description(
+      'Restores all copies of a region to an earlier state. The current data is kept beside it. ' +
+        'Afterwards, you can no longer go to any other point from before the restore.',
+    )
     .argument('<region>', 'the region')
     .requiredOption('--to <place>', 'a log position (1234) or a time (2026-11-26T12:00:00Z)', target)
     .option('--force', "restart the region's nodes, if the world runs", false)
