@@ -205,14 +205,7 @@ export function restoreRegion(
       mark.sequence,
       mark.timeMs,
     );
-    const settling = settlingCalls(featuresNamed(plan.features, wanted.code.features));
-    const counts = found.replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
-    const jobs = counts.reduce(
-      (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
-      NO_JOBS,
-    );
-    const counted = found.replies[settling.length];
-    const requests = counted && serviceValue(regionRestored, counted);
+    const { jobs, requests } = countWaiting(plan, wanted.code, found.replies);
     const restored = {
       kind: 'restored',
       sequence,
@@ -229,6 +222,23 @@ export function restoreRegion(
   } finally {
     for (const claim of claims) claim.release();
   }
+}
+
+/** Reads the replies of the calls in the restored log's first entry. */
+function countWaiting(
+  plan: RegionPlan,
+  code: WorldCode,
+  replies: readonly Uint8Array[],
+): { readonly jobs: WaitingJobs; readonly requests: number | undefined } {
+  const settling = settlingCalls(featuresNamed(plan.features, code.features));
+  const counts = replies.flatMap((reply, at) => (settling[at] && serviceValue(settling[at], reply)) ?? []);
+  const jobs = counts.reduce(
+    (all, each) => ({ asked: all.asked + each.asked, unasked: all.unasked + each.unasked }),
+    NO_JOBS,
+  );
+  const counted = replies[settling.length];
+  const requests = counted && serviceValue(regionRestored, counted);
+  return { jobs, requests };
 }
 
 function inWords(target: RestoreTarget): string {
