@@ -215,12 +215,12 @@ export class Cluster {
     return region && findRegion(topology, tileOwnersOf(topology, region.number).logAt(place));
   }
 
-  /** The newest that any region node was told of. */
-  lastAppointment(region: number): Appointment | undefined {
-    let newest: Appointment | undefined;
+  /** Returns the region's appointments, oldest first, from the region node that knows the newest one. */
+  appointmentsOf(region: number): readonly Appointment[] {
+    let newest: readonly Appointment[] = [];
     for (const host of this.regions.values()) {
-      const last = host.placed(region)?.appointments.at(-1);
-      if (last !== undefined && last.epoch > (newest?.epoch ?? 0)) newest = last;
+      const known = host.placed(region)?.appointments ?? [];
+      if ((known.at(-1)?.epoch ?? 0) > (newest.at(-1)?.epoch ?? 0)) newest = known;
     }
     return newest;
   }

@@ -8,6 +8,8 @@ import { areSameNodes } from '../../base/quorum.ts';
 import type { RaftNode } from '../../protocols/raft/node.ts';
 import { COPIES_MIN } from '../../services/topology/topology-rules.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
+import type { Appointment } from '../../wire/topology/placement.ts';
+import { isCopyStep } from '../../world/placement/copy-steps.ts';
 import type { RunProgress } from './run-progress.ts';
 import type { Nemesis } from '../nemesis/nemesis.ts';
 import type { Drill, ExchangeDrill, TransferDrill } from '../plan/plan.ts';
@@ -28,11 +30,16 @@ export async function goHome(progress: RunProgress, calmMs: number): Promise<voi
   const { cluster, mark } = progress.parts;
   const { regions } = cluster.world.topology;
   const isHome = ({ number, copies: [home] }: RegionPlan): boolean =>
-    cluster.primaryOf(number) === home || cluster.lastAppointment(number)?.cause === 'moved';
+    cluster.primaryOf(number) === home || mayStayAway(cluster.appointmentsOf(number));
   mark(`regions go home after ${calmMs} ms of calm`);
   const limitMs = calmMs + HOME_MS_MAX;
   if (await progress.until(() => regions.every(isHome), limitMs)) return;
   progress.broken('LEAD', `not every region has gone home within ${limitMs} ms: ${progress.picture()}`);
+}
+
+/** An operator's move keeps a region away from its home. Adding or removing a copy doesn't undo the move. */
+export function mayStayAway(appointments: readonly Pick<Appointment, 'cause'>[]): boolean {
+  return appointments.findLast((each) => !isCopyStep(each))?.cause === 'moved';
 }
 
 /** Players play and nothing is wrong: no leader changes. */
