@@ -290,9 +290,10 @@ export class Route {
     const { home } = open;
     const { leader, term } = moved;
     const isDeposed = term > home.term && leader !== home.leader;
-    if (isDeposed || (term === home.term && home.leader === from)) home.leader = undefined;
-    // A node that has left the group knows no term, and names a member.
-    if ((term >= home.term || term === 0) && leader !== undefined && leader !== from) {
+    // A node that has left the log knows no term. It may name a member.
+    const hasLeft = term === 0;
+    if (isDeposed || ((term === home.term || hasLeft) && home.leader === from)) home.leader = undefined;
+    if ((term >= home.term || hasLeft) && leader !== undefined && leader !== from) {
       this.#hint(open, leader, term);
     }
     home.term = Math.max(home.term, term);
