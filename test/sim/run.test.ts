@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 1bc2ac49', 'regions 8a6918c4', 'walkers 2c65d805']);
+  assert.deepEqual(await Promise.all(digests), ['groups dc1b8ea3', 'regions 337d0db8', 'walkers 4e7fcbcf']);
 });
 
 test('another seed gives another run', async () => {
