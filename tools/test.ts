@@ -32,8 +32,8 @@ const LONGEST: readonly string[] = ['world-life', 'sim', 'machines', 'chaos', 'u
 );
 /** A world is up to nine processes of 120 MB each. */
 const FILES_AT_ONCE = 3;
-/** No test is that slow on any machine; one that hangs must not hang all. */
-const FILE_MS_MAX: number = 30 * 60_000;
+/** Ends a file that hangs. Many pure tests run as one file, which takes 20 minutes on a slow and busy machine. */
+const FILE_MS_MAX: number = 60 * 60_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 interface Wanted {
