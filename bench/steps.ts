@@ -19,7 +19,7 @@ const BALANCE = 1_000_000;
 const TURNS = 60;
 const TRANSFERS = 2_000;
 const BEGAN_MS = 1_790_000_000_000;
-const NO_BUDGET = `export const STEPS_MAX = 0, REDUCED_STEPS_MAX = 0, STEPS_OF = {};
+const NO_BUDGET = `export const STEPS_MAX = 0, REDUCED_STEPS_MAX = 0, STEPS_OF = {}, rowsRead = { count: 0 };
   export class StepLimitError extends Error {}
   export function addSteps() {}
   export function useStepLimits() {}
