@@ -1,6 +1,6 @@
 // Finds new logs that lost their nodes too early, and names the command that lets them go on.
 //
-// `view.ts` shows them as troubles. Such a log waits for ever if its nodes don't return.
+// `view.ts` shows them as troubles. Such a log waits forever if its nodes don't return.
 import { majority } from '../../base/quorum.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { isNewGroup } from '../../services/topology/sites.ts';
