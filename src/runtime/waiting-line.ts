@@ -1,16 +1,16 @@
 // Calls that wait for their turn, oldest first, for a limited time.
 //
-// `work-line.ts` and a gateway's `ask-window.ts` have one each. A short line is a burst, and its calls may wait long. A
-// line that doesn't end is overload: waiting longer would serve nobody more, so calls are refused early.
+// `work-line.ts` and a gateway's `ask-window.ts` have one each. A line that keeps moving refuses nobody, because its
+// callers would only ask again. A line that has grown too long is overload, and then refuses calls early.
 // Source: CoDel for servers, in Ben Maurer, "Fail at Scale" (2015).
 
-/** How long a call may wait in a burst. A line that stands for longer is overload. */
+/** How long a call may wait in a burst. Overload begins when one has waited longer. */
 export const BURST_MS_MAX = 2_000;
 /** How long a call may wait under overload. */
 export const OVERLOAD_WAIT_MS_MAX = 250;
 /** More calls are refused at once. */
 export const LINE_CALLS_MAX = 10_000;
-/** A line that ends for less time after a refusal is still the same overload. */
+/** Overload ends after this time without a refusal. */
 const CALM_MS = 1_000;
 /** After a burst, clients have time to ask again. */
 const RETRY_BY_LOAD_MS_MAX = 2_000;
@@ -27,7 +27,8 @@ export interface WaitingCall {
 
 export class WaitingLine<Call extends WaitingCall> {
   readonly #calls: Call[] = [];
-  #formedMs = 0;
+  /** When the first call joined that this overload has refused. */
+  #overloadedSinceMs = 0;
   #refusedMs = Number.NEGATIVE_INFINITY;
   #joined = 0;
   #served = 0;
@@ -63,7 +64,7 @@ export class WaitingLine<Call extends WaitingCall> {
   }
 
   refuseOverdue(nowMs: number): void {
-    const waitMsMax = nowMs - this.#formedMs < BURST_MS_MAX ? BURST_MS_MAX : OVERLOAD_WAIT_MS_MAX;
+    const waitMsMax = this.#isOverloaded(nowMs) ? OVERLOAD_WAIT_MS_MAX : BURST_MS_MAX;
     const inTime = this.#calls.findIndex(({ sinceMs }) => nowMs - sinceMs < waitMsMax);
     if (inTime !== 0) this.#refuse(inTime < 0 ? this.#calls.length : inTime, nowMs);
   }
@@ -72,15 +73,20 @@ export class WaitingLine<Call extends WaitingCall> {
     this.#refuse(this.#calls.length, nowMs);
   }
 
+  #isOverloaded(nowMs: number): boolean {
+    return nowMs - this.#refusedMs < CALM_MS;
+  }
+
   #form(nowMs: number): void {
-    if (nowMs - this.#refusedMs < CALM_MS) return;
-    this.#formedMs = nowMs;
+    if (this.#isOverloaded(nowMs)) return;
+    this.#overloadedSinceMs = nowMs;
     this.#joined = 0;
     this.#served = 0;
   }
 
   #refuse(count: number, nowMs: number): void {
     if (count === 0) return;
+    if (!this.#isOverloaded(nowMs)) this.#overloadedSinceMs = this.#calls[0]?.sinceMs ?? nowMs;
     this.#refusedMs = nowMs;
     const retryAfterMs = this.#retryAfterMs(nowMs);
     for (const { refuse } of this.#calls.splice(0, count)) refuse(retryAfterMs);
@@ -90,6 +96,6 @@ export class WaitingLine<Call extends WaitingCall> {
   #retryAfterMs(nowMs: number): number {
     const load = Math.max(1, this.#joined / Math.max(1, this.#served));
     const byLoadMs = Math.min(OVERLOAD_WAIT_MS_MAX * load, RETRY_BY_LOAD_MS_MAX);
-    return Math.round(Math.min(Math.max(byLoadMs, (nowMs - this.#formedMs) / 2), RETRY_AFTER_MS_MAX));
+    return Math.round(Math.min(Math.max(byLoadMs, (nowMs - this.#overloadedSinceMs) / 2), RETRY_AFTER_MS_MAX));
   }
 }

@@ -2,14 +2,15 @@
 //
 // `route.ts` has one for each log. There is no limit until the log refuses a command. Then the window halves, and grows
 // again with each answer. Commands beyond it wait here, so the leader spends its time on commands and not on refusals.
+// A longer line grows its window faster, so players wait about equally long at all gateways.
 // Invariant: a command is refused here only if the log has refused each of its attempts.
 import type { Clock } from '../../runtime/ports.ts';
 import { type WaitingCall, WaitingLine } from '../../runtime/waiting-line.ts';
 import type { GroupAnswer } from '../../wire/peers/peer.ts';
 
 const WINDOW_MIN = 4;
-/** For each answer while commands wait: an eighth of the window in each round trip. */
-const GROWTH = 1 / 8;
+/** In each round trip, the window grows by this share of the line. It doubles at most. */
+const GROWTH = 1 / 32;
 /** After so long without a refusal or a line, the window has no limit again. */
 const CALM_MS = 5_000;
 const SWEEP_MS = 10;
@@ -26,8 +27,8 @@ export interface Turn<Ask extends WindowedAsk> {
   readonly ask: Ask;
   /** When the command came to the window. */
   readonly sinceMs: number;
-  /** How often the window had halved when the attempt began. */
-  readonly halvings: number;
+  /** How often the window had paused when the attempt began. */
+  readonly pauses: number;
 }
 
 export class AskWindow<Ask extends WindowedAsk> {
@@ -36,10 +37,10 @@ export class AskWindow<Ask extends WindowedAsk> {
   readonly #line = new WaitingLine<WaitingCall & { readonly ask: Ask }>();
   #window = Number.POSITIVE_INFINITY;
   #underWay = 0;
-  /** Refusals of commands that left together halve the window once. */
-  #halvings = 0;
+  /** Refusals of commands that left together pause and halve the window once. */
+  #pauses = 0;
   #crowdedMs = 0;
-  /** Until then only an answer lets the next command go. */
+  /** Until then the log works off its backlog, and waiting commands stay here. */
   #pausedUntilMs = 0;
   #isSending = false;
   #cancelSweep: (() => void) | undefined;
@@ -61,7 +62,7 @@ export class AskWindow<Ask extends WindowedAsk> {
   ended(turn: Turn<Ask>, answer: FinalAnswer): void {
     this.#underWay -= 1;
     if (answer.kind === 'unavailable' && answer.isOverloaded === true) return this.#refused(turn, answer.retryAfterMs);
-    if (answer.kind === 'answered' && this.#line.length > 0) this.#window += GROWTH;
+    if (answer.kind === 'answered') this.#window += Math.min(1, (GROWTH * this.#line.length) / this.#window);
     turn.ask.answer(answer);
     this.#sendWaiting();
   }
@@ -73,19 +74,17 @@ export class AskWindow<Ask extends WindowedAsk> {
 
   #send(ask: Ask, sinceMs: number, nowMs: number): void {
     this.#underWay += 1;
-    this.#begin({ window: this, ask, sinceMs, halvings: this.#halvings }, nowMs);
+    this.#begin({ window: this, ask, sinceMs, pauses: this.#pauses }, nowMs);
   }
 
-  #refused({ ask, sinceMs, halvings }: Turn<Ask>, retryAfterMs: number): void {
+  #refused({ ask, sinceMs, pauses }: Turn<Ask>, retryAfterMs: number): void {
     const nowMs = this.#clock.monotonicMs();
-    if (halvings === this.#halvings) {
-      this.#halvings += 1;
-      this.#window = Math.min(this.#window, this.#underWay + 1) / 2;
+    if (pauses === this.#pauses) {
+      this.#pauses += 1;
+      this.#window = Math.max(WINDOW_MIN, Math.min(this.#window, this.#underWay + 1) / 2);
+      this.#pausedUntilMs = nowMs + retryAfterMs;
     }
-    // The log has no room beyond the calls that it has taken.
-    this.#window = Math.max(WINDOW_MIN, Math.min(this.#window, this.#underWay));
     this.#crowdedMs = nowMs;
-    this.#pausedUntilMs = nowMs + retryAfterMs;
     this.#line.rejoin(waiting(ask, sinceMs), nowMs);
     this.#sweepSoon();
   }
@@ -96,7 +95,7 @@ export class AskWindow<Ask extends WindowedAsk> {
     this.#isSending = true;
     const nowMs = this.#clock.monotonicMs();
     this.#line.refuseOverdue(nowMs);
-    while (this.#underWay < this.#window) {
+    while (this.#underWay < this.#window && nowMs >= this.#pausedUntilMs) {
       const next = this.#line.next();
       if (next === undefined) break;
       this.#send(next.ask, next.sinceMs, nowMs);
@@ -107,10 +106,8 @@ export class AskWindow<Ask extends WindowedAsk> {
   #sweepSoon(): void {
     this.#cancelSweep ??= this.#clock.wakeAt(this.#clock.monotonicMs() + SWEEP_MS, () => {
       this.#cancelSweep = undefined;
-      const nowMs = this.#clock.monotonicMs();
-      this.#crowdedMs = nowMs;
-      this.#line.refuseOverdue(nowMs);
-      if (nowMs >= this.#pausedUntilMs) this.#sendWaiting();
+      this.#crowdedMs = this.#clock.monotonicMs();
+      this.#sendWaiting();
       if (this.#line.length > 0) this.#sweepSoon();
     });
   }

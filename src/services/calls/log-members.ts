@@ -38,6 +38,8 @@ export class LogMembers {
   /** A member that let an attempt time out: left out until it speaks, or for a moment. */
   #silent: { readonly node: NodeId; readonly untilMs: number; readonly patienceMs: number } | undefined;
   readonly #times = new Map<NodeId, AnswerTime>();
+  /** The last command that was answered. */
+  readonly #decided = { member: 0, sentAtMs: 0, atMs: 0 };
   /** The next member to try while no leader is known. */
   #turn = 0;
 
@@ -111,6 +113,19 @@ export class LogMembers {
 
   answeredAfter(member: NodeId, ms: number): void {
     this.#timeOf(member).answeredAfter(ms);
+  }
+
+  /** The leader has answered the command that was sent at `sentAtMs`. */
+  decided(member: NodeId, sentAtMs: number, nowMs: number): void {
+    this.#decided.member = member;
+    this.#decided.sentAtMs = sentAtMs;
+    this.#decided.atMs = nowMs;
+  }
+
+  /** Returns when the patience for an attempt begins. A leader that still answers earlier commands is only busy. */
+  awaitedSinceMs(member: NodeId, sentAtMs: number): number {
+    const last = this.#decided;
+    return last.member === member && last.sentAtMs <= sentAtMs ? Math.max(sentAtMs, last.atMs) : sentAtMs;
   }
 
   /** It let an attempt time out. */

@@ -274,10 +274,13 @@ export class Route {
   }
 
   /** Of two attempts at one member the first is taken to be the one that was answered. */
-  #measure({ home, target, sentAtMs, overdue }: OpenAsk, from: NodeId): void {
+  #measure({ ask, home, target, sentAtMs, overdue }: OpenAsk, from: NodeId): void {
     const isLate = overdue?.node === from;
     if (!isLate && target !== from) return;
-    home.answeredAfter(from, this.#o.clock.monotonicMs() - (isLate ? overdue.sentAtMs : sentAtMs));
+    const nowMs = this.#o.clock.monotonicMs();
+    const sinceMs = isLate ? overdue.sentAtMs : sentAtMs;
+    home.answeredAfter(from, nowMs - sinceMs);
+    if (ask.mode === 'command') home.decided(from, sinceMs, nowMs);
   }
 
   /** An attempt of this ask certainly did not happen. */
@@ -418,7 +421,7 @@ export class Route {
       // A member's time begins once its link stands. A dial that fails is reported as a broken link.
       if (this.#o.peers.linked?.(target) === false && this.#o.peers.connected(target)) open.sentAtMs = nowMs;
       const { sentAtMs } = open;
-      const leftMs = sentAtMs + home.patienceMs(target) - nowMs;
+      const leftMs = home.awaitedSinceMs(target, sentAtMs) + home.patienceMs(target) - nowMs;
       if (leftMs > 0 && this.#o.peers.connected(target)) {
         open.againAtMs = nowMs + Math.min(leftMs, LOOK_MS);
         return;

@@ -22,10 +22,10 @@ class SlowLeader {
   #busyUntilMs = 0;
   #session = 0;
 
-  constructor() {
+  constructor(room = ROOM) {
     const { clock, conduct, ends } = this.world;
     conduct.set(LEADER, (_, number) => {
-      if (this.#waiting >= ROOM) {
+      if (this.#waiting >= room) {
         this.refused += 1;
         return overloaded(50);
       }
@@ -75,17 +75,17 @@ test('a burst that a log works off within two seconds waits at the gateway, and 
 
 test('under lasting overload the gateway refuses early, and the log stays busy with commands', () => {
   const log = new SlowLeader();
-  log.offer(3, 3_000);
+  log.offer(3, 3_500);
   const before = { applied: log.applied, refused: log.refused, ended: log.ended.length };
   log.offer(3, 5_000);
   assert.equal(log.applied - before.applied, 1_000);
   assert.ok(log.refused - before.refused < 50, `the leader refused ${log.refused - before.refused} commands`);
   assert.ok(log.ended.slice(before.ended).every(({ tookMs }) => tookMs < 400));
   log.world.clock.advance(1_000);
-  assert.deepEqual([log.ended.length, log.answered], [4_800, log.applied]);
+  assert.deepEqual([log.ended.length, log.answered], [5_100, log.applied]);
   log.ask(1);
   log.world.clock.advance(20);
-  assert.equal(log.ended[4_800]?.answer.kind, 'answered');
+  assert.equal(log.ended[5_100]?.answer.kind, 'answered');
 });
 
 test('the higher the load and the longer it lasts, the longer a refused player is asked to wait', () => {
@@ -96,14 +96,22 @@ test('the higher the load and the longer it lasts, the longer a refused player i
     assert.deepEqual(Object.keys(answer ?? {}), ['kind', 'retryAfterMs']);
     return answer?.kind === 'unavailable' ? answer.retryAfterMs : 0;
   };
-  assert.ok(retryAfterMs(2, 2_200) < 1_200);
-  assert.equal(retryAfterMs(10, 2_200), 2_000);
-  assert.equal(retryAfterMs(2, 10_500), 5_000);
+  assert.ok(retryAfterMs(2, 4_400) < 1_200);
+  assert.equal(retryAfterMs(10, 2_400), 2_000);
+  assert.equal(retryAfterMs(2, 12_500), 5_000);
+});
+
+test('a line that stands but does not grow refuses nobody', () => {
+  const log = new SlowLeader();
+  log.ask(200);
+  log.offer(1, 5_000);
+  log.world.clock.advance(2_000);
+  assert.equal(log.answered, 1_200);
 });
 
 test('a pause of the gateway under overload does not make the next calls wait as in a burst', () => {
   const log = new SlowLeader();
-  log.offer(3, 3_000);
+  log.offer(3, 3_500);
   log.world.clock.skip(300);
   log.world.clock.advance(200);
   const before = log.ended.length;
@@ -138,4 +146,12 @@ test('a full line refuses at once', () => {
     log.ended.map(({ answer, tookMs }) => [answer.kind, tookMs]),
     [['unavailable', 0]],
   );
+});
+
+test('a gateway repeats no command while the leader still answers earlier ones', () => {
+  const log = new SlowLeader(400);
+  const before = log.world.asked.length;
+  log.ask(300);
+  log.world.clock.advance(2_000);
+  assert.deepEqual([log.answered, log.world.asked.length - before], [300, 300]);
 });
