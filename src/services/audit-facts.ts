@@ -33,29 +33,33 @@ export function factsOf(features: readonly Feature[], asked: Pick<Group, 'read'>
 
 /**
  * The public facts, all of the moment of the first slice. Queries without a count run in that slice.
- * `slow` may answer a studio's query with an earlier result.
+ * `slow` may answer a studio's query with an earlier result. `counted` has the facts of an earlier count of the same
+ * state, which spare the walks over tables. The other queries may read the time, so they run again.
  */
 export function* countFacts(
   parts: readonly AuditedPart[],
   asked: Pick<Group, 'read'>,
   slow?: SlowQueries,
+  counted?: Readonly<Facts>,
 ): Counting<Readonly<Facts>> {
   const facts: Facts = {};
+  const known: Facts = {};
   const counts: (readonly [string, Counting<unknown>])[] = [];
   for (const { feature, state } of parts) {
     // `status` needs the current list of stuck sagas.
     const limiter = isOwnFeature(feature) && !(state instanceof SagaStates) ? slow : undefined;
     for (const [call, query] of publishedQueries(feature)) {
       const run = (): unknown => read(asked, call, query);
-      if (isCounted(query)) counts.push([call, query.count(state)]);
-      else add(facts, call, limiter === undefined ? run() : limiter.answer(call, query, run));
+      if (!isCounted(query)) add(facts, call, limiter === undefined ? run() : limiter.answer(call, query, run));
+      else if (counted === undefined) counts.push([call, query.count(state)]);
+      else known[call] = counted[call];
     }
   }
   // The first step of each count freezes its tables.
   const begun = counts.map(([call, count]) => ({ call, count, first: count.next() }));
   if (begun.some(({ first }) => first.done !== true)) yield undefined;
   for (const { call, count, first } of begun) facts[call] = first.done === true ? first.value : yield* count;
-  return facts;
+  return { ...facts, ...known };
 }
 
 /** Returns the queries that `/v1/audit` shows to everybody. */

@@ -2,6 +2,7 @@
 //
 // `global-node.ts` and `region-copies.ts` own one each. It reads each copy as it stands, without asking the group, so
 // that the asker can compare copies. A count walks over a whole state, so it runs in slices and is kept for a while.
+// A count of an unchanged copy takes the hash and the totals from the last walk.
 // Invariants: the hash and the facts of a count are of one moment; each count says how old that moment is.
 // Only the facts of `slowQueries` may be older, and each says its own age.
 import type { Group, Inspection } from '../runtime/group.ts';
@@ -20,6 +21,13 @@ export const KEPT_MS_MAX = 10_000;
 const BYTES_PER_MS = 25;
 /** Even the largest state is counted again after this time. */
 export const LARGE_KEPT_MS_MAX = 60_000;
+/** Busy copies are rarely counted at the same position, so their hashes prove little. They rest so many times as long. */
+const BUSY_TIMES = 4;
+/** A copy is busy once it has moved at more questions in a row than this. */
+const BUSY_MOVES = 2;
+/** Only damaged memory or a query that writes can change a state without an entry. A rare walk finds that too. */
+export const UNCHANGED_MS_MIN = 60_000;
+const UNCHANGED_TIMES = 10;
 /** The state can't be saved during a count. So even counts that an operator insists on leave a gap. */
 const REST_MS_MAX = 250;
 /** A question waits so long for the count that it began. Small states are counted by then. */
@@ -64,6 +72,15 @@ export class Auditor {
   }
 }
 
+/** A walk over a whole state, which serves later counts of that state until `untilMs`. */
+interface Walk {
+  /** A snapshot or new rules replace the parts, even at the same position. The walk must not keep the old ones alive. */
+  readonly parts: WeakSet<AuditedPart>;
+  readonly inspection: Inspection;
+  readonly facts: GroupAudit['facts'];
+  readonly untilMs: number;
+}
+
 /** Makes the counts of one copy, one at a time. */
 class CopyCounter {
   readonly #clock: Clock;
@@ -73,7 +90,11 @@ class CopyCounter {
   /** Whether an operator waits for a count that runs the slow queries too. */
   #isFreshWanted = false;
   #latest: { readonly audit: GroupAudit; readonly beganMs: number } | undefined;
+  #walk: Walk | undefined;
+  /** The copy's position at the previous question, and at how many questions in a row it had moved. */
+  #asked = { applied: 0, moves: 0 };
   #keptUntilMs = Number.NEGATIVE_INFINITY;
+  #keptIfBusyUntilMs = Number.NEGATIVE_INFINITY;
   #restsUntilMs = Number.NEGATIVE_INFINITY;
   #running: Promise<void> | undefined;
 
@@ -95,7 +116,10 @@ class CopyCounter {
   /** Waits long only for the first count. */
   async countIfOld(): Promise<void> {
     if (this.#latest === undefined) return this.#join();
-    if (this.#running !== undefined || this.#clock.monotonicMs() < this.#keptUntilMs) return;
+    const { applied } = this.#group().status();
+    this.#asked = { applied, moves: applied === this.#asked.applied ? 0 : this.#asked.moves + 1 };
+    const untilMs = this.#asked.moves > BUSY_MOVES ? this.#keptIfBusyUntilMs : this.#keptUntilMs;
+    if (this.#running !== undefined || this.#clock.monotonicMs() < untilMs) return;
     await Promise.race([this.#join(), pauseFor(this.#clock, SHORT_WAIT_MS)]);
   }
 
@@ -114,8 +138,9 @@ class CopyCounter {
     const clock = this.#clock;
     if (clock.monotonicMs() < this.#restsUntilMs) await pauseFor(clock, this.#restsUntilMs - clock.monotonicMs());
     for (let retries = 0; retries < RETRIES_MAX; retries++) {
-      const [group, beganMs] = [this.#group(), clock.monotonicMs()];
-      const inspecting = inspect(group);
+      const [group, parts, beganMs] = [this.#group(), this.#parts(), clock.monotonicMs()];
+      const known = this.#walkOf(group, parts);
+      const inspecting = known?.inspection ?? inspect(group);
       if (inspecting === undefined) {
         await pauseFor(clock, RETRY_MS);
         continue;
@@ -123,14 +148,26 @@ class CopyCounter {
       const held = heldGoodsFact(group);
       this.#slow.begin(this.#isFreshWanted);
       this.#isFreshWanted = false;
-      const counting = finish(countFacts(this.#parts(), group, this.#slow), clock);
-      const [{ bytes = 0, ...inspection }, facts] = await Promise.all([inspecting, counting]);
+      const counting = finish(countFacts(parts, group, this.#slow, known?.facts), clock);
+      const [inspection, facts] = await Promise.all([inspecting, counting]);
+      const { bytes = 0, ...hashed } = inspection;
       const tookMs = Math.round(clock.monotonicMs() - beganMs);
-      this.#latest = { audit: { group: group.name, ...inspection, facts: { ...facts, ...held }, tookMs }, beganMs };
+      this.#latest = { audit: { group: group.name, ...hashed, facts: { ...facts, ...held }, tookMs }, beganMs };
       this.#keptUntilMs = clock.monotonicMs() + keptMs(tookMs, bytes);
+      this.#keptIfBusyUntilMs = clock.monotonicMs() + keptMs(tookMs * BUSY_TIMES, bytes * BUSY_TIMES);
+      const untilMs = beganMs + Math.max(UNCHANGED_MS_MIN, keptMs(tookMs, bytes) * UNCHANGED_TIMES);
+      this.#walk = known ?? { parts: new WeakSet(parts), inspection, facts, untilMs };
       this.#restsUntilMs = clock.monotonicMs() + Math.min(tookMs, REST_MS_MAX);
       return;
     }
+  }
+
+  /** Returns the last walk if it can stand in for another. */
+  #walkOf(group: Group, parts: readonly AuditedPart[]): Walk | undefined {
+    const walk = this.#walk;
+    if (walk === undefined || this.#isFreshWanted || this.#clock.monotonicMs() >= walk.untilMs) return undefined;
+    const isSame = group.status().applied === walk.inspection.applied && parts.every((part) => walk.parts.has(part));
+    return isSame ? walk : undefined;
   }
 }
 

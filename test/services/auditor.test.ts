@@ -6,7 +6,7 @@ import { rejected } from '../../src/base/errors.ts';
 import { atOnce } from '../../src/base/slices.ts';
 import type { Inspection } from '../../src/runtime/group.ts';
 import { countFacts, factsOf } from '../../src/services/audit-facts.ts';
-import { Auditor, KEPT_MS_MAX, LARGE_KEPT_MS_MAX } from '../../src/services/auditor.ts';
+import { Auditor, KEPT_MS_MAX, LARGE_KEPT_MS_MAX, UNCHANGED_MS_MIN } from '../../src/services/auditor.ts';
 import { SLOW_MS, SLOW_REST_MS } from '../../src/services/slow-queries.ts';
 import { encodeCommand } from '../../src/wire/calls/command.ts';
 import { encodeWith, nothing } from '../../src/wire/schema.ts';
@@ -27,6 +27,7 @@ function audited(features: readonly Feature[] = stock('holdings', 'trade')) {
   const clock = new VirtualClock();
   const versioned = createVersionedMachine(onlyThese(features), HERE);
   const group = new SoloGroup('economy', versioned.machine, clock, () => ({ notify: () => {} }) as never);
+  Object.assign(group, { status: () => ({ applied: number }) });
   const auditor = new Auditor(clock);
   auditor.add(() => group, versioned.parts);
   let number = 0;
@@ -44,7 +45,7 @@ function audited(features: readonly Feature[] = stock('holdings', 'trade')) {
     while (answers.length === 0) await clock.live(1);
     return answers[0]?.[0] ?? assert.fail();
   };
-  return { clock, group, parts: versioned.parts, play, ask };
+  return { clock, group, machine: versioned.machine, parts: versioned.parts, play, ask };
 }
 
 /** From now on a hash of the copy takes so long, and can't begin before `freeAtMs`. */
@@ -101,21 +102,17 @@ test('a slow count says its age, and is replaced within a limit', async () => {
 });
 
 test('a large state is counted once a minute, and whenever an operator insists', async () => {
-  const { clock, group, ask } = audited();
-  let walks = 0;
-  const inspectInPieces = (done: (inspection: Inspection) => void): boolean => {
-    walks += 1;
-    done({ ...group.inspect(), bytes: 50_000_000 });
-    return true;
-  };
-  Object.assign(group, { inspectInPieces });
+  const copy = audited();
+  const { clock, play, ask } = copy;
+  const walks = countWalks(copy, 50_000_000);
   for (let ms = 0; ms < 1.5 * LARGE_KEPT_MS_MAX; ms += 1_000) {
+    if (ms === 1_000) play(1, 'holdings.open');
     await ask();
     clock.advance(1_000);
   }
-  assert.equal(walks, 2);
+  assert.equal(walks.count, 2);
   await ask(true);
-  assert.equal(walks, 3);
+  assert.equal(walks.count, 3);
 });
 
 test('an operator who insists gets a count that began after the question', async () => {
@@ -182,4 +179,50 @@ test("a studio's query that is slow twice rests, keeps its last answer, and is r
   assert.equal((await ask(true)).facts['shop.audit'], 3, 'an operator may insist');
   cost.ms = 0;
   assert.equal((await askLater(SLOW_REST_MS)).slowQueries, undefined);
+});
+
+/** Counts the walks over the copy, which claims to have so many bytes. */
+function countWalks({ group }: ReturnType<typeof audited>, bytes: number): { count: number } {
+  const walks = { count: 0 };
+  const inspectInPieces = (done: (inspection: Inspection) => void): boolean => {
+    walks.count += 1;
+    done({ ...group.inspect(), bytes });
+    return true;
+  };
+  Object.assign(group, { inspectInPieces });
+  return walks;
+}
+
+test('an unchanged copy is walked once a minute, and again after an entry or a snapshot', async () => {
+  const copy = audited();
+  const walks = countWalks(copy, 0);
+  copy.play(1, 'holdings.open');
+  const first = await copy.ask();
+  for (let ms = 1_000; ms < UNCHANGED_MS_MIN; ms += 1_000) {
+    copy.clock.advance(990);
+    const { stateHash, facts } = await copy.ask();
+    assert.deepEqual([walks.count, stateHash], [1, first.stateHash]);
+    assert.equal(facts['holdings.audit'], first.facts['holdings.audit'], 'the totals are the same object');
+  }
+  copy.clock.advance(2_000);
+  await copy.ask();
+  assert.equal(walks.count, 2);
+  copy.play(2, 'holdings.open');
+  copy.clock.advance(1_000);
+  assert.equal((await copy.ask()).applied, 2);
+  copy.machine.restore(audited().machine.snapshot());
+  copy.clock.advance(1_000);
+  assert.equal((await copy.ask()).stateHash, copy.group.inspect().stateHash);
+});
+
+test('a busy copy is walked rarely, and soon after it has come to rest', async () => {
+  const copy = audited();
+  const walks = countWalks(copy, 100_000);
+  for (let second = 1; second <= 40; second++) {
+    copy.play(second, 'holdings.open');
+    await copy.ask();
+    copy.clock.advance(1_000);
+  }
+  assert.equal(walks.count, 3);
+  assert.equal((await copy.ask()).applied, 40);
 });
