@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from '../src/client/index.ts';
+import { ALERT_POLLS } from '../src/host/status/poll-pace.ts';
 import type { WorldView } from '../src/host/status/view.ts';
 import { seedTopology } from '../src/services/topology/topology.ts';
 import { allUp, end, folderOf, pidsOf, until, up } from '../test/support/real-world.ts';
@@ -19,6 +20,8 @@ interface Use {
   readonly processorMs: number;
   /** How often a thread got a core. */
   readonly wakeUps: number;
+  /** Calls of the system that write, mostly to sockets. A busy machine hardly changes their number. */
+  readonly writes: number;
 }
 
 /** Each round is a window of ten seconds in the same world. A word names another port. */
@@ -31,6 +34,8 @@ export async function benchIdle(rounds: number, words: readonly string[]): Promi
     await until(world, allUp);
     await sleep(SETTLE_MS);
     const before = await until(world, allUp);
+    // That question has made the supervisor poll each second for a while.
+    await sleep(ALERT_POLLS * 1_000);
     const nodes = pidsOf(before);
     const supervisor = [world.process.pid ?? assert.fail('the supervisor has no process')];
     const parts = { 'nine nodes': nodes, supervisor, all: [...nodes, ...supervisor] };
@@ -45,28 +50,35 @@ export async function benchIdle(rounds: number, words: readonly string[]): Promi
 }
 
 async function measure(what: string, pids: readonly number[], rounds: number): Promise<Record<string, string>> {
-  const [shares, wakeUps]: [number[], number[]] = [[], []];
+  const [shares, wakeUps, writes]: [number[], number[], number[]] = [[], [], []];
   for (let round = 0; round < rounds; round++) {
     const [from, fromMs] = [useOf(pids), performance.now()];
     await sleep(WINDOW_MS);
     const [to, ms] = [useOf(pids), performance.now() - fromMs];
     shares.push((100 * (to.processorMs - from.processorMs)) / ms);
     wakeUps.push((1_000 * (to.wakeUps - from.wakeUps)) / ms);
+    writes.push((1_000 * (to.writes - from.writes)) / ms);
   }
-  return { what, '% of a core': spread(shares), 'wake-ups a second': spread(wakeUps) };
+  return {
+    what,
+    '% of a core': spread(shares),
+    'wake-ups a second': spread(wakeUps),
+    'writes a second': spread(writes),
+  };
 }
 
 /** Sums up all threads of these processes. */
 function useOf(pids: readonly number[]): Use {
-  let [processorMs, wakeUps] = [0, 0];
+  let [processorMs, wakeUps, writes] = [0, 0, 0];
   for (const pid of pids) {
+    writes += Number(/^syscw: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
       const [ranNs, , slices] = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ');
       processorMs += Number(ranNs) / 1e6;
       wakeUps += Number(slices);
     }
   }
-  return { processorMs, wakeUps };
+  return { processorMs, wakeUps, writes };
 }
 
 function rolesIn(view: WorldView): unknown {

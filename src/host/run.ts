@@ -32,6 +32,7 @@ import { openCopies, type OpenedPage, openPage } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
 import { withLost } from './repair/promoting.ts';
 import { answerRelayed } from './staff/relay.ts';
+import { PollPace } from './status/poll-pace.ts';
 import { Show, type ShowOptions } from './status/show.ts';
 import { Stops } from './stops.ts';
 import { Supervisor } from './supervisor.ts';
@@ -98,6 +99,7 @@ export class Run {
   readonly #startedAtMs: number;
   /** Where the world runs on several machines. */
   readonly #apart: MultiMachineSupervisor | undefined;
+  readonly #pace = new PollPace();
   #watch: Watch | undefined;
   #looks: { stop(): Promise<void> } | undefined;
   #crowd: CrowdProcess | undefined;
@@ -210,6 +212,7 @@ export class Run {
 
   /** Answers an operator at the control socket, and callers from other machines. */
   async answer(question: unknown): Promise<unknown> {
+    this.#pace.alert();
     const part = await this.#backup.answer(question);
     if (part !== undefined) return part;
     const said = this.#apart && (await answerMachine(this.#asked(this.#apart), question));
@@ -445,6 +448,9 @@ export class Run {
     const near = new NearWatch({ watch, skips: this.#skips, local: this.#local, machines: this.#apart?.machines });
     this.#looks = repeat(this.#ports.clock, LOOK_EVERY_MS, async () => {
       const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
+      // Several machines catch up with each other by their polls, so they skip none.
+      const isDue = this.#pace.isDue(watch.view) || this.#show.isLineDue(watch.upMs) || this.#apart !== undefined;
+      if (!isWatched && !isDue) return;
       if (!isWatched && (await near.isEnough())) this.#show.ownNodes(this.#supervisor.facts, watch.upMs);
       else {
         const view = await this.#look(watch);
@@ -529,6 +535,7 @@ export class Run {
   }
 
   #happened(kind: HappeningKind, text: string): void {
+    this.#pace.alert();
     this.#show.event(text);
     this.#page?.broadcaster.happened(kind, text);
   }

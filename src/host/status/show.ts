@@ -80,11 +80,16 @@ export class Show {
   view(view: WorldView): void {
     if (this.#isLive) {
       this.#draw(view);
-    } else if (view.upMs >= this.#lineAtMs) {
+    } else if (this.isLineDue(view.upMs)) {
       // Polls come a little early or late. Half an interval of tolerance keeps the lines regular.
       this.#lineAtMs = view.upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
       this.#line(renderPlain(view));
     }
+  }
+
+  /** Whether the next regular line should be printed by now. */
+  isLineDue(upMs: number): boolean {
+    return upMs >= this.#lineAtMs;
   }
 
   /** Whether a person sees the whole world on this terminal. */
@@ -94,7 +99,7 @@ export class Show {
 
   /** Prints the regular line of a supervisor that has only polled its own nodes. */
   ownNodes(facts: readonly NodeFacts[], upMs: number): void {
-    if (upMs < this.#lineAtMs) return;
+    if (!this.isLineDue(upMs)) return;
     this.#lineAtMs = upMs + this.#lineEveryMs - LINE_EVERY_MS / 2;
     const up = facts.filter(({ condition }) => condition === 'up').length;
     this.#line(`${formatDuration(upMs)} | ${up}/${facts.length} nodes of this machine up`);

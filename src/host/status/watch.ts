@@ -1,7 +1,7 @@
 // Polls every node for its status, and tracks what a single answer doesn't show.
 //
-// `up.ts` polls once a second. A node that doesn't answer in time is missing from the sample. `view.ts` decides what
-// that means.
+// `run.ts` polls up to once a second. A node that doesn't answer in time is missing from the sample. `view.ts` decides
+// what that means.
 import type { NodeId } from '../../base/id.ts';
 import type { CrowdStats } from '../../crowd/messages.ts';
 import type { Clock } from '../../runtime/ports.ts';

@@ -1,10 +1,10 @@
 // Reads JSON from a node's HTTP port, over connections that stay open.
 //
-// A supervisor reads every node's status each second. With `fetch`, that took most of its processor time.
+// A supervisor reads every node's status up to once a second. With `fetch`, that took most of its processor time.
 import { Agent, get } from 'node:http';
 
-/** The agent closes an unused connection before the node does. */
-const UNUSED_MS_MAX = 3_000;
+/** The agent closes an unused connection before the node does, also if the node announces a shorter time. */
+const UNUSED_MS_MAX = 8_000;
 const agent = new Agent({ keepAlive: true, timeout: UNUSED_MS_MAX });
 
 /** Returns `undefined` if the server is gone, late, refuses, or sends anything but JSON. */

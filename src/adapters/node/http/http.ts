@@ -26,6 +26,8 @@ const SPARE_CONNECTIONS: number = SILENT_MAX + 1_024;
 const HEADERS_MS_MAX = 5_000;
 const REQUEST_MS_MAX = 10_000;
 const IDLE_MS_MAX = 30_000;
+/** Outlasts the gap between two polls of a supervisor that nobody watches. */
+const KEPT_OPEN_MS = 10_000;
 const HEADERS_BYTES_MAX: number = 8 * 1024;
 
 export interface HttpRoutes {
@@ -86,6 +88,7 @@ export async function openHttp(options: HttpOptions): Promise<{ readonly port: n
     {
       connectionsCheckingInterval: 1_000,
       headersTimeout: HEADERS_MS_MAX,
+      keepAliveTimeout: KEPT_OPEN_MS,
       requestTimeout: REQUEST_MS_MAX,
       maxHeaderSize: HEADERS_BYTES_MAX,
     },

@@ -100,6 +100,8 @@ function startWatching(
 
 /** Returns the note in a folder. It's `undefined` if there is none, or if BlueMarble's own code is the slow one. */
 export function readHang(folder: string): Hang | undefined {
+  // There is hardly ever a note, and a failed read costs an exception.
+  if (!hasFile(`${folder}/${NOTE}`)) return undefined;
   const found = readJson(folder, NOTE);
   try {
     return found.kind === 'json' ? hangSchema.parse(found.value, NOTE) : undefined;
