@@ -35,6 +35,8 @@ const RETRY_AFTER_MS = 50;
 /** So long a copy that starts waits for those that do not answer, before it takes a new replica. */
 const COMPANY_MS_MAX = 1_000;
 const TICK_MS = 100;
+/** Applies while nothing can time out. */
+const IDLE_TICK_MS = 1_000;
 /** No other copy has the same log, only the same state in the end: so there are no votes, and one term. */
 const TERM = 1;
 const NONE: Uint8Array = new Uint8Array(0);
@@ -269,6 +271,7 @@ export class StoreCopy implements Group {
   lost(node: NodeId): void {
     this.#inbox.forget(node);
     this.#gossip.lost(node);
+    this.#loop.wake();
   }
 
   inspect(): Inspection {
@@ -333,7 +336,9 @@ export class StoreCopy implements Group {
   }
 
   get #dueMs(): number {
-    return nextTickMs(this.#nowMs, TICK_MS);
+    const nowMs = this.#nowMs;
+    const idleUntilMs = this.#isOpen && this.#callers === 0 ? this.#gossip.idleUntilMs : nowMs;
+    return Math.min(nextTickMs(Math.max(nowMs, idleUntilMs - 1), TICK_MS), nextTickMs(nowMs, IDLE_TICK_MS));
   }
 
   /** Before anything is done: too few copies are there, or too many callers. */

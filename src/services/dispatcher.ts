@@ -8,6 +8,7 @@
 // 2. An answer is proposed until the log has recorded it. Nothing that began in one term goes on in the next.
 // 3. Each outbox limits how many of its tasks are under way.
 import { invariant } from '../base/errors.ts';
+import { nextTickMs } from '../base/ticks.ts';
 import type { OperatedGroup } from '../runtime/group.ts';
 import type { Clock } from '../runtime/ports.ts';
 import { decodeReply } from '../wire/calls/command.ts';
@@ -20,10 +21,14 @@ const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 1_000;
 /** Of the time for which a log has not answered, before it is asked again. */
 const RETRY_SHARE = 0.25;
+/** If a log has reported nothing for so long, and would report what matters, its outboxes are read only so often. */
+export const REST_MS = 2_000;
 
 /** A log of which this node holds a copy. */
 export interface LedLog {
   readonly number: number;
+  /** What `changed` is surely called for: this node's elections, or all entries and changes of leadership. */
+  readonly reports?: 'elections' | 'all';
   /** `undefined` while another node leads it. `committed`: nobody can undo entries up to there. */
   leadership(): { readonly term: number; readonly committed: number } | undefined;
   read(request: Uint8Array): Uint8Array;
@@ -39,6 +44,7 @@ export function ledGroup(number: number, groups: ReadonlyMap<number, OperatedGro
   };
   return {
     number,
+    reports: 'elections',
     leadership() {
       const status = groups.get(number)?.status();
       return status?.role === 'leader' ? { term: status.term, committed: status.commit } : undefined;
@@ -54,7 +60,7 @@ export interface Task {
 }
 
 export interface Pace {
-  /** How often the outbox is read when its log has not changed. */
+  /** How often the outbox is read when its log has not changed, unless it rests. */
   readonly everyMs: number;
   /** From a change until the outbox is read, so that tasks leave together. 0: once all is done that arrived with the change. */
   readonly readMs: number;
@@ -97,6 +103,11 @@ interface WatchedOutbox {
   term: LeaderTerm | undefined;
   isDue: boolean;
   isRemoved: boolean;
+  isResting: boolean;
+  /** About when the log last reported a change. `undefined` stands for just now, and spares each entry the clock. */
+  changedMs: number | undefined;
+  /** When the next regular read is due. */
+  readAtMs: number;
 }
 
 export class Dispatcher {
@@ -104,6 +115,8 @@ export class Dispatcher {
   readonly #timers: Timers;
   #watched: readonly WatchedOutbox[] = [];
   #isStarted = false;
+  /** One timer serves the regular reads of all outboxes. */
+  #alarm: { readonly atMs: number; readonly cancel: () => void } | undefined;
   /** When a log first failed to answer, by its number. */
   readonly #silentSinceMs = new Map<number, number>();
 
@@ -115,9 +128,18 @@ export class Dispatcher {
 
   /** Serves the outboxes of a log that the node has opened. */
   add(outboxes: readonly LogOutbox[]): void {
-    const added = outboxes.map((outbox) => ({ outbox, term: undefined, isDue: false, isRemoved: false }));
+    const nowMs = this.#clock.monotonicMs();
+    const fresh = {
+      term: undefined,
+      isDue: false,
+      isRemoved: false,
+      isResting: false,
+      changedMs: nowMs,
+      readAtMs: nowMs,
+    };
+    const added = outboxes.map((outbox) => ({ outbox, ...fresh }));
     this.#watched = [...this.#watched, ...added];
-    if (this.#isStarted) for (const watched of added) this.#readRegularly(watched);
+    if (this.#isStarted) this.#readRegularly();
   }
 
   /** Ends the outboxes of a log that the node closes. Answers that are under way are dropped. */
@@ -132,16 +154,22 @@ export class Dispatcher {
 
   start(): void {
     this.#isStarted = true;
-    for (const watched of this.#watched) this.#readRegularly(watched);
+    this.#readRegularly();
   }
 
   stop(): void {
     this.#timers.stop();
+    this.#alarm?.cancel();
   }
 
-  /** An entry of this log was applied or committed. */
+  /** An entry of this log was applied or committed, or its leadership has changed. */
   changed(log: number): void {
-    for (const watched of this.#watched) if (watched.outbox.log.number === log) this.#readSoon(watched);
+    for (const watched of this.#watched) {
+      if (watched.outbox.log.number !== log) continue;
+      watched.changedMs = undefined;
+      if (watched.isResting) this.#wakeAt(this.#planRead(watched));
+      this.#readSoon(watched);
+    }
   }
 
   /** The node has done all that had arrived: urgent tasks need not wait for the clock. */
@@ -149,10 +177,35 @@ export class Dispatcher {
     for (const watched of this.#watched) if (watched.outbox.pace.readMs === 0) this.#readIfDue(watched);
   }
 
-  #readRegularly(watched: WatchedOutbox): void {
-    if (watched.isRemoved) return;
-    this.#read(watched);
-    this.#timers.atNextTick(watched.outbox.pace.everyMs, () => this.#readRegularly(watched));
+  #readRegularly(): void {
+    const nowMs = this.#clock.monotonicMs();
+    for (const watched of this.#watched) {
+      if (watched.isRemoved || watched.readAtMs > nowMs) continue;
+      this.#read(watched);
+      this.#planRead(watched);
+    }
+    this.#wakeAt(Math.min(...this.#watched.map(({ readAtMs }) => readAtMs)));
+  }
+
+  /** Sets the time of the next regular read, and returns it. */
+  #planRead(watched: WatchedOutbox): number {
+    const { log, pace } = watched.outbox;
+    const nowMs = this.#clock.monotonicMs();
+    const wouldReport = log.reports === 'all' || (log.reports === 'elections' && watched.term === undefined);
+    watched.changedMs ??= nowMs;
+    watched.isResting = wouldReport && nowMs - watched.changedMs >= REST_MS;
+    watched.readAtMs = nextTickMs(nowMs, watched.isResting ? REST_MS : pace.everyMs);
+    return watched.readAtMs;
+  }
+
+  #wakeAt(atMs: number): void {
+    if (this.#timers.isStopped || atMs >= (this.#alarm?.atMs ?? Number.POSITIVE_INFINITY)) return;
+    this.#alarm?.cancel();
+    const cancel = this.#clock.wakeAt(atMs, () => {
+      this.#alarm = undefined;
+      this.#readRegularly();
+    });
+    this.#alarm = { atMs, cancel };
   }
 
   #readSoon(watched: WatchedOutbox): void {

@@ -31,7 +31,7 @@ export interface GroupRequestServerOptions {
   readonly readHere?: ReadonlySet<number>;
   /** Given where asks for another copy are handed on to it. */
   readonly forwarding?: Forwarding;
-  /** A command of the group was answered here. */
+  /** A command of the group was answered here, or this node was elected to lead it. */
   readonly changed?: (group: number) => void;
   /** Names a member of a group that isn't here. A node whose map has only former members finds the group that way. */
   readonly memberOf?: (group: number) => NodeId | undefined;
@@ -97,6 +97,7 @@ export class GroupRequestServer {
 
   /** Tells every linked gateway, so that what it asks of another is asked here at once. */
   elected(group: number, term: number): void {
+    this.#o.changed?.(group);
     for (const node of this.#regionNodes) this.#announceLeads(node, group, term);
   }
 

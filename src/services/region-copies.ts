@@ -414,6 +414,7 @@ export function openWhole<Copy>(
 function ledRegion(set: ReplicaSet): LedLog {
   return {
     number: set.number,
+    reports: 'all',
     leadership() {
       const { role, isServing, promised: term, committed } = set.standing;
       return role === 'primary' && isServing ? { term, committed } : undefined;

@@ -286,6 +286,16 @@ export class Gossip {
     }
   }
 
+  /** Before this time, `tick` has nothing to do. */
+  get idleUntilMs(): number {
+    let untilMs = this.#gatherings.size > 0 ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+    for (const { comparedMs, feed, isUp } of this.#peers.values()) {
+      if (feed !== undefined) return Number.NEGATIVE_INFINITY;
+      if (isUp) untilMs = Math.min(untilMs, comparedMs + COMPARE_EVERY_MS);
+    }
+    return untilMs;
+  }
+
   collect(): Effects {
     if (this.#changes.length > 0) this.#sendChanges();
     const effects = {

@@ -5,6 +5,7 @@
 // Time is measured by the replica itself (`reads.ts`).
 import { majority } from '../../base/quorum.ts';
 import type { NodeId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import type { DurablePosition, Message, Position, StatusReport } from './messages.ts';
 import type { CopyState } from './state.ts';
 
@@ -38,7 +39,7 @@ export function ownStatusReport(s: CopyState): StatusReport {
 }
 
 export function sendStatusReports(s: CopyState, wantsReply: boolean): void {
-  s.statusReportDueMs = s.nowMs + s.options.statusReportMs;
+  s.statusReportDueMs = nextTickMs(s.nowMs, s.options.statusReportMs);
   for (const node of s.others) sendStatusReport(s, node, wantsReply);
 }
 

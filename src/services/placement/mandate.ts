@@ -10,6 +10,7 @@
 //    store an entry before the voters change, and the next panel is named only after that.
 import type { Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import { DRIFT_PER_MILLE, LEASE_MS } from '../../protocols/liveness/lease.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -74,7 +75,8 @@ export class Mandate {
       if (outcome.kind === 'done') this.#confirmed(outcome.value, askedMs);
       if (outcome.kind === 'done' && !this.#isWitness && !this.#isWanted) return;
       const isSettled = outcome.kind === 'done' && !this.#mustEnlist;
-      this.#cancel = clock.wakeAt(clock.monotonicMs() + (isSettled ? RENEW_MS : RETRY_MS), () => this.renew());
+      const nowMs = clock.monotonicMs();
+      this.#cancel = clock.wakeAt(isSettled ? nextTickMs(nowMs, RENEW_MS) : nowMs + RETRY_MS, () => this.renew());
     };
     if (this.#mustEnlist) calls.serve('placement.enlist', enlist, this.#o.enlistment(), answered);
     else calls.serve('placement.panels', readPanels, null, answered);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Published } from '../../../src/runtime/ports.ts';
-import { Dispatcher, type LedLog } from '../../../src/services/dispatcher.ts';
+import { Dispatcher, type LedLog, REST_MS } from '../../../src/services/dispatcher.ts';
 import { EventOutbox, toLogs } from '../../../src/services/events/event-outbox.ts';
 import type { EventBatch } from '../../../src/wire/events/events.ts';
 import type { GroupAnswer } from '../../../src/wire/peers/peer.ts';
@@ -16,6 +16,7 @@ class Bench {
   readonly dispatcher: Dispatcher;
   readonly published: EventBatch[] = [];
   leads = true;
+  looks = 0;
   committed = Number.MAX_SAFE_INTEGER;
   /** How a batch fares; by default it arrives. */
   fate: (batch: EventBatch) => Published = (batch) => ({
@@ -29,7 +30,7 @@ class Bench {
   });
   #said = 0;
 
-  constructor() {
+  constructor(reports?: LedLog['reports']) {
     const { eu } = this.logs;
     const way = toLogs({
       publish: (batch, notify) => {
@@ -39,7 +40,11 @@ class Bench {
     });
     const log: LedLog = {
       number: EU,
-      leadership: () => (this.leads ? { term: 1, committed: Math.min(this.committed, eu.index) } : undefined),
+      ...(reports && { reports }),
+      leadership: () => {
+        this.looks += 1;
+        return this.leads ? { term: 1, committed: Math.min(this.committed, eu.index) } : undefined;
+      },
       read: (request) => eu.machine.query(request, eu.index, eu.timeMs),
       propose: (command, answer) => answer(this.trim(command)),
     };
@@ -166,4 +171,34 @@ test('a dispatcher that has stopped leaves nothing behind', () => {
   bench.clock.advance(1_000);
   assert.deepEqual(bench.published, []);
   assert.equal(bench.clock.timers, 0);
+});
+
+test("a quiet log's outbox rests, and the next event still leaves at once", () => {
+  const bench = new Bench('all');
+  toAsiaOnly(bench);
+  bench.clock.advance(2 * REST_MS);
+  bench.looks = 0;
+  bench.clock.advance(2 * REST_MS);
+  assert.equal(bench.looks, 2);
+  bench.say();
+  bench.clock.advance(20);
+  assert.deepEqual(bench.heard(), ['1']);
+});
+
+test("an election ends a follower's rest, and a leader finds events that nobody has reported", () => {
+  const bench = new Bench('elections');
+  bench.fate = (batch) => ({
+    kind: 'taken',
+    ...(batch.to === ASIA ? bench.logs.deliver(batch) : { upTo: batch.events.at(-1)?.number ?? 0 }),
+  });
+  bench.leads = false;
+  bench.clock.advance(2 * REST_MS);
+  bench.leads = true;
+  bench.dispatcher.changed(EU);
+  for (const [player, quietMs] of [100, 2 * REST_MS].entries()) {
+    bench.clock.advance(quietMs);
+    bench.logs.eu.ask(player + 1, 'chat.say', { channel: 'world', text: 'hello' });
+    bench.clock.advance(300);
+    assert.equal(bench.heard().length, player + 1);
+  }
 });
