@@ -47,6 +47,8 @@ export interface Peers {
   linked?(to: NodeId): boolean;
   /** Lets the node choose its connections. A port without it connects to all nodes, however many there are. */
   readonly dialler?: Dialler;
+  /** Lets the port save keepalives between two nodes while `isUnused` returns true at both. */
+  restWhile?(isUnused: () => boolean): void;
   /** Sets the listener that receives frames and changes of connections. */
   listen(listener: PeerListener): void;
   /** Closes all connections. */

@@ -25,6 +25,7 @@ import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
 import { NodeLinks } from './links/node-links.ts';
+import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
@@ -156,6 +157,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   reconciler.wake();
   const history = ports.history && new HistoryKeeper(setting, role, ports.history, links.requests);
   outcomeChecks.start();
+  given.ports.peers.restWhile?.(watchUse(clock, role.players, outcomeChecks));
   playerRoom.start(() => nodeSizes(setting, role));
   audit?.start();
   const status = (): NodeStatus => statusOf(parts, role, { lateness, archive, audit, version, startedAtMs });

@@ -67,6 +67,13 @@ export class OutcomeChecks {
     return checked;
   }
 
+  /** The sum of the positions of this node's logs. */
+  get progress(): number {
+    let sum = 0;
+    for (const { checked } of this.#logs.values()) sum += checked.lastIndex;
+    return sum;
+  }
+
   /** The node has closed its copy of this log. */
   close(number: number): void {
     const log = this.#logs.get(number);

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
 
+import { Keepalive } from '../../src/adapters/node/peers/keepalive.ts';
 import { Handshake } from '../../src/adapters/node/peers/peer-handshake.ts';
 import { QUEUE_BYTES_MAX } from '../../src/adapters/node/peers/peer-link.ts';
 import { type OpenedPeers, openPeers, type PeerFolders } from '../../src/adapters/node/peers/peers.ts';
@@ -12,13 +13,12 @@ import { StartError } from '../../src/adapters/node/start-error.ts';
 import { type NodeId, nodeId } from '../../src/base/id.ts';
 import type { Logger } from '../../src/runtime/ports.ts';
 import { OnDemandLinks, UNUSED_MS } from '../../src/services/links/on-demand-links.ts';
-import { encodeFrames } from '../../src/wire/peers/frame.ts';
+import { encodeFrames, FrameReader } from '../../src/wire/peers/frame.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 import { until } from '../support/wait-until.ts';
 
 const HOST = '127.0.0.1';
 const KEY: Uint8Array = new Uint8Array(32).fill(9);
-const ALIVE: Uint8Array = encodeFrames([new Uint8Array(0)]);
 const ALIVE_EVERY_MS = 50;
 const quiet: Logger = { log: () => undefined };
 const ONE = nodeId(1);
@@ -84,6 +84,8 @@ async function freePort(): Promise<number> {
 }
 
 interface Stranger {
+  /** Makes it an unused node. */
+  readonly keepalive?: Keepalive;
   readonly self?: NodeId;
   readonly to?: NodeId;
   readonly world?: string;
@@ -103,7 +105,8 @@ async function dialByHand(port: number, stranger: Stranger = {}): Promise<Socket
   });
   await once(socket, 'connect');
   let isProved = false;
-  const alive = setInterval(() => isProved && socket.write(ALIVE), ALIVE_EVERY_MS);
+  const keepalive = (): Uint8Array => encodeFrames([stranger.keepalive?.due('unused', Infinity) ?? new Uint8Array(0)]);
+  const alive = setInterval(() => isProved && socket.write(keepalive()), ALIVE_EVERY_MS);
   socket.once('close', () => clearInterval(alive));
   socket.write(handshake.hello());
   socket.on('data', (chunk: Buffer) => {
@@ -379,6 +382,26 @@ test('a link over which nothing comes is given up, and a new one takes its place
   await until(() => node.peers.connected(TWO));
   assert.deepEqual(node.events, ['up 2', 'lost 2', 'up 2']);
   assert.ok(node.causes.includes('silent'));
+});
+
+test('an unused node rests beside another, ends its rest when it is used, and gives up a dead resting link', async (t) => {
+  const node = await start(t, { port: 0 });
+  let isUnused = true;
+  node.peers.restWhile?.(() => isUnused);
+  const [other, reader] = [new Keepalive(true), new FrameReader()];
+  const socket = await dialByHand(node.peers.port, { keepalive: other });
+  t.after(() => socket.destroy());
+  await until(() => node.events.length === 1);
+  socket.removeAllListeners('data').on('data', (chunk: Buffer) => reader.push(chunk, (frame) => other.take(frame)));
+  await until(() => other.excusedMs > 0);
+  isUnused = false;
+  await until(() => other.excusedMs === 0);
+  isUnused = true;
+  await until(() => other.excusedMs > 0);
+  socket.write(encodeFrames([other.due('unused', Infinity) ?? assert.fail()]));
+  socket.cork();
+  await until(() => node.causes.includes('silent'));
+  assert.deepEqual(node.frames, []);
 });
 
 test('a dialler keeps trying until the other is there, and again after it went', async (t) => {

@@ -28,7 +28,13 @@ async function meet(t: TestContext, dialler: string, node: OldNode) {
     openPeers: typeof openPeers;
   };
   const basePort = await freeBasePort();
-  const seen = { byNew: [] as string[], byOld: [] as string[], causes: [] as unknown[] };
+  const seen = {
+    byNew: [] as string[],
+    byOld: [] as string[],
+    causes: [] as unknown[],
+    unknown: [] as unknown[],
+    ticks: 0,
+  };
   const optionsOf = (self: typeof NEW) => ({
     self,
     world: 'earth',
@@ -51,6 +57,7 @@ async function meet(t: TestContext, dialler: string, node: OldNode) {
     up: () => send(...opening),
     lost() {},
     received(_from, frame) {
+      if (frame[0] === 0xff) return void seen.unknown.push(frame);
       const message = decodePeerMessage(frame);
       const kind = message.kind === 'link' ? message.news.kind : message.kind;
       seen.byOld.push(kind);
@@ -59,6 +66,7 @@ async function meet(t: TestContext, dialler: string, node: OldNode) {
       if (knowsClocks && message.kind === 'clock-asked') send({ ...message, kind: 'clock', wallMs: 1 });
     },
   });
+  today.restWhile?.(() => ++seen.ticks > 0);
   today.listen({
     up: () => seen.byNew.push('up'),
     lost() {},
@@ -102,3 +110,11 @@ for (const dialler of ['new', 'old']) {
     });
   }
 }
+
+test('an unused node sends a node of 0.2.0 only the keepalives that it knows', async (t) => {
+  const seen = await meet(t, 'new', announcing('0.2.0', LOG_RULES));
+  await waitUntil('the link stands', () => seen.byNew.length > 1);
+  const { ticks } = seen;
+  await waitUntil('keepalives have left', () => seen.ticks > ticks + 3);
+  assert.deepEqual(seen.unknown, []);
+});

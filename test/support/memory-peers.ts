@@ -16,6 +16,8 @@ export class MemoryNetwork {
   readonly #cut = new Set<string>();
   readonly #deaf = new Set<NodeId>();
   readonly #silent = new Set<NodeId>();
+  /** What each node has given to `restWhile`. */
+  readonly isUnused: Map<NodeId, () => boolean> = new Map();
   /** How long a frame is under way. */
   travelMs: number = 1;
   /** Hears each frame that is sent. */
@@ -42,6 +44,7 @@ export class MemoryNetwork {
         for (const { to, frame } of queued) this.#carry(self, to, frame);
       },
       connected: (to) => this.#linked(self, to) && !this.#silent.has(to),
+      restWhile: (isUnused) => void this.isUnused.set(self, isUnused),
       dialler: this.#diallerOf(end),
       listen: (listener) => {
         end.listener = listener;

@@ -13,7 +13,7 @@ const HANDSHAKE_MS_MAX = 2_000;
 const LAST_WORDS_MS_MAX = 1_000;
 
 export type Introduction =
-  | Extract<HandshakeStep, { kind: 'proved' }>
+  | (Extract<HandshakeStep, { kind: 'proved' }> & { readonly hasReleaseMark?: boolean })
   | {
       readonly kind: 'refused';
       readonly cause: HandshakeRefusal | 'too-slow' | 'closed';
@@ -57,7 +57,8 @@ export function introduce(socket: Socket, handshake: Handshake, ended: (introduc
     }
     if (step.reply !== undefined) socket.write(step.reply);
     if (step.kind === 'pending') return;
-    if (check !== undefined || handshake.hasReleaseMark) return end(step);
+    const { hasReleaseMark } = handshake;
+    if (check !== undefined || hasReleaseMark) return end({ ...step, hasReleaseMark });
     check = new ReleaseCheck(step);
     deadline.refresh();
     read(step.rest);

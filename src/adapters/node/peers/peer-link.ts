@@ -7,6 +7,7 @@ import type { Socket } from 'node:net';
 import { InvalidInputError, invariant } from '../../../base/errors.ts';
 import type { NodeId } from '../../../base/id.ts';
 import { FRAME_BYTES_MAX, FRAME_HEADER_BYTES, FrameReader, type FrameWriter } from '../../../wire/peers/frame.ts';
+import { Keepalive, type NodeUse } from './keepalive.ts';
 
 /** Whoever takes nothing for so long misses frames; Raft and asks survive that, memory would not. */
 export const QUEUE_BYTES_MAX: number = 16 * 1024 * 1024;
@@ -18,6 +19,8 @@ export interface LinkPlan {
   /** Whether this side dialled. */
   readonly dialled: boolean;
   readonly socket: Socket;
+  /** Whether the other node knows resting links. */
+  readonly canRest: boolean;
   received(frame: Uint8Array): void;
   /** The link broke, or `close` was called; once, and nothing is received afterwards. */
   closed(link: PeerLink, cause: string): void;
@@ -29,6 +32,7 @@ export class PeerLink {
   readonly #socket: Socket;
   readonly #reader = new FrameReader();
   readonly #plan: LinkPlan;
+  readonly #keepalive: Keepalive;
   #frames: Uint8Array[] = [];
   #framesBytes = 0;
   #heardMs: number = performance.now();
@@ -39,6 +43,7 @@ export class PeerLink {
     this.node = plan.node;
     this.dialled = plan.dialled;
     this.#plan = plan;
+    this.#keepalive = new Keepalive(plan.canRest);
     this.#socket = plan.socket;
     this.#socket.setNoDelay(true);
     // A machine that vanished without a word is noticed by the kernel's probes.
@@ -49,14 +54,14 @@ export class PeerLink {
     this.#socket.on('close', () => this.close('closed'));
   }
 
-  /** How long nothing has come over the link. */
-  get silentMs(): number {
-    return performance.now() - this.#heardMs;
+  /** How long nothing has come over the link, beyond a rest that the other end has announced. */
+  silentMs(nowMs: number): number {
+    return nowMs - this.#heardMs - this.#keepalive.excusedMs;
   }
 
-  /** How long nothing has left over the link. */
-  get muteMs(): number {
-    return performance.now() - this.#spokenMs;
+  /** Returns the keepalive that the caller must send now, if any. */
+  dueKeepalive(use: NodeUse, nowMs: number): Uint8Array | undefined {
+    return this.#keepalive.due(use, nowMs - this.#spokenMs);
   }
 
   /** Keeps a frame for the next `flush`; false when it is dropped because too much waits. */
@@ -92,8 +97,7 @@ export class PeerLink {
   }
 
   readonly #received = (frame: Uint8Array): void => {
-    // An empty frame only says that the other side lives.
-    if (!this.#closed && frame.length > 0) this.#plan.received(frame);
+    if (!this.#closed && !this.#keepalive.take(frame)) this.#plan.received(frame);
   };
 
   close(cause: string): void {

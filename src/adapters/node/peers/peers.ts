@@ -14,6 +14,7 @@ import { encodeFrames, FrameWriter } from '../../../wire/peers/frame.ts';
 import type { Claim } from '../../../wire/peers/incarnation.ts';
 import { systemClock } from '../clock.ts';
 import type { FaultGate } from './fault-gate.ts';
+import type { NodeUse } from './keepalive.ts';
 import { listen } from '../http/listen.ts';
 import { addressTowards, Handshake, type Obstacle, obstacleTo } from './peer-handshake.ts';
 import { codesOf, dismiss, introduce, type Introduction } from './peer-introduction.ts';
@@ -23,10 +24,8 @@ import { rareLogger } from '../log.ts';
 
 /** Accepted connections that are not proved; beyond it the oldest makes room. A larger world allows one for each node. */
 const UNPROVED_MAX = 64;
-/** Each side says so often that it lives, with an empty frame, unless it has just said something else. */
+/** Each side says so often that it lives, unless it has just said something else or the link rests. */
 const ALIVE_EVERY_MS = 100;
-/** Longer than Raft's heartbeats are apart, so that their links need no empty frames. */
-const JUST_MS = 60;
 /** A link over which nothing came for so long leads nowhere, though nobody has closed it. */
 const SILENT_MS_MAX = 350;
 /**
@@ -36,7 +35,6 @@ const SILENT_MS_MAX = 350;
 const GIVEN_UP_MS = 1_000;
 /** Half way round the planet and back is a third of it. A lost first packet is sent again after a second. */
 const CONNECT_MS_MAX = 700;
-const ALIVE: Uint8Array = new Uint8Array(0);
 const REDIAL_MS_MIN = 20;
 const REDIAL_MS_MAX = 500;
 /** A node that was never there after so long may have been given a wrong address. */
@@ -138,6 +136,7 @@ class TcpPeers implements Peers {
   #saidAliveMs = 0;
   #closed = false;
   #isOnDemand = false;
+  #isUnused: () => boolean = () => false;
   readonly dialler: Dialler = {
     dialOnDemand: () => {
       this.#isOnDemand = true;
@@ -174,6 +173,10 @@ class TcpPeers implements Peers {
     this.#sayAliveLater();
     for (const peer of this.#peers.values()) peer.soughtSinceMs = performance.now();
     this.#dialAll();
+  }
+
+  restWhile(isUnused: () => boolean): void {
+    this.#isUnused = isUnused;
   }
 
   adopt(nodes: readonly PeerPlan[]): void {
@@ -224,7 +227,7 @@ class TcpPeers implements Peers {
 
   connected(to: NodeId): boolean {
     const link = this.#peers.get(to)?.link;
-    return link !== undefined && link.silentMs < SILENT_MS_MAX;
+    return link !== undefined && link.silentMs(performance.now()) < SILENT_MS_MAX;
   }
 
   /** What was flushed before still leaves, if the other side takes it at once. Reports no loss. */
@@ -277,16 +280,23 @@ class TcpPeers implements Peers {
   }
 
   #sayAlive(): void {
-    const sinceMs = performance.now() - this.#saidAliveMs;
-    this.#saidAliveMs += sinceMs;
+    const [nowMs, use] = [performance.now(), this.#use()];
+    const sinceMs = nowMs - this.#saidAliveMs;
+    this.#saidAliveMs = nowMs;
     // Who stood still himself has not read yet what came meanwhile.
     const stoodStill = sinceMs > 2 * ALIVE_EVERY_MS;
     for (const { id, link } of this.#peers.values()) {
       if (link === undefined) continue;
-      if (link.silentMs > GIVEN_UP_MS && !stoodStill) link.close('silent');
-      else if (link.muteMs > JUST_MS) this.send(id, ALIVE);
+      const keepalive = link.dueKeepalive(use, nowMs);
+      if (link.silentMs(nowMs) > GIVEN_UP_MS && !stoodStill) link.close('silent');
+      else if (keepalive !== undefined) this.send(id, keepalive);
     }
     this.flush();
+  }
+
+  #use(): NodeUse {
+    if (this.#options.gate?.isOpen === false) return 'faulty';
+    return this.#isUnused() ? 'unused' : 'used';
   }
 
   /** A frame that was held back leaves at once: whoever sent it has flushed long ago. */
@@ -434,6 +444,7 @@ class TcpPeers implements Peers {
       node: peer.id,
       dialled,
       socket,
+      canRest: proved.hasReleaseMark === true,
       received: (frame) => this.#listener?.received(peer.id, frame),
       closed: (closed, cause) => this.#part(peer, closed, cause),
     });
