@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, copyFileSync, mkdtempSync, openSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
@@ -41,6 +41,22 @@ test('the end of a child tells its exit code and its last words', async (t) => {
   const first = await start(script).ended;
   assert.deepEqual(first, { code: 3, signal: undefined, tail: 'it hurts' });
   assert.equal((await start(script).ended).tail, 'it hurts');
+});
+
+test("a running child's long output is cut to its tail, and its last words still arrive", async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const script = scriptIn(
+    t,
+    `process.stderr.write('x'.repeat(2e6) + 'before');
+     process.on('message', () => { process.stderr.write('after'); process.exit(3); }).send('written');`,
+  );
+  writeFileSync(`${script}.stderr`, 'an earlier run'.repeat(1_000));
+  const { child, heard, ended } = start(script);
+  await heard;
+  t.mock.timers.tick(3_600_000);
+  child.notify({});
+  assert.match((await ended).tail, /xbefore\nafter$/);
+  assert.ok(statSync(`${script}.stderr`).size < 5_000);
 });
 
 test('a program that is missing, or being written, ends like any other', async (t) => {

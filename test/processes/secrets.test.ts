@@ -9,6 +9,7 @@ import { openLogger } from '../../src/adapters/node/log.ts';
 import { openSecrets } from '../../src/adapters/node/keys/secrets.ts';
 import { StartError } from '../../src/adapters/node/start-error.ts';
 import { loadOrCreateWorldKey } from '../../src/adapters/node/keys/world-key.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 const key: Uint8Array = new Uint8Array(32).fill(7);
 const secrets = openSecrets(key);
@@ -110,6 +111,19 @@ test('a log line says how much of a long list it leaves out', async (t) => {
   await logger.close();
   const { facts } = JSON.parse(readFileSync(file, 'utf8'));
   assert.deepEqual([facts.list.at(-1), facts.fields['...']], ['(3 more)', '(3 more)']);
+});
+
+test('a running process sets its full log aside, in place of the one before', async (t) => {
+  const folder = temporaryFolder(t);
+  const logger = openLogger({ file: join(folder, 'log.jsonl'), name: 'global-1', fileBytesMax: 100 });
+  for (const event of 'abcde') logger.log('info', event);
+  await logger.close();
+  const eventsIn = (name: string) =>
+    readFileSync(join(folder, name), 'utf8')
+      .match(/(?<="event":")\w/g)
+      ?.join('');
+  assert.deepEqual([readdirSync(folder).sort(), eventsIn('log.jsonl')], [['log.jsonl', 'log.jsonl.1'], 'e']);
+  await waitUntil('the older file has its lines', () => eventsIn('log.jsonl.1') === 'cd');
 });
 
 function temporaryFolder(t: TestContext): string {

@@ -4,7 +4,7 @@
 // megabytes of every node for what two lines do. Lines to a file are written asynchronously and bounded
 // in memory, so a slow disk costs lines, never time. Nothing is masked here, because nothing secret may
 // be passed in the first place.
-import { openSync, renameSync, statSync, writeSync } from 'node:fs';
+import { existsSync, openSync, renameSync, statSync, writeSync } from 'node:fs';
 
 import sonicBoom from 'sonic-boom';
 
@@ -19,7 +19,7 @@ const CAUSES_MAX = 64;
 const TEXT_CHARACTERS_MAX = 2_000;
 const LIST_LENGTH_MAX = 50;
 const DEPTH_MAX = 4;
-/** A longer file is set aside as `<file>.1` when the log is opened, in place of the one before. */
+/** A longer file is set aside as `<file>.1`, in place of the one before. */
 const FILE_BYTES_MAX: number = 32 * 1024 * 1024;
 /** Lines that wait for the disk; beyond it they are dropped. */
 const WAITING_BYTES_MAX: number = 4 * 1024 * 1024;
@@ -29,6 +29,8 @@ const LEVELS: readonly LogLevel[] = ['debug', 'info', 'warn', 'error'];
 export interface LogOptions {
   /** Stderr when it is absent. */
   readonly file?: string;
+  /** 32 MiB when it is absent. */
+  readonly fileBytesMax?: number;
   /** `info` when it is absent. */
   readonly level?: LogLevel;
   /** Who writes: stands in every line as `name`. */
@@ -47,30 +49,39 @@ export interface OwnedLogger extends Logger {
 
 /** A line holds `level`, `time` (ISO 8601), `name`, `event` and, when there are any, `facts`. */
 export function openLogger(options: LogOptions): OwnedLogger {
-  const sink =
-    options.file === undefined
-      ? new sonicBoom.SonicBoom({ fd: STDERR, sync: true })
-      : new sonicBoom.SonicBoom({ fd: openLogFile(options.file), sync: false, maxLength: WAITING_BYTES_MAX });
-  // A full disk must not end a node that could go on, nor hide why one ends.
-  const lost = (cause: unknown): void => {
-    const reason = cause instanceof Error ? cause.message : String(cause);
+  const { file, name, fileBytesMax = FILE_BYTES_MAX } = options;
+  const lost = (cause: unknown): void => reportLoss(name, cause);
+  const open = (): sonicBoom.SonicBoom => {
+    const to =
+      file === undefined ? { fd: STDERR, sync: true } : { fd: openLogFile(file), maxLength: WAITING_BYTES_MAX };
+    return new sonicBoom.SonicBoom(to)
+      .on('error', lost)
+      .once('drop', () => lost('its disk is too slow, so some lines are missing'));
+  };
+  let sink = open();
+  let bytes = file === undefined ? 0 : statSync(file).size;
+  const setAside = (path: string): void => {
+    const full = sink;
+    bytes = 0;
     try {
-      writeSync(STDERR, `The log of ${options.name} can't be written: ${reason}\n`);
-    } catch (unheard) {
-      // Standard error mostly lies on the same disk.
-      if (!(unheard instanceof Error && 'code' in unheard)) throw unheard;
+      // An operator may have moved the file.
+      if (existsSync(path)) renameSync(path, `${path}.1`);
+      sink = open();
+      full.end();
+    } catch (cause) {
+      lost(cause);
     }
   };
-  sink.on('error', lost);
-  sink.once('drop', () => lost('its disk is too slow, so some lines are missing'));
-  const { name } = options;
   const least = LEVELS.indexOf(options.level ?? 'info');
   return {
     log(level, event, facts) {
       if (LEVELS.indexOf(level) < least) return;
       const line = { level, time: new Date().toISOString(), name, event };
       const whole = facts === undefined ? line : { ...line, facts: bounded(facts, DEPTH_MAX) };
-      sink.write(`${JSON.stringify(whole)}\n`);
+      const text = `${JSON.stringify(whole)}\n`;
+      if (file !== undefined && bytes > fileBytesMax) setAside(file);
+      bytes += Buffer.byteLength(text);
+      sink.write(text);
     },
     close() {
       try {
@@ -88,11 +99,19 @@ export function openLogger(options: LogOptions): OwnedLogger {
   };
 }
 
+/** A full disk must not end a node that could go on, nor hide why one ends. */
+function reportLoss(name: string, cause: unknown): void {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  try {
+    writeSync(STDERR, `The log of ${name} can't be written: ${reason}\n`);
+  } catch (unheard) {
+    // Standard error mostly lies on the same disk.
+    if (!(unheard instanceof Error && 'code' in unheard)) throw unheard;
+  }
+}
+
 function openLogFile(file: string): number {
   try {
-    if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > FILE_BYTES_MAX) {
-      renameSync(file, `${file}.1`);
-    }
     return openSync(file, 'a', 0o600);
   } catch (cause) {
     throw new StartError(`The log file ${file} can't be written: make its folder writable.`, {

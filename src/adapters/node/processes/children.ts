@@ -5,14 +5,15 @@
 // stops in order. Its link closes when the supervisor dies in whatever way: then it ends by itself.
 // What a child writes to its standard error goes to a file: a full pipe can never stop it.
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { guardPaused } from './pause-guard.ts';
 
 /** How much of a child's last words is kept for the operator. */
 const TAIL_BYTES = 4096;
-/** A longer file of last words is begun anew at the next start. */
+/** A longer file of last words is emptied at a start, and cut to its tail while the child runs. */
 const STDERR_FILE_BYTES_MAX: number = 1024 * 1024;
+const STDERR_LOOK_MS = 3_600_000;
 /** Messages to the parent that may wait; later ones that may be lost are dropped meanwhile. */
 const UNSENT_MAX = 16;
 
@@ -100,7 +101,7 @@ export function runCommand(
 /** Some failures are thrown at once, others come as an event. */
 function launch(start: ChildStart, listener: ChildListener): Child {
   const fd = openSync(start.stderrFile, sizeOf(start.stderrFile) > STDERR_FILE_BYTES_MAX ? 'w' : 'a');
-  const offset = sizeOf(start.stderrFile);
+  let offset = sizeOf(start.stderrFile);
   let child: ChildProcess;
   try {
     child = spawn(process.execPath, [...HEAP_FLAGS, ...process.execArgv, start.script, ...start.args], {
@@ -112,11 +113,15 @@ function launch(start: ChildStart, listener: ChildListener): Child {
   } finally {
     closeSync(fd);
   }
+  const cutting = setInterval(() => {
+    if (cutToTail(start.stderrFile)) offset = 0;
+  }, STDERR_LOOK_MS).unref();
   let isOver = false;
   let unguard = (): void => {};
   const end = (code: number | null, signal: string | null, words?: string): void => {
     if (isOver) return;
     isOver = true;
+    clearInterval(cutting);
     unguard();
     const tail = words ?? tailOf(start.stderrFile, offset);
     listener.ended({ code: code ?? undefined, signal: signal ?? undefined, tail });
@@ -138,6 +143,21 @@ function launch(start: ChildStart, listener: ChildListener): Child {
       if (child.connected) child.send(message, () => {});
     },
   };
+}
+
+/** Returns whether it has cut the file. The child appends, so it goes on at the new end. */
+function cutToTail(file: string): boolean {
+  try {
+    if (sizeOf(file) <= STDERR_FILE_BYTES_MAX) return false;
+    const tail = tailOf(file, 0);
+    truncateSync(file);
+    appendFileSync(file, `(earlier output was removed)\n${tail}\n`);
+    return true;
+  } catch (cause) {
+    // A failing disk must not end the supervisor. The nodes report it.
+    if (cause instanceof Error && 'code' in cause) return false;
+    throw cause;
+  }
 }
 
 export interface ParentLink {
