@@ -1,14 +1,13 @@
 // `bluemarble engines up` and `bluemarble archive`: servers of somebody else's, and what a world keeps in them.
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, Option } from 'commander';
 import { readTlsFiles, parseOrFailStart } from '../adapters/node/keys/engine-tls.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { engineFiles, enginesIn } from '../services/topology/engines.ts';
-import { type AskOptions, askWorld, EXIT_HELP, folder, withData, withJson } from './options.ts';
+import { type AskOptions, askWorld, EXIT_HELP, folder, size, withData, withJson } from './options.ts';
 import { refuseRemoteFile } from '../adapters/archive/open.ts';
 
-const BYTES_OF: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
 const ENGINES = ['postgres', 'kafka', 'redis', 'etcd'] as const;
 
 interface ArchiveOptions extends AskOptions {
@@ -55,13 +54,6 @@ ${EXIT_HELP}`,
       const settings = { names: names.length > 0 ? names : ENGINES, folder: options.data, isJson: options.json };
       process.exitCode = await runEngines(settings, openTerminal());
     });
-}
-
-/** Bytes, by a number and a unit. */
-function size(text: string): number {
-  const [, number, unit = ''] = /^(\d{1,6}(?:\.\d{1,3})?)(MB|GB|TB)$/.exec(text) ?? [];
-  if (number !== undefined) return Number(number) * (BYTES_OF[unit] ?? 1);
-  throw new InvalidArgumentError('It must be a size such as 500MB, 20GB or 1TB.');
 }
 
 export function archiveCommand(program: Command): void {

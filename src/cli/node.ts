@@ -24,7 +24,7 @@ import { openTap } from '../adapters/node/files/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
 import { startArchiving } from '../host/archive/archiving.ts';
-import { startForgetting } from '../host/forgetting.ts';
+import { keepForgetting } from '../host/forgetting.ts';
 import {
   landWhenAsked,
   onceBooted,
@@ -106,6 +106,8 @@ export interface NodeOptions {
   readonly playersPort?: number | undefined;
   /** Proxies on other machines that say how they were asked. */
   readonly trustProxy?: readonly string[] | undefined;
+  /** How many bytes of its regions' audit logs the node keeps. The default is all. */
+  readonly regionHistory?: number | undefined;
   /** Its supervisor keeps a part of the world alone: the world does not end with that. */
   readonly isApart: boolean;
 }
@@ -165,6 +167,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const worldFolder = dirname(resolve(options.topologyFile));
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
+  const history = new AuditHistoryFiles(options.data);
   const nodePorts: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,
@@ -174,7 +177,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     secrets: openSecrets(proofs.key),
     issuers: openIssuers({ clock: systemClock }),
     machine: machineOf(options, proofs),
-    ...foldersOf(options.data, topology.world, logger),
+    ...foldersOf(options.data, topology.world, logger, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
@@ -198,7 +201,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   // Nobody has listened for the supervisor's message so far.
   takeSkips();
   await ports.open();
-  startForgetting(options.data, { clock: systemClock, logger });
+  startForgetting(options, node, nodePorts, history);
   endInOrder(logger, parent, async () => {
     await node.stop();
     await ports.close();
@@ -207,6 +210,12 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   await node.whenReady();
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });
+}
+
+function startForgetting(options: NodeOptions, node: WorldNode, ports: NodePorts, files: AuditHistoryFiles): void {
+  const { data: folder, regionHistory: bytesMax = Infinity } = options;
+  const { archiving, clock, logger } = ports;
+  void keepForgetting({ folder, bytesMax, archiving, topology: () => node.topology() }, { clock, logger, files });
 }
 
 function acceptSkips(
@@ -331,8 +340,12 @@ async function enginesOf(
 }
 
 /** What a node keeps in its data folder. */
-function foldersOf(folder: string, world: string, logger: OwnedLogger): Pick<NodePorts, FolderPorts> {
-  const history = new AuditHistoryFiles(folder);
+function foldersOf(
+  folder: string,
+  world: string,
+  logger: OwnedLogger,
+  history: AuditHistoryFiles,
+): Pick<NodePorts, FolderPorts> {
   return {
     history,
     openStorage: () => openStorage({ folder, world, logger }),

@@ -11,6 +11,7 @@ import {
   names,
   type NodeAtHost,
   nodeAtHost,
+  sizeOrAll,
   wholeNumber,
   withData,
   withJson,
@@ -189,6 +190,7 @@ interface NodeOptions {
   readonly allowPlaintext: boolean;
   readonly playersPort?: number;
   readonly trustProxy?: readonly string[];
+  readonly regionHistory?: number;
   readonly apart: boolean;
 }
 
@@ -211,7 +213,8 @@ export function nodeCommand(program: Command): void {
     .option('--topology <file>', 'the topology file, in the same folder as world.key')
     .option('--name <name>', "the node's name in that file")
     .option('--data <folder>', 'where the node stores its data', folder)
-    .option('--world <file>', 'the module with your features', folder);
+    .option('--world <file>', 'the module with your features', folder)
+    .option('--region-history <size>', "how much of regions' audit logs it keeps (default: all)", sizeOrAll);
   nodeSubcommands(node);
   withLinkOptions(node)
     .addOption(new Option('--code <digest>', 'what that module and all that it imports must be').hideHelp())

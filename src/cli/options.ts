@@ -13,6 +13,7 @@ import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
 export const PORT = 7_400;
 /** As in `wire/economy/journeys`, which is not loaded for it. */
 export const SHARDS_MAX = 32;
+const BYTES_OF: Readonly<Record<string, number>> = { MB: 1e6, GB: 1e9, TB: 1e12 };
 
 /** At the end of the help of every command that has no codes of its own. */
 export const EXIT_HELP = `
@@ -97,4 +98,16 @@ export function names(text: string): readonly string[] {
   const each = text.split(',').map((name) => name.trim());
   if (each.every((name) => name !== '') && new Set(each).size === each.length) return each;
   throw new InvalidArgumentError('Write names separated by commas, each once: global-1,eu.');
+}
+
+/** Bytes, by a number and a unit. */
+export function size(text: string): number {
+  const [, number, unit = ''] = /^(\d{1,12}(?:\.\d{1,3})?)(MB|GB|TB)$/.exec(text) ?? [];
+  if (number !== undefined) return Number(number) * (BYTES_OF[unit] ?? 1);
+  throw new InvalidArgumentError('It must be a size such as 500MB, 20GB or 1TB.');
+}
+
+/** Reads a size, or `all` as `Infinity`. */
+export function sizeOrAll(text: string): number {
+  return text === 'all' ? Infinity : size(text);
 }

@@ -21,6 +21,7 @@ import {
   nodeAtHost,
   PORT,
   SHARDS_MAX,
+  sizeOrAll,
   wholeNumber,
   withData,
   withJson,
@@ -64,6 +65,7 @@ interface UpOptions extends AskOptions {
   readonly engine: readonly string[];
   readonly service: readonly string[];
   readonly trialLimit?: number;
+  readonly regionHistory?: number;
 }
 
 /** Adds the options that say who may connect to a node. `condition` begins the help of `--open-links`. */
@@ -111,6 +113,11 @@ export function upCommand(program: Command, script: string): void {
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
     .option('--accept-missing-spends', 'with --shards: add them although rules without `spends` may fail')
     .option('--accept-loss <nodes>', "give these nodes up if they can't start, with all data that only they had", names)
+    .option(
+      '--region-history <size>',
+      "how much of regions' audit logs a node keeps, or all (new worlds: 2GB)",
+      sizeOrAll,
+    )
     .option('--seed <n>', 'different seeds make different test players', wholeNumber(0, SEED_MAX), 1)
     .option('--wan', 'delay messages as between continents', false)
     .option('--dry-run', 'show what would change, test it on a copy of the data, and stop', false)
@@ -165,6 +172,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     ...joinOptionsOf(options),
     isJson,
     trialMs: options.trialLimit,
+    regionHistoryBytes: options.regionHistory,
     engines: enginesOf([...options.engine, ...options.service]),
   };
   const ports = { terminal: openTerminal(), clock, entropy, script };

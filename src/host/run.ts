@@ -343,7 +343,7 @@ export class Run {
     return {
       folder: this.#world.folder,
       report: () => {
-        const { topology, own, stock, published } = this.#world;
+        const { topology, own, stock, published, regionHistoryBytes } = this.#world;
         const nodes = this.#skips.withUnfinished(this.#hangs.facts);
         const { work: inHand, purpose } = this.#inHand;
         return {
@@ -359,6 +359,7 @@ export class Run {
           own,
           stock,
           published,
+          regionHistoryBytes,
         };
       },
       nodeControl: (name) => this.#supervisor.nodeControl(name),

@@ -209,6 +209,8 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly acceptsMissingSpends?: boolean | undefined;
   /** The nodes of this machine, where the world has others; `undefined`: as before, or all. */
   readonly only?: readonly string[] | undefined;
+  /** How much of its regions' audit logs each node keeps from now on. `Infinity` means all. */
+  readonly regionHistoryBytes?: number | undefined;
   /** What `--join` has found out. */
   readonly joined?: Joined | undefined;
 }

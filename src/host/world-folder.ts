@@ -59,6 +59,8 @@ const FOUNDED = 1;
 /** Of a world in which rules have changed. */
 const CHANGED = 2;
 const WORLD_ID_BYTES = 6;
+/** The default of new worlds. Three nodes with so much still fit the disk of a small server. */
+const REGION_HISTORY_BYTES = 2e9;
 
 export interface World {
   /** The absolute path. */
@@ -75,6 +77,8 @@ export interface World {
   readonly published?: PublishedCode | undefined;
   /** The digests of the studio's code that it has run by, the latest last: publishing one of them takes later changes back. */
   readonly inForce?: readonly string[] | undefined;
+  /** How much of its regions' audit logs each node here keeps. Without it, they keep all, as before 0.3.0. */
+  readonly regionHistoryBytes?: number | undefined;
   /** Nodes that were replaced while this machine was away: their folders make way. */
   readonly gone?: readonly RetiredNode[] | undefined;
   /** What it is opened with. */
@@ -93,6 +97,8 @@ export interface WorldPlanOptions {
   readonly shards?: number | undefined;
   /** A stored world gets further shards although rules without `spends` may fail there. */
   readonly acceptsMissingSpends?: boolean | undefined;
+  /** How much of its regions' audit logs each node keeps from now on. `Infinity` means all. */
+  readonly regionHistoryBytes?: number | undefined;
   readonly entropy: Entropy;
   /** The world as other machines know it by now, in place of what the folder says. */
   readonly former?: World | undefined;
@@ -127,7 +133,16 @@ export function planWorld(o: WorldPlanOptions): World {
   if (former !== undefined) refuseMissingSpends(former, world, o);
   const { file, here } = o;
   const stock = todaysStock(file?.features);
-  return { ...world, stock, here, ...(file === undefined ? {} : { own: remembered(file), file }) };
+  const regionHistoryBytes = plannedHistoryLimit(former, o);
+  return { ...world, stock, here, regionHistoryBytes, ...(file === undefined ? {} : { own: remembered(file), file }) };
+}
+
+/** Only a new world gets a limit by default. A world isn't new if a service manager has run its nodes here. */
+function plannedHistoryLimit(former: World | undefined, o: WorldPlanOptions): number | undefined {
+  const { folder, here = [], regionHistoryBytes: wanted } = o;
+  if (wanted !== undefined) return wanted === Infinity ? undefined : wanted;
+  if (former !== undefined) return former.regionHistoryBytes;
+  return namesIn(folder).some((name) => here.includes(name)) ? undefined : REGION_HISTORY_BYTES;
 }
 
 /**
@@ -143,6 +158,7 @@ export function publishWorld({
   file: opened,
   here,
   published,
+  regionHistoryBytes,
   inForce: known = [],
 }: World): void {
   keepOutOfGit(folder, [...OWN_NAMES, ...topology.nodes.map(({ name }) => name)]);
@@ -159,7 +175,17 @@ export function publishWorld({
   const format = hasChanged ? CHANGED : FOUNDED;
   const ranBy = former === undefined ? known : codeInForce(folder, former);
   const inForce = own && [...ranBy.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
-  publishJson(folder, WORLD_FILE, { format, basePort, own, stock, here, published, inForce, topology });
+  publishJson(folder, WORLD_FILE, {
+    format,
+    basePort,
+    own,
+    stock,
+    here,
+    published,
+    inForce,
+    regionHistoryBytes,
+    topology,
+  });
 }
 
 /** The options for a machine's nodes, which an operator may set at each start. */
@@ -179,13 +205,14 @@ export function nodeCommand(
   { letsOpenLinks, playersPort, trustProxy = [] }: NodeStartOptions = {},
   place: number = gatewaysHere(world).indexOf(name),
 ): readonly string[] {
-  const { folder, own, here } = world;
+  const { folder, own, here, regionHistoryBytes } = world;
   const words = ['--topology', `${folder}/${TOPOLOGY_FILE}`, '--name', name, '--data', `${folder}/${name}`];
   const apart = here === undefined ? [] : ['--apart'];
   return [
     'node',
     ...words,
     ...apart,
+    ...(regionHistoryBytes === undefined ? [] : ['--region-history', `${(regionHistoryBytes / 1e6).toFixed(3)}MB`]),
     ...(own === undefined ? [] : ['--world', own.file, '--code', own.digest]),
     ...(letsOpenLinks === true ? ['--open-links'] : []),
     ...(playersPort === undefined || place < 0 ? [] : ['--players-port', String(playersPort + place)]),
@@ -428,7 +455,8 @@ function parseWorld(folder: string, value: unknown): World {
     const here = namesOf(value['here'], 'here');
     const next = value['next'] === undefined ? {} : { next: parseTopology(value['next']) };
     const published = publishedOf(value['published']);
-    return { folder, basePort, topology, own, stock, here, published, inForce: codeInForce(folder, value), ...next };
+    const [inForce, regionHistoryBytes] = [codeInForce(folder, value), historyLimitOf(value['regionHistoryBytes'])];
+    return { folder, basePort, topology, own, stock, here, published, inForce, regionHistoryBytes, ...next };
   }, damaged);
 }
 
@@ -439,6 +467,11 @@ function parseWorld(folder: string, value: unknown): World {
 function codeInForce(folder: string, { inForce, own, published }: Record<string, unknown>): readonly string[] {
   const here = namesOf(inForce, 'inForce') ?? (own === undefined ? [] : keptDigests(folder));
   return [...new Set([...(publishedOf(published)?.former ?? []), ...here])];
+}
+
+function historyLimitOf(value: unknown): number | undefined {
+  if (value === undefined || (typeof value === 'number' && value >= 0)) return value;
+  throw new InvalidInputError('regionHistoryBytes must be a number of bytes');
 }
 
 function namesOf(value: unknown, field: string): World['here'] {

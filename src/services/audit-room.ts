@@ -1,4 +1,4 @@
-// Warns an operator in time of a disk that a node's audit log will fill: nothing removes any of it by itself.
+// Warns an operator in time of a disk that a node's audit log will fill: only operators trim the history of groups.
 //
 // `node.ts` has one. It looks now and then, and goes by how much the disk was filled in the last day: several nodes may
 // share it.

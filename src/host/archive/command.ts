@@ -19,7 +19,7 @@ import { byteCount, grouped, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { booksIn, findWorld, type World } from '../world-folder.ts';
 import { LostHistory } from './lost-history.ts';
-import { type LogProgress, Projector } from './projector.ts';
+import { isSafelyArchived, type LogProgress, Projector } from './projector.ts';
 
 const TOLD_EVERY_MS = 1_000;
 
@@ -46,7 +46,7 @@ export async function fillArchive(options: FillArchiveOptions, terminal: Termina
   }
   if (isRebuilt && isWorldTrimmed(world)) {
     terminal.note(
-      'Not rebuilt: older parts of the audit log were removed with --trim, so only this archive still has them. ' +
+      'Not rebuilt: older parts of the audit log were removed with --trim or --region-history, so only this archive may still have them. ' +
         'To make another archive of what is left, name it with --in and leave out --rebuild.\n',
     );
     return EXIT_NOT_DONE;
@@ -65,10 +65,21 @@ export async function fillArchive(options: FillArchiveOptions, terminal: Termina
       filled.value,
       filled.value.map(({ log, place }) => `${log}: has all up to entry ${grouped(place)}`),
     );
+    await noteGaps(archive, terminal);
     return 0;
   } finally {
     await archive.close();
   }
+}
+
+/** Says which logs the archive has only in part, for example because they were trimmed before it began. */
+export async function noteGaps(archive: Archive, terminal: Pick<Terminal, 'note'>): Promise<void> {
+  const gaps = await archive.gaps();
+  if (gaps.kind !== 'done' || gaps.value.length === 0) return;
+  const logs = [...new Set(gaps.value.map(({ log }) => log))].join(', ');
+  terminal.note(
+    `The archive lacks some entries of ${logs}, so it may lack rows that last changed there. Its table \`gaps\` lists them.\n`,
+  );
 }
 
 async function trim(
@@ -125,8 +136,6 @@ async function fill(archive: Archive, world: World, terminal: Terminal): Promise
   }
 }
 
-const SURE_AFTER_MS: number = 24 * 60 * 60 * 1_000;
-
 interface TrimmedNode extends TrimResult {
   readonly node: string;
 }
@@ -142,8 +151,8 @@ export async function trimWorld(
   if (gaps.kind !== 'done') return gaps;
   const nowMs = systemClock.wallMs();
   const mayGo = (auditLog: FullAuditFile): boolean => {
-    const { log, upTo, writtenAtMs } = auditLog;
-    const isSure = upTo <= (places.value.get(log)?.place ?? -1) && nowMs - writtenAtMs >= SURE_AFTER_MS;
+    const { log } = auditLog;
+    const isSure = isSafelyArchived(auditLog, places.value.get(log), nowMs);
     return isSure && !gaps.value.some((gap) => gap.log === log && fillsGap(auditLog, gap));
   };
   const value = booksIn(world).map((folder) => {
@@ -152,12 +161,7 @@ export async function trimWorld(
   return { kind: 'done', value };
 }
 
-/**
- * `bluemarble archive --trim`: makes room where nodes keep their audit logs, which nothing else ever removes.
- * What the archive has may go once it is a day old: a database that fails over may have lost its last rows. Beyond a
- * limit that the operator names the oldest goes as well, whether the archive has it or not.
- * Whether a rebuilt archive would lack what this one has.
- */
+/** Whether a rebuilt archive would lack what this one has. */
 export function isWorldTrimmed(world: World): boolean {
   return booksIn(world).some(isTrimmed);
 }

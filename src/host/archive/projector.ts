@@ -3,7 +3,7 @@
 // `archiving.ts` runs one for a node, `command.ts` one for all audit logs of a machine. It remembers nothing that matters: the
 // archive says up to where it has each log, and moves that place in the transaction that enters the lines. So several
 // may work on one log; whoever comes second finds it elsewhere and looks again.
-import type { AuditLogPage, AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
+import type { AuditLogPage, AuditLogReader, FullAuditFile } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, EngineAnswer } from '../../runtime/ports.ts';
 import { type AuditLine, markOf, RESUMED } from '../../wire/staff/audit-log.ts';
 import { erasedBy } from '../../wire/personal.ts';
@@ -11,6 +11,17 @@ import type { LostHistory } from './lost-history.ts';
 
 /** A transaction of so many lines, or a page of a few more, costs little for each. */
 const LINES_AT_ONCE = 10_000;
+/** A database that fails over may lose its last rows, and then needs their lines again. */
+const SURE_AFTER_MS: number = 24 * 60 * 60 * 1_000;
+
+/** Whether the archive has passed this file, and won't ask for it again. */
+export function isSafelyArchived(
+  { upTo, writtenAtMs }: FullAuditFile,
+  standing: Pick<ArchivedLog, 'place'> | undefined,
+  nowMs: number,
+): boolean {
+  return standing !== undefined && upTo <= standing.place && nowMs - writtenAtMs >= SURE_AFTER_MS;
+}
 
 export interface LogProgress {
   readonly log: string;

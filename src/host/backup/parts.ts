@@ -107,9 +107,10 @@ function openApart(folder: string, others: Others, question: (step: PartQuestion
       "This folder's certificate can't take a backup. Use the folder keys/operator, or a machine that stores data.",
     );
   }
-  const { own, stock, published } = shared ?? {};
+  const { own, stock, published, regionHistoryBytes } = shared ?? {};
+  const basePort = basePortOf(topology.nodes);
   return {
-    world: { folder, topology, own, stock, inForce: published?.former, basePort: basePortOf(topology.nodes) },
+    world: { folder, topology, own, stock, inForce: published?.former, basePort, regionHistoryBytes },
     isApart: true,
     isRunning: true,
     async view() {

@@ -249,8 +249,8 @@ async function describe(
     );
   const blank = latest.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
   const topology = editedOffline(latest, blank.reduce(withAnother, latest));
-  const { own, stock, basePort, inForce } = world;
-  publishWorld({ folder: draft, basePort, topology, own, stock, inForce });
+  const { own, stock, basePort, inForce, regionHistoryBytes } = world;
+  publishWorld({ folder: draft, basePort, topology, own, stock, inForce, regionHistoryBytes });
   const described = ['world.json', 'topology.json'].map((path) => withChecksum(draft, path));
   if (isApart) return described;
   const keys = KEYS.flatMap((name) => filesBelow(world.folder, name));

@@ -112,7 +112,7 @@ function isSameCode(one: Pick<SharedWorld, 'own' | 'stock'>, other: Pick<SharedW
 
 function laterOf(
   known: World | undefined,
-  { topology, own, stock, published }: SharedWorld,
+  { topology, own, stock, published, regionHistoryBytes }: SharedWorld,
   { folder, host, given }: { readonly folder: string; readonly host: string; readonly given: Topology | undefined },
 ): World {
   const mine = known?.topology ?? given;
@@ -122,7 +122,8 @@ function laterOf(
       `The topology here is not that of ${host}, beginning with ${lineage.at}: start all machines with the same file.`,
     );
   }
-  if (known === undefined) return { folder, basePort: basePortOf(topology.nodes), topology, own, stock, published };
+  if (known === undefined)
+    return { folder, basePort: basePortOf(topology.nodes), topology, own, stock, published, regionHistoryBytes };
   const isNews = published !== undefined && isLater(published, known.published);
   const world = isNews
     ? {

@@ -142,6 +142,8 @@ export interface SharedWorld {
   readonly own?: OwnFeatures | undefined;
   readonly stock?: Readonly<Record<string, number>> | undefined;
   readonly published?: PublishedCode | undefined;
+  /** A new machine takes this limit over. It's absent if the machine keeps all. */
+  readonly regionHistoryBytes?: number | undefined;
   /** The highest API level that the machine can run; absent before 0.2.0. */
   readonly apiLevel?: number | undefined;
 }

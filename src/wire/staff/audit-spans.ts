@@ -10,7 +10,7 @@ export interface Span {
   readonly upTo: number;
 }
 
-/** `isTrimmed`: an operator has removed these lines, so the node doesn't fetch them again. */
+/** `isTrimmed`: these lines were removed on purpose, so the node doesn't fetch them again. */
 export interface AuditGap extends Span {
   readonly isTrimmed: boolean;
 }

@@ -34,6 +34,12 @@ test('a new machine takes over what the others know, and the file that it was gi
   assert.deepEqual([joined?.topology, joined?.stock], [topology, { holdings: 3 }]);
 });
 
+test("only a new machine takes over the others' limit for the history of regions", () => {
+  const limited = new Map([...heard(founded)].map(([host, report]) => [host, { ...report, regionHistoryBytes: 5e8 }]));
+  assert.equal(knownWorld({ ...here, heard: limited })?.regionHistoryBytes, 5e8);
+  assert.equal(knownWorld({ ...here, found: world(founded), heard: limited })?.regionHistoryBytes, undefined);
+});
+
 test('a machine that was away goes on with the later topology, and makes room for who was replaced', () => {
   const { topology } = replaceNode(founded, nodeId(2));
   const joined = knownWorld({ ...here, found: world(founded), heard: heard(topology) });

@@ -86,6 +86,17 @@ test('a node puts a whole history together from nodes that each have a part, whi
   assert.deepEqual([fresh.orders(), fresh.missing()], [[1, 3, 6, 9, 12, 20, 21, 22], '']);
 });
 
+test('a node that copies while the sender trims gets the rest, and reports no fault', async (t) => {
+  const { node } = bench(t);
+  const [sender, fresh] = [node([line(1), line(3)], [line(5)], [line(8), line(10)]), node([gap(10)])];
+  const read = sender.files.read.bind(sender.files);
+  sender.files.read = (log, span) => read(log, span).finally(() => trimAuditLog(sender.folder, { mayGo: () => true }));
+  await fresh.copyFrom(sender);
+  await fresh.copyFrom(sender);
+  assert.deepEqual([fresh.orders(), fresh.missing()], [[1, 3, 8, 10], '']);
+  assert.match(fresh.missing('expected'), /entries 4 to 7 of economy, because the audit log was trimmed/);
+});
+
 test('a copy that is cut off says what it lacks, and goes on later', async (t) => {
   const { node, network } = bench(t);
   const old = node(Array.from({ length: 300 }, (_, at) => line(at + 1, 'x'.repeat(at === 200 ? 900_000 : 5_000))));

@@ -71,10 +71,14 @@ export class AuditHistoryFiles implements AuditHistory {
   }
 
   extent(log: string): Promise<AuditExtent> {
-    return this.#inTurn(() => this.#index.extent(log, this.#writers.get(log)));
+    return this.inTurn(() => this.#index.extent(log, this.#writers.get(log)));
   }
 
-  async read(log: string, span: Span): Promise<Uint8Array> {
+  read(log: string, span: Span): Promise<Uint8Array> {
+    return this.inTurn(() => this.#read(log, span));
+  }
+
+  async #read(log: string, span: Span): Promise<Uint8Array> {
     const files = auditFilesOf(this.#folder, log);
     const first = files.findLastIndex(({ from }) => from <= span.after + 1);
     for (const { file } of files.slice(Math.max(0, first))) {
@@ -94,9 +98,9 @@ export class AuditHistoryFiles implements AuditHistory {
   }
 
   fill(log: string, gap: Span, pages: readonly Uint8Array[]): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.inTurn(async () => {
       const { gaps } = await this.#index.extent(log, this.#writers.get(log));
-      // An operator may have trimmed the log meanwhile.
+      // The log may have been trimmed meanwhile.
       if (!gaps.some(({ after, upTo }) => after === gap.after && upTo === gap.upTo)) return;
       const final = pages.at(-1) ?? new Uint8Array(0);
       const last = [...lineHeads(final)].at(-1);
@@ -133,7 +137,8 @@ export class AuditHistoryFiles implements AuditHistory {
     syncFolder(this.#folder);
   }
 
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  /** Runs work on the files while no other node compares, reads or fills them. */
+  inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     const result = this.#turn.then(work);
     this.#turn = result.catch(() => undefined);
     return result;

@@ -125,6 +125,8 @@ export interface AuditFile {
   readonly group: string;
   readonly file: string;
   readonly place: number;
+  /** No line in it has a higher position. It's `undefined` for a log's newest file, which is never trimmed. */
+  readonly upTo: number | undefined;
 }
 
 /** Lists the files that may have lines beyond each log's place, by log and oldest first. */
@@ -135,8 +137,9 @@ export function auditFilesBeyond(folder: string, beyond: (group: string) => numb
     if (group === undefined) return [];
     const place = beyond(group) ?? -1;
     const [, after, first] = AUDIT_FILE.exec(names[at + 1] ?? '') ?? [];
+    const upTo = after === group ? Number(first) - 1 : undefined;
     // The next file begins before it: all that is here is older.
-    return after === group && Number(first) <= place ? [] : [{ group, file: join(folder, name), place }];
+    return upTo !== undefined && upTo < place ? [] : [{ group, file: join(folder, name), place, upTo }];
   });
 }
 
@@ -204,7 +207,9 @@ export class AuditLogReader {
     let cursor = this.#cursorFor(log, place, files);
     while (cursor !== undefined) {
       const { file, offset } = cursor;
-      const bytes = readWhole(join(this.#folder, file), offset);
+      const bytes = unlessRemoved(() => readWhole(join(this.#folder, file), offset));
+      // A trim has replaced the file with a mark, which the next listing has.
+      if (bytes === undefined) return this.after(log, place);
       const page = pageOf(bytes, place);
       const next = files[files.indexOf(file) + 1];
       if (page.kind !== 'end') {
@@ -307,25 +312,56 @@ export function trimAuditLog(
   }: { readonly mayGo: (auditLog: FullAuditFile) => boolean; readonly bytesMax?: number | undefined },
 ): TrimResult {
   const before = auditLogBytes(folder);
-  const logs = Map.groupBy(fullAuditFilesIn(folder), ({ log }) => log);
-  const gone = new Set([...logs.values()].flatMap((files) => files.slice(0, countWhile(files, mayGo))));
-  let left = before - [...gone].reduce((sum, { bytes }) => sum + bytes, 0);
-  for (const file of [...logs.values()].flat().sort((a, b) => a.writtenAtMs - b.writtenAtMs || a.upTo - b.upTo)) {
-    if (left <= bytesMax) break;
-    if (gone.has(file)) continue;
-    gone.add(file);
-    left -= file.bytes;
-  }
-  for (const files of logs.values())
-    remove(
-      folder,
-      files.slice(
-        0,
-        countWhile(files, (file) => gone.has(file)),
-      ),
-    );
+  removeAuditFiles(folder, oldestFiles(fullAuditFilesIn(folder), { mayGo, bytes: before - bytesMax }));
   const leftBytes = auditLogBytes(folder);
   return { removedBytes: Math.max(0, before - leftBytes), leftBytes };
+}
+
+export interface TrimChoice {
+  /** These files go in any case, from the oldest of each log up to the first that may not. */
+  readonly mayGo: (file: FullAuditFile) => boolean;
+  /** Such a file stays in any case, with all later ones of its log. */
+  readonly mustStay?: (file: FullAuditFile) => boolean;
+  /** Further files go, the oldest of all logs first, until this many bytes are free. */
+  readonly bytes: number;
+}
+
+/** Chooses the first files of each log, for `removeAuditFiles`. */
+export function oldestFiles(
+  full: readonly FullAuditFile[],
+  { mayGo, mustStay = () => false, bytes }: TrimChoice,
+): readonly FullAuditFile[] {
+  const logs = byLog(full).map((files) => takeWhile(withAgesInOrder(files), (file) => !mustStay(file)));
+  const gone = new Set(logs.flatMap((files) => takeWhile(files, mayGo)));
+  let left = bytes - [...gone].reduce((sum, file) => sum + file.bytes, 0);
+  for (const file of logs.flat().sort((a, b) => a.writtenAtMs - b.writtenAtMs || a.upTo - b.upTo)) {
+    if (left <= 0) break;
+    if (!gone.has(file)) left -= file.bytes;
+    gone.add(file);
+  }
+  // A mark alone would only be replaced by another one.
+  return byLog([...gone]).flatMap((files) =>
+    files.length > 1 ? files : files.filter(({ file }) => !isTrimMark(file)),
+  );
+}
+
+/** A mark is written later than the files after it, and must not keep them. So no file counts as newer than a later one. */
+function withAgesInOrder(files: readonly FullAuditFile[]): readonly FullAuditFile[] {
+  let earliestMs = Infinity;
+  const aged = files.toReversed().map((file) => {
+    earliestMs = Math.min(earliestMs, file.writtenAtMs);
+    return { ...file, writtenAtMs: earliestMs };
+  });
+  return aged.reverse();
+}
+
+/** Replaces the first files of each log with a mark. */
+export function removeAuditFiles(folder: string, oldest: readonly FullAuditFile[]): void {
+  for (const files of byLog(oldest)) remove(folder, files);
+}
+
+function byLog(files: readonly FullAuditFile[]): readonly (readonly FullAuditFile[])[] {
+  return [...Map.groupBy(files, ({ log }) => log).values()];
 }
 
 /** All but the newest of each log, the oldest first. */
@@ -338,23 +374,46 @@ export function fullAuditFilesIn(folder: string): readonly FullAuditFile[] {
     const [, next, first] = AUDIT_FILE.exec(names[at + 1] ?? '') ?? [];
     if (next !== log) return [];
     const file = join(folder, name);
-    const { mtimeMs: writtenAtMs, size: bytes } = statSync(file);
+    const found = statSync(file, { throwIfNoEntry: false });
+    if (found === undefined) return [];
+    const { mtimeMs: writtenAtMs, size: bytes } = found;
     return [{ log, file, from: Number(from), upTo: Number(first) - 1, bytes, writtenAtMs }];
   });
 }
 
 function remove(folder: string, files: readonly FullAuditFile[]): void {
   const last = files.at(-1);
-  // One that stands for removed ones already.
-  if (last === undefined || (files.length === 1 && isTrimMark(last.file))) return;
+  if (last === undefined) return;
+  // The node and an operator may trim at the same time.
+  const bytes = unlessRemoved(() => readFileSync(last.file));
+  if (bytes === undefined) return;
   const mark = auditFileOf(folder, last.log, last.upTo);
-  const [end] = lastLineOf(readFileSync(last.file));
-  publishFile(mark, [encodeLine({ ...markOf(RESUMED, last.upTo, end?.atMs ?? 0), commandId: TRIMMED })]);
+  const [end] = lastLineOf(bytes);
+  publishFile(mark, [encodeLine(trimMarkAt(last.upTo, end?.atMs ?? 0))]);
   for (const { file } of files.toReversed()) if (file !== mark) rmSync(file, { force: true });
 }
 
+/** Stands for all trimmed lines up to this position. */
+export function trimMarkAt(order: number, atMs: number): AuditLine {
+  return { ...markOf(RESUMED, order, atMs), commandId: TRIMMED };
+}
+
+/** Whether a read failed because its file was removed after it was listed. */
+export function wasRemoved(cause: unknown): boolean {
+  return cause instanceof Error && 'code' in cause && cause.code === 'ENOENT';
+}
+
+function unlessRemoved(read: () => Uint8Array): Uint8Array | undefined {
+  try {
+    return read();
+  } catch (cause) {
+    if (wasRemoved(cause)) return undefined;
+    throw cause;
+  }
+}
+
 export function linesBeyond({ file }: FullAuditFile, place: number): Generator<AuditLine> {
-  return decodeLines(readFileSync(file), place);
+  return decodeLines(unlessRemoved(() => readFileSync(file)) ?? new Uint8Array(), place);
 }
 
 /** Whether anything was ever removed here. */
@@ -364,16 +423,17 @@ export function isTrimmed(folder: string): boolean {
 
 export function isTrimMark(file: string): boolean {
   if (sizeOf(file) > MARK_BYTES_MAX) return false;
-  return [...decodeLines(readFileSync(file))].some(({ commandId }) => commandId === TRIMMED);
+  const bytes = unlessRemoved(() => readFileSync(file)) ?? new Uint8Array();
+  return [...decodeLines(bytes)].some(({ commandId }) => commandId === TRIMMED);
 }
 
 function lastLineOf(bytes: Uint8Array): Generator<{ readonly atMs: number }> {
   return decodeLines(bytes, endOfLines(bytes).order - 1);
 }
 
-function countWhile<Item>(items: readonly Item[], holds: (item: Item) => boolean): number {
+function takeWhile<Item>(items: readonly Item[], holds: (item: Item) => boolean): readonly Item[] {
   const end = items.findIndex((item) => !holds(item));
-  return end < 0 ? items.length : end;
+  return end < 0 ? items : items.slice(0, end);
 }
 
 export function sizeOf(file: string): number {

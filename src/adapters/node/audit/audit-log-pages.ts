@@ -3,8 +3,8 @@
 // `host/audit/audit-lines.ts` calls it, also in a supervisor, which must go on watching its nodes.
 import { readFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { type AuditLine, decodeLines } from '../../../wire/staff/audit-log.ts';
-import { type AuditFile, sizeOf } from './audit-log-file.ts';
+import { type AuditLine, decodeLines, encodeLine } from '../../../wire/staff/audit-log.ts';
+import { type AuditFile, sizeOf, trimMarkAt, wasRemoved } from './audit-log-file.ts';
 
 /** A page takes a few milliseconds. */
 const PAGE_LINES = 1_000;
@@ -18,9 +18,9 @@ export function newestFiles(files: readonly AuditFile[], bytes: number): readonl
 
 /** Throws `InvalidInputError` for a damaged file. */
 export async function* auditPages(files: readonly AuditFile[]): AsyncGenerator<readonly AuditLine[]> {
-  for (const { file, place } of files) {
+  for (const file of files) {
     let page: AuditLine[] = [];
-    for (const line of decodeLines(await bytesOf(file), place)) {
+    for (const line of decodeLines(await bytesOf(file), file.place)) {
       if (page.push(line) < PAGE_LINES) continue;
       yield page;
       page = [];
@@ -30,12 +30,12 @@ export async function* auditPages(files: readonly AuditFile[]): AsyncGenerator<r
   }
 }
 
-/** An operator may have trimmed the file since it was listed. */
-async function bytesOf(file: string): Promise<Uint8Array> {
+/** A file that was trimmed since it was listed reads as a mark, so that no reader takes the rest for the whole. */
+async function bytesOf({ file, upTo }: AuditFile): Promise<Uint8Array> {
   try {
     return await readFile(file);
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return new Uint8Array();
-    throw cause;
+    if (!wasRemoved(cause)) throw cause;
+    return upTo === undefined ? new Uint8Array() : encodeLine(trimMarkAt(upTo, 0));
   }
 }

@@ -13,6 +13,7 @@ import { NAME_BYTES_MAX } from '../../../world/names/world-name.ts';
 import type { CommandPorts } from '../../ask.ts';
 import { callAsOperator, callOrReport } from '../calls.ts';
 import { plainText } from '../../lines.ts';
+import { noteGaps } from '../../archive/command.ts';
 import type { World } from '../../world-folder.ts';
 import { matchPlayers, namesToAsk } from './listed-players.ts';
 import { type PlayerList, playersInFile } from './players-file.ts';
@@ -45,7 +46,7 @@ export async function receiversOf(
     return { players, words: 'everybody', rule: 'all' };
   }
   if (day !== undefined) return playersOn(day, world, ports);
-  if (isQuery) return selected(to, all, world);
+  if (isQuery) return selected(to, all, world, ports);
   const text = readTextFile(to);
   if (text === undefined) {
     return `"${to}" is no file. Write --to all, --to "online yesterday", --to "online 2026-12-24", the name of a file, or --to "select player from …".`;
@@ -109,7 +110,12 @@ async function playersOn(day: number, world: World, ports: CommandPorts): Promis
 }
 
 /** The archive may be some moments behind the world. */
-async function selected(select: string, all: AllPlayers, { folder, topology }: World): Promise<Receivers | string> {
+async function selected(
+  select: string,
+  all: AllPlayers,
+  { folder, topology }: World,
+  { terminal }: CommandPorts,
+): Promise<Receivers | string> {
   const address = topology.engines?.archive;
   if (address === undefined)
     return 'This world has no archive to query. Give it one with `bluemarble up --engine archive=sqlite:`.';
@@ -121,6 +127,7 @@ async function selected(select: string, all: AllPlayers, { folder, topology }: W
     const strange = players.find((player) => !Number.isSafeInteger(player) || !isAmong(all, player));
     if (strange !== undefined)
       return `The first column of the query must have the numbers of players, and ${strange} is none. Write "select player from …".`;
+    await noteGaps(archive, terminal);
     return { players, words: 'found by the query', rule: select.trim() };
   } finally {
     await archive.close();

@@ -1,0 +1,50 @@
+// Keeps the audit logs of a node's regions and zones within a size, by removing their oldest files.
+//
+// `forgetting.ts` calls it. Groups record all moves of goods, staff calls, sanctions, erasures and changes of the
+// topology, so their audit logs stay whole. A file that the world's archive may still need stays, too.
+import {
+  auditFilesOf,
+  AuditLogReader,
+  type FullAuditFile,
+  fullAuditFilesIn,
+  isTrimMark,
+  oldestFiles,
+  sizeOf,
+} from '../../adapters/node/audit/audit-log-file.ts';
+import { zoneName } from '../../services/topology/growth.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import { isSafelyArchived } from '../archive/projector.ts';
+import type { Archiving } from '../../services/node-role.ts';
+
+export interface RegionHistory {
+  /** The node's folder. */
+  readonly folder: string;
+  /** The limit for all its regions and zones together. With `Infinity`, everything stays. */
+  readonly bytesMax: number;
+  readonly archiving: Pick<Archiving, 'standing' | 'trouble'> | undefined;
+  topology(): Pick<Topology, 'groups' | 'regions'>;
+}
+
+/** Lists the files that should go, each log's oldest first. It reads only sizes and marks. */
+export function surplusFiles(history: RegionHistory, nowMs: number): readonly FullAuditFile[] {
+  const { folder, bytesMax, archiving } = history;
+  if (bytesMax === Infinity || archiving?.trouble !== undefined) return [];
+  const topology = history.topology();
+  const logs = new AuditLogReader(folder).logs().filter((log) => isRegionOrZone(log, topology));
+  const bytes = logs.flatMap((log) => auditFilesOf(folder, log)).reduce((sum, { file }) => sum + sizeOf(file), 0);
+  const full = fullAuditFilesIn(folder).filter(({ log }) => logs.includes(log));
+  const marks = full.filter(({ file }) => isTrimMark(file));
+  return oldestFiles(full, {
+    // A crash or a long absence leaves files before a mark. The erasures of their texts may be among the trimmed lines.
+    mayGo: ({ log, from }) => marks.some((mark) => mark.log === log && from <= mark.from),
+    mustStay: (file) => archiving !== undefined && !isSafelyArchived(file, archiving.standing(file.log), nowMs),
+    bytes: bytes - bytesMax,
+  });
+}
+
+/** The topology forgets a merged zone, so only the name shows what that log was. */
+function isRegionOrZone(log: string, { groups, regions }: Pick<Topology, 'groups' | 'regions'>): boolean {
+  if (groups.some(({ name }) => name === log)) return false;
+  const number = Number(log.split('-').at(-1));
+  return regions.some(({ name }) => log === name || log === zoneName(name, number));
+}

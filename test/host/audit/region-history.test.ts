@@ -1,0 +1,134 @@
+// The limit on the audit logs of regions: which files go, which worlds have it, and what readers learn meanwhile.
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import {
+  auditFileOf,
+  auditFilesBeyond,
+  readAuditLog,
+  removeAuditFiles,
+} from '../../../src/adapters/node/audit/audit-log-file.ts';
+import { auditPages } from '../../../src/adapters/node/audit/audit-log-pages.ts';
+import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
+import type { Terminal } from '../../../src/adapters/node/terminal.ts';
+import { fillArchive } from '../../../src/host/archive/command.ts';
+import { missingHistory } from '../../../src/host/audit/missing-history.ts';
+import { type RegionHistory, surplusFiles } from '../../../src/host/audit/region-history.ts';
+import { saidBefore } from '../../../src/host/audit/said-before.ts';
+import { storyAbout } from '../../../src/host/staff/audit.ts';
+import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/world-folder.ts';
+import { encodeLine, RESUMED } from '../../../src/wire/staff/audit-log.ts';
+import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
+
+const DAY_MS = 86_400_000;
+const FILE_BYTES = 10_000;
+const TRIMMED_NOTE = 'This history lacks entries 1 to 29 of eu, because the audit log was trimmed.';
+
+function emptyFolder(t: TestContext) {
+  const home = mkdtempSync(join(tmpdir(), 'bm-region-history-'));
+  t.after(() => rmSync(home, { recursive: true }));
+  const start = (more: Partial<WorldPlanOptions> = {}) => {
+    const world = planWorld({ folder: home, basePort: undefined, entropy: systemEntropy, ...more });
+    publishWorld(world);
+    return world;
+  };
+  return { home, start };
+}
+
+/** Each position is a file of its own, which was written on the day of that number. */
+function nodeWith(t: TestContext, logs: Readonly<Record<string, readonly number[]>>) {
+  const { home, start } = emptyFolder(t);
+  const [{ topology }, folder] = [start(), join(home, 'eu')];
+  mkdirSync(folder);
+  const write = (log: string, order: number): void => {
+    const facts = [{ of: 'chat', key: order, row: { channel: 'all', player: 7, text: 'a'.repeat(FILE_BYTES - 200) } }];
+    const [file, atMs] = [auditFileOf(folder, log, order), order * DAY_MS];
+    writeFileSync(file, encodeLine({ order, atMs, call: 'chat.say', player: 7, commandId: '', moves: [], facts }));
+    utimesSync(file, atMs / 1_000, atMs / 1_000);
+  };
+  for (const [log, orders] of Object.entries(logs)) for (const order of orders) write(log, order);
+  /** Returns the lines that are left. */
+  const keep = (files: number, archiving?: RegionHistory['archiving'], day = 100): string => {
+    const history = { folder, bytesMax: files * FILE_BYTES, archiving, topology: () => topology };
+    removeAuditFiles(folder, surplusFiles(history, day * DAY_MS));
+    assert.deepEqual(surplusFiles(history, day * DAY_MS), [], 'a second look finds nothing');
+    const left = [...readAuditLog(folder)].filter(({ line }) => line.call !== RESUMED);
+    return left.map(({ group, line }) => `${group} ${line.order}`).join(', ');
+  };
+  return { home, folder, topology, write, keep };
+}
+
+test('the oldest files of all regions and merged zones go first, and the newest of each stays', (t) => {
+  const { keep } = nodeWith(t, { eu: [10, 30, 50], 'eu-19': [20, 40] });
+  assert.equal(keep(5), 'eu 10, eu 30, eu 50, eu-19 20, eu-19 40');
+  assert.equal(keep(3), 'eu 30, eu 50, eu-19 40');
+  assert.equal(keep(0), 'eu 50, eu-19 40');
+});
+
+test("the audit logs of groups neither go nor count, even if the topology doesn't know them", (t) => {
+  const { keep } = nodeWith(t, { economy: [1, 2], eu: [10, 20], 'site-7': [3, 4] });
+  assert.equal(keep(2), 'economy 1, economy 2, eu 10, eu 20, site-7 3, site-7 4');
+  assert.equal(keep(0), 'economy 1, economy 2, eu 20, site-7 3, site-7 4');
+});
+
+test('a file stays until the archive has passed it, and it is a day old', (t) => {
+  const { keep } = nodeWith(t, { eu: [10, 20, 30, 40] });
+  const archive = { standing: (log: string) => ({ log, place: 35, lagMs: 0 }), trouble: undefined };
+  assert.equal(keep(0, { ...archive, standing: () => undefined }), 'eu 10, eu 20, eu 30, eu 40');
+  assert.equal(keep(0, { ...archive, trouble: 'it is down' }), 'eu 10, eu 20, eu 30, eu 40');
+  assert.equal(keep(0, archive, 20.5), 'eu 20, eu 30, eu 40');
+  assert.equal(keep(0, archive), 'eu 30, eu 40');
+});
+
+test('the next look finishes a trim that a crash has cut off, even if there is room now', (t) => {
+  const { keep, write } = nodeWith(t, { eu: [10, 20, 30, 40] });
+  keep(2);
+  for (const left of [[10, 20], [10]]) {
+    for (const order of left) write('eu', order);
+    assert.equal(keep(9), 'eu 30, eu 40');
+  }
+});
+
+test('a reader that a trim overtakes says what it lacks', async (t) => {
+  const { folder, keep } = nodeWith(t, { eu: [10, 20, 30] });
+  const listed = auditFilesBeyond(folder, () => undefined);
+  keep(0);
+  const read = new ReadSpans('eu', 0);
+  for await (const page of auditPages(listed)) read.note(page);
+  assert.deepEqual(missingHistory(read.all, []), { beganLate: false, missing: [], expected: [TRIMMED_NOTE] });
+});
+
+test('after a trim, an export and a new archive say what they lack, and the history of goods is whole', async (t) => {
+  const { home, keep, topology } = nodeWith(t, { eu: [10, 20, 30] });
+  keep(0);
+  const { rows, spans } = await saidBefore(home, 7);
+  assert.deepEqual([rows.map(({ key }) => key), missingHistory(spans, []).expected], [['eu/30'], [TRIMMED_NOTE]]);
+
+  const notes: string[] = [];
+  const terminal = { print() {}, note: (text: string) => void notes.push(text) } as unknown as Terminal;
+  const options = { folder: home, address: 'sqlite:', isRebuilt: false, isJson: false };
+  assert.equal(await fillArchive(options, terminal), 0);
+  assert.match(notes.join(), /The archive lacks some entries of eu,/);
+  assert.equal(await fillArchive({ ...options, isRebuilt: true }, terminal), 1);
+
+  const archived = { folder: home, others: undefined, topology: { ...topology, engines: { archive: 'sqlite:' } } };
+  const { missing, expected } = await storyAbout({ kind: 'player', id: 7 }, archived, terminal);
+  assert.deepEqual([missing, expected], [[], []]);
+});
+
+test('a new world has a limit, and a stored world keeps what it had until an operator names another', (t) => {
+  const { start } = emptyFolder(t);
+  const limits = [undefined, undefined, Infinity, undefined, 5e8, undefined].map(
+    (regionHistoryBytes) =>
+      /--region-history (\S+)/.exec(nodeCommand(start({ regionHistoryBytes }), 'eu').join(' '))?.[1],
+  );
+  assert.deepEqual(limits, ['2000.000MB', '2000.000MB', undefined, undefined, '500.000MB', '500.000MB']);
+});
+
+test('nodes that ran without a supervisor get no limit when one takes them over', (t) => {
+  const { home, start } = emptyFolder(t);
+  mkdirSync(join(home, 'eu'));
+  assert.equal(start({ here: ['eu'] }).regionHistoryBytes, undefined);
+});
