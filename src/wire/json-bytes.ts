@@ -1,7 +1,7 @@
 // Writes a value as JSON, without making a text first.
 //
 // `audit-log.ts` does that for each entry on each copy. The bytes are those of `writer.text(JSON.stringify(value))`.
-// Only plain values take the short way: lists, plain objects, finite numbers, `null`, and ASCII texts without escapes.
+// Only plain values take the short way: lists, plain objects, finite numbers, `null`, and printable ASCII texts.
 import type { ByteWriter } from '../base/bytes.ts';
 
 const [QUOTE, BACKSLASH, COMMA, COLON, ZERO, SPACE, TILDE] = [0x22, 0x5c, 0x2c, 0x3a, 0x30, 0x20, 0x7e];
@@ -58,7 +58,9 @@ function putText(start: number, text: string): number {
   draft[at++] = QUOTE;
   for (let place = 0; place < text.length; place++) {
     const unit = text.charCodeAt(place);
-    if (unit < SPACE || unit > TILDE || unit === QUOTE || unit === BACKSLASH) return FAILED;
+    if (unit < SPACE || unit > TILDE) return FAILED;
+    // A column with a list or an object is JSON inside a text, so quotes are common.
+    if (unit === QUOTE || unit === BACKSLASH) draft[at++] = BACKSLASH;
     draft[at++] = unit;
   }
   draft[at] = QUOTE;
