@@ -19,6 +19,7 @@ import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
+import { benchLongPlay } from './long-play.ts';
 import { benchLongTurns } from './long-turns.ts';
 import { benchMinority } from './minority.ts';
 import { benchOutcomes } from './outcomes.ts';
@@ -142,6 +143,13 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     },
     'log-ins': { measures: 'many log-ins at once', rounds: 1, words: 'numbers of players', run: benchLogIns },
     logs: { measures: 'the embedded log, beside etcd', rounds: 5, run: benchLogs },
+    'long-play': {
+      measures: 'memory and disk while twelve bots play the example game, with a publish every five minutes',
+      rounds: 60,
+      unit: 'minutes',
+      words: 'options of `bluemarble up`',
+      run: benchLongPlay,
+    },
     'long-turns': {
       measures: 'turns that grow with the state',
       rounds: 3,
