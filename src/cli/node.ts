@@ -162,12 +162,11 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);
   parent?.listen({ message: (message) => gate.command(message), closed: () => undefined });
-  const store = incarnationFile(options.data);
+  const [store, history] = [incarnationFile(options.data), new AuditHistoryFiles(options.data)];
   const incarnations = new Incarnations({ topology, self: plan.id, store, entropy: systemEntropy });
   const worldFolder = dirname(resolve(options.topologyFile));
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
-  const history = new AuditHistoryFiles(options.data);
   const nodePorts: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,

@@ -146,20 +146,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { proxiesAt } = await import('../adapters/node/http/http-calls.ts');
   const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
   const { dryRun, runUp } = await import('../host/up.ts');
-  const {
-    backup,
-    bots,
-    data,
-    dryRun: isDryRun,
-    for: forMs,
-    json: isJson,
-    only,
-    players,
-    playersPort,
-    seed,
-    trustProxy,
-    wan: isWan,
-  } = options;
+  const { backup, bots, data, only, players, playersPort, seed, trustProxy } = options;
+  const { dryRun: isDryRun, for: forMs, json: isJson, wan: isWan } = options;
   const settings = {
     folder: data,
     topologyFile: options.topology,
