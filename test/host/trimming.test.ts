@@ -118,6 +118,7 @@ test("an operator's limit removes the oldest, archived or not, and never more th
   assert.deepEqual(orders(), [5, 6, 7, 9, 12]);
   await keep(all - 60);
   assert.deepEqual(orders(), [7, 9, 12], 'the mark of the last trim is newer than these files, and keeps none');
+  assert.equal(readdirSync(folder).length, 3, 'one mark stands for both trims');
   await keep(0);
   assert.deepEqual(orders(), [12]);
 });
