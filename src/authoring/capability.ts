@@ -15,6 +15,8 @@ export interface Capability<Api, Needs extends string> {
   readonly guarantee: Needs;
   /** Whether its methods can set goods aside. The feature then keeps a record of those. */
   readonly setsAside?: true;
+  /** Whether the methods of `look` read only tables, and cache nothing. Watches then depend on single rows. */
+  readonly readsTables?: true;
   readonly [API]?: Api;
   /**
    * Returns the methods for a command. `state` belongs to the stock feature. `held` records the gold and items that the

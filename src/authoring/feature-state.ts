@@ -24,6 +24,7 @@ import { createTable, type TablesState } from '../world/tables/of-tables.ts';
 import type { Fields, InnerFields, Plan } from '../world/tables/plan.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
+import type { WatchedPart } from '../world/watched/watched-parts.ts';
 import type { MovingTimers, ZonedState } from '../world/zones/table-zoning.ts';
 import { mustAllowIndexes } from './compound-indexes.ts';
 import {
@@ -50,7 +51,6 @@ import { type Following, ReadRows, type Row, WrittenRows } from './rows.ts';
 import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
 import { reachOf } from './shown-parts.ts';
-import { PartChanges } from './watched.ts';
 import { FeatureZoning } from './zones/feature-zoning.ts';
 
 type Context = Readonly<Record<string, unknown>>;
@@ -71,7 +71,7 @@ export interface FeatureState extends TablesState, Waiting {
   /** The tables that commands of other features change. Stock features and code of the first API level lend none. */
   readonly lent: Context | undefined;
   /** Of what is in `reading`. */
-  readonly changes: PartChanges;
+  readonly watched: ReadonlyMap<string, WatchedPart>;
   /** What the archive keeps of deleted rows. */
   readonly last: RowChanges;
   /** Absent in a feature that saves its tables and nothing else. */
@@ -188,7 +188,7 @@ export class TablePlans {
         undoLog,
       ) as unknown as Stored<Row>,
     }));
-    const undoLogs = new Map<string, UndoLog | undefined>(tables.map(({ part }) => [part, undoLog]));
+    const watched = new Map<string, WatchedPart>(tables.map(({ part }) => [part, { undoLog, readsTables: true }]));
     const last = new RowChanges(undoLog);
     const { due, tables: own, hidden, followingOf } = this.#remembered(tables, { undoLog, call, last });
     for (const { part, table, stored } of tables) {
@@ -202,11 +202,11 @@ export class TablePlans {
         [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`, apiLevel),
       });
     }
-    this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, undoLogs);
+    this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, watched);
     call.zoned = this.zoning?.rulesOf(tables, [parts, reading, beside] as readonly Context[], needed);
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
-    const changes = new PartChanges(visitors === undefined ? undoLogs : undoLogs.set(REGION_VISITS, visitors.undoLog));
+    if (visitors !== undefined) watched.set(REGION_VISITS, { undoLog: visitors.undoLog, readsTables: true });
     call.sees({ ...joinMaps(this.#plan, needed, { tables, undoLog, call }), ...parts }, reachOf(this.#plan));
     const turns = new TimedRows(this.#dueColumns(tables, true));
     return {
@@ -221,7 +221,7 @@ export class TablePlans {
       reading: reading as Context,
       beside: beside as Context,
       lent: this.#lent(parts as Context),
-      changes,
+      watched,
       last,
       hidden,
       held,
@@ -240,19 +240,20 @@ export class TablePlans {
   #addNeeded(
     { parts, reading, call, held }: Pick<FeatureState, 'parts' | 'reading' | 'call' | 'held'>,
     needed: NeededStates,
-    undoLogs: Map<string, UndoLog | undefined>,
+    watched: Map<string, WatchedPart>,
   ): void {
     for (const [part, each] of Object.entries(this.#plan.parts)) {
       if (each.kind === 'capability') {
         Object.assign(parts, { [part]: each.open(needed.get(each.of), call, held) });
         Object.assign(reading, { [part]: each.look(needed.get(each.of)) });
-        undoLogs.set(part, (needed.get(each.of) as Partial<TablesState>).undoLog);
+        const { undoLog } = needed.get(each.of) as Partial<TablesState>;
+        watched.set(part, { undoLog, readsTables: each.readsTables === true });
       } else if (each.kind === 'feature') {
         const other = needed.get(this.#names.of(each as never, this.#name)) as FeatureState;
         Object.assign(parts, { [part]: other.lent ?? other.beside });
         Object.assign(reading, { [part]: other.beside });
         if (other.lent !== undefined) call.borrowsFrom(other.call);
-        undoLogs.set(part, other.undoLog);
+        watched.set(part, { undoLog: other.undoLog, readsTables: true });
       }
     }
   }

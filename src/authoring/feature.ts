@@ -132,9 +132,13 @@ export interface Feature<
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
   ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
-  /** Adds queries: calls by which players only read. Clients can watch them. */
+  /**
+   * Adds queries: calls by which players only read. Clients can watch them. With `maxAgeMs`, a watch of these queries runs
+   * at most once in that time, so its result may be that old. A plain call always runs the query.
+   */
   queries<More extends Calls<QueryContext<P>>>(
     calls: More,
+    options?: { readonly maxAgeMs?: number },
   ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
   /**
    * Adds requests: commands that only a regional feature can make for a player, with `ask`. Players can't call them.
@@ -287,7 +291,7 @@ function refuseSeen(guarantee: string, parts: Parts): void {
 
 interface Steps extends SomeFeature {
   commands(more: Runs): Steps;
-  queries(more: Runs): Steps;
+  queries(more: Runs, options?: { readonly maxAgeMs?: number }): Steps;
   requests(more: Runs): Steps;
   replied(from: SomeFeature, request: string, run: RepliedRun['run']): Steps;
   commandsBy(caller: OutsideCaller, more: Runs): Steps;
@@ -303,6 +307,16 @@ interface Steps extends SomeFeature {
   onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string): Steps;
 }
 
+/** A day. */
+const AGE_MS_MAX = 86_400_000;
+
+function withMaxAge(plan: FeaturePlan, queries: Runs, maxAgeMs = 0): FeaturePlan {
+  if (!Number.isInteger(maxAgeMs) || maxAgeMs < 0 || maxAgeMs > AGE_MS_MAX)
+    throw new InvalidInputError(`maxAgeMs is ${String(maxAgeMs)}: give a whole number from 0 to ${AGE_MS_MAX}`);
+  const ages = Object.keys(queries).map((call) => [call, maxAgeMs] as const);
+  return { ...plan, maxAgesMs: new Map([...(plan.maxAgesMs ?? []), ...ages]) };
+}
+
 function built(plan: FeaturePlan): Steps {
   const { guarantee, parts, commands, queries, callers, due, taken } = plan;
   const by = (caller: 'player' | OutsideCaller, more: Runs): Pick<FeaturePlan, 'callers'> => ({
@@ -314,7 +328,8 @@ function built(plan: FeaturePlan): Steps {
     parts,
     '~plan': plan,
     commands: (more) => built({ ...plan, ...by('player', more), commands: { ...commands, ...more } }),
-    queries: (more) => built({ ...plan, ...by('player', more), queries: { ...queries, ...more } }),
+    queries: (more, options) =>
+      built({ ...withMaxAge(plan, more, options?.maxAgeMs), ...by('player', more), queries: { ...queries, ...more } }),
     requests: (more) => built({ ...plan, requests: { ...plan.requests, ...more } }),
     replied: (from, request, run) => built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run }] }),
     commandsBy: (caller, more) => built({ ...plan, ...by(caller, more), commands: { ...commands, ...more } }),

@@ -44,6 +44,7 @@ export const holdings: HoldingsPart = {
   of: 'holdings',
   guarantee: 'linearizable',
   setsAside: true,
+  readsTables: true,
   with(options) {
     const catalogue = readCatalogue(options);
     return { ...itemHoldings, catalogue, '~mirror': mirroredGoods(catalogue) } as never;
@@ -72,6 +73,7 @@ export const ledger: Capability<Ledger, 'linearizable'> = {
   kind: 'capability',
   of: 'holdings',
   guarantee: 'linearizable',
+  readsTables: true,
   open: (state) => state as Ledger,
   look: (state) => state as Ledger,
 };
@@ -97,6 +99,7 @@ export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
   of: 'holdings',
   guarantee: 'linearizable',
   setsAside: true,
+  readsTables: true,
   open: (state, call, held) => changeItems(state as ItemLedger, call, held),
   look: (state) => ({
     ...holdings.look(state),

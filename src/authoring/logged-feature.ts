@@ -100,8 +100,7 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     name,
     plan,
     reading: (state) => state.reading,
-    changes: (state, order) => state.changes.upTo(order),
-    undoLog: (state) => state.undoLog,
+    partsOf: (state) => state.watched,
     guardOf: (state, context) => state.call.zoned?.follow(context),
     isOutside: outsideTest(name, plan),
   });

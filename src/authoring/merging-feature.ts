@@ -14,7 +14,6 @@ import {
   type UpdateContext,
 } from '../world/convergent/feature.ts';
 import type { EventShape } from '../wire/events/events.ts';
-import type { PartChange } from '../wire/clients/live-queries.ts';
 import { ERASE_PLAYER, erasePlayer, FIND_PERSONAL, findMerged } from '../wire/personal.ts';
 import { type Command, type EventTaker, type Query, query, type QueryContext } from '../world/feature.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
@@ -40,9 +39,8 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
   const commands = Object.entries(plan.commands).map(([call, run]) => [call, commandOf(place, call, run)]);
   const queries = Object.entries(plan.queries).map(([call, run]) => [call, queryOf(place, call, run)]);
   // A copy counts whatever changes any of its features.
-  const changes = (_view: View, order: number): readonly PartChange[] =>
-    Object.keys(plan.parts).map((part) => ({ part, order }));
-  const watched = watchedQueries<View>({ name, plan, reading: (view) => opened(view), changes });
+  const parts = new Map(Object.keys(plan.parts).map((part) => [part, { undoLog: undefined, readsTables: false }]));
+  const watched = watchedQueries<View>({ name, plan, reading: (view) => opened(view), partsOf: () => parts });
   const feature = convergentFeature<View>({
     name,
     promise,

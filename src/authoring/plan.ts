@@ -123,13 +123,10 @@ export interface FeaturePlan {
   readonly taken: readonly TakenRun[];
   /** Its rows are neither frozen nor kept in the order of their keys: see the plan of a table. */
   readonly isStock?: boolean;
-  /** Narrows the watches of a linearizable stock feature whose queries read only rows of certain players. */
-  readonly watchedByPlayer?: {
-    /** Returns the players whom a row of any table concerns. Values that aren't numbers are ignored. */
-    readonly playersOf: (row: Readonly<Record<string, unknown>>) => readonly unknown[];
-    /** Returns the players whose rows a player's queries read. */
-    readonly dependsOn: (tables: never, player: number) => readonly number[];
-  };
+  /** By query: how old a result may be that players watch. */
+  readonly maxAgesMs?: ReadonlyMap<string, number>;
+  /** Gateways of 0.2.0 ask this stock feature `$touched`. */
+  readonly wasWatchedByPlayer?: true;
 }
 
 /** Any feature of this form. */

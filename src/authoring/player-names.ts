@@ -15,6 +15,7 @@ export const playerNames: Capability<PlayerNames, 'linearizable'> = {
   kind: 'capability',
   of: 'names',
   guarantee: 'linearizable',
+  readsTables: true,
   open: namesIn,
   look: namesIn,
 };

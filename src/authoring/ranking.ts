@@ -10,6 +10,7 @@ import type { Bounds } from '../world/tables/ordered-index.ts';
 import { compoundName, keysOf } from '../world/tables/plan.ts';
 import { shown } from '../world/tables/row-form.ts';
 import type { Value } from '../world/tables/slots.ts';
+import type { ReadRange } from '../world/tables/table-reader.ts';
 import type { Table } from '../world/tables/table.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -61,8 +62,10 @@ export class Ranking {
   /** Returns 1 plus the number of rows that sort strictly before this one. So rows that tie share a rank. */
   rank(row: Row, { where, descending = false }: RankOptions): number {
     const values = this.#valuesIn(row, 'rank');
-    const [first, end] = this.#endsOf(this.#spanOf(where === undefined ? values.slice(0, -1) : this.#leading(where)));
+    const span = this.#spanOf(where === undefined ? values.slice(0, -1) : this.#leading(where));
+    const [first, end] = this.#endsOf(span);
     const value = this.#valueOf(values);
+    this.#table.dependsOn(this.index, upTo(value, span, descending));
     const ahead = descending ? end - this.#countBefore(successorOf(value)) : this.#countBefore(value) - first;
     return 1 + clamped(ahead, end - first);
   }
@@ -75,7 +78,9 @@ export class Ranking {
 
   /** Returns the number of rows with these values in the leading columns. */
   count(where: Row): number {
-    const [first, end] = this.#endsOf(this.#spanOf(this.#leading(where)));
+    const span = this.#spanOf(this.#leading(where));
+    const [first, end] = this.#endsOf(span);
+    this.#table.dependsOn(this.index, span);
     return end - first;
   }
 
@@ -93,7 +98,9 @@ export class Ranking {
     const position = this.#countBefore(this.#valueOf(values), this.#keyIn(around));
     const ahead = descending ? end - position - 1 : position - first;
     // Near an end the window moves inwards, so that it stays full.
-    const start = clamped(ahead - Math.floor((max - 1) / 2), end - first - max);
+    const centred = ahead - Math.floor((max - 1) / 2);
+    const start = clamped(centred, end - first - max);
+    this.#table.dependsOn(this.index, start < centred ? span : upTo(this.#valueOf(values), span, descending));
     return { ...span, offset: start, max, isDescending: descending };
   }
 
@@ -166,6 +173,11 @@ export class Ranking {
   #fault(sentence: string): InvalidInputError {
     return new InvalidInputError(`the index ${this.#path} ${sentence}`);
   }
+}
+
+/** Returns the range from the span's best end to this value. */
+function upTo(value: Value, { from, below }: Span, descending: boolean): ReadRange {
+  return descending ? { from: value, below } : { from, to: value };
 }
 
 /** Returns the lowest value that sorts after this one. Flags compare as 0 and 1. */

@@ -12,6 +12,7 @@ import type { Bounds as FoundBounds } from '../world/tables/ordered-index.ts';
 import { keysOf } from '../world/tables/plan.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { PartOfRows, Table } from '../world/tables/table.ts';
+import { watching } from '../world/tables/table-reader.ts';
 import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
@@ -147,9 +148,11 @@ export class ReadRows {
   }
 
   protected read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
-    const { max = this.table.size } = bounds;
-    if (Math.min(max, this.table.size) <= ANSWER_ROWS_MAX) return listed(this.table.inOrder(column, bounds));
-    return longList(ANSWER_ROWS_MAX, (first = max) => listed(this.table.inOrder(column, { ...bounds, max: first })));
+    const { max = this.table.unwatchedSize } = bounds;
+    if (Math.min(max, this.table.unwatchedSize) <= ANSWER_ROWS_MAX) return listed(this.table.inOrder(column, bounds));
+    // Without `max`, a watch also depends on rows that come behind the last one.
+    const most = bounds.max ?? (watching.reader === undefined ? max : Infinity);
+    return longList(ANSWER_ROWS_MAX, (first = most) => listed(this.table.inOrder(column, { ...bounds, max: first })));
   }
 
   /** `isNeeded` is false for a key that only marks a place in the order. */

@@ -127,6 +127,8 @@ export class AppliedState {
   /** It is being put together for those who wait. */
   #isProviding = false;
   stateHash = 0;
+  /** See `Group.onAdvance`. */
+  onAdvance: (() => void) | undefined = undefined;
 
   /** Throws `ForeignDataError` for a state that this program can't read. */
   constructor(options: AppliedStateOptions, restored: Snapshot | undefined) {
@@ -235,6 +237,7 @@ export class AppliedState {
   /** The machine has done this already, before it was an entry. */
   passed({ index, term, timeMs, data }: Entry): void {
     invariant(index === this.#applied + 1, 'entries are applied in order, without a gap');
+    this.onAdvance?.();
     this.#applied = index;
     this.#appliedTerm = term;
     this.#appliedTimeMs = timeMs;
@@ -377,6 +380,7 @@ export class AppliedState {
 
   /** The machine's state is that of the mark. */
   #replaced(mark: SnapshotMark, state: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {
+    this.onAdvance?.();
     this.#applied = mark.index;
     this.#appliedTerm = mark.term;
     this.#appliedTimeMs = mark.timeMs;

@@ -230,6 +230,10 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
     return this.#state.inspectInPieces(done);
   }
 
+  onAdvance(listener: (() => void) | undefined): void {
+    this.#state.onAdvance = listener;
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#state.query(request).asked.reply;
   }

@@ -39,6 +39,8 @@ export interface Group {
   inspectInPieces?(done: (inspection: Inspection) => void): boolean;
   /** Asks this copy alone: the reply may be old, or never become everybody's. */
   read(request: Uint8Array): Uint8Array;
+  /** Calls `listener` whenever this copy's state moves on, in the middle of its work. It replaces the former listener. */
+  onAdvance?(listener: (() => void) | undefined): void;
   status(): GroupStatus | CopyStatus | StoreStatus;
   /** Returns a group's voters by this member's log, committed or not. It's empty while old and new ones vote together. */
   voters?(): readonly NodeId[];

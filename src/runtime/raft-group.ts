@@ -159,6 +159,10 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     return this.#state.inspectInPieces(done);
   }
 
+  onAdvance(listener: (() => void) | undefined): void {
+    this.#state.onAdvance = listener;
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#state.query(request).asked.reply;
   }

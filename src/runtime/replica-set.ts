@@ -288,6 +288,10 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#state.inspectInPieces((inspection) => done({ ...inspection, epoch }));
   }
 
+  onAdvance(listener: (() => void) | undefined): void {
+    this.#state.onAdvance = listener;
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#state.query(request).asked.reply;
   }

@@ -278,6 +278,10 @@ export class StoreCopy implements Group {
     return this.#state.inspect();
   }
 
+  onAdvance(listener: (() => void) | undefined): void {
+    this.#state.onAdvance = listener;
+  }
+
   read(request: Uint8Array): Uint8Array {
     return this.#state.query(request).asked.reply;
   }

@@ -10,6 +10,7 @@ import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { GroupStatus } from '../wire/status/status.ts';
 import { Auditor } from './auditor.ts';
 import { GroupOutboxes } from './group-outboxes.ts';
+import { NewsSender } from './news-sender.ts';
 import { GroupRequestServer, type GroupRequestServerOptions } from './group-request-server.ts';
 import { ClusterJoin } from './cluster-join.ts';
 import { ExternalLogGroups } from './external-log-groups.ts';
@@ -169,6 +170,7 @@ function openGlobal(
   return new GroupRequestServer({
     ...o,
     regionNodes: regionNodesOf(setting.topology),
+    news: new NewsSender({ clock, sender: o.sender, copyOf: (log) => o.groups.get(log) }),
     get readHere() {
       return readHere;
     },

@@ -13,6 +13,7 @@ import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../wire/p
 import type { Forwarding } from './calls/forwarding.ts';
 import type { LateAnswers } from './calls/late-answers.ts';
 import { type BatchedSender, notifyPlayers } from './calls/batched-sender.ts';
+import type { NewsSender } from './news-sender.ts';
 
 /** Asks of one node that are under work; as many as its route may have open altogether. */
 const ASKS_PER_NODE_MAX = 20_000;
@@ -39,6 +40,8 @@ export interface GroupRequestServerOptions {
   readonly late?: LateAnswers | undefined;
   /** Where the groups are copies of regions, whose commands may ask another log. */
   readonly replies?: LateAnswers;
+  /** Without it, gateways poll for changes. */
+  readonly news?: NewsSender;
 }
 
 export class GroupRequestServer {
@@ -79,6 +82,8 @@ export class GroupRequestServer {
     };
     const answer = (answer: GroupAnswer): void => {
       if (mode === 'command' && replies?.awaitReply(message, answer, replied) === true) return;
+      // A forwarded question doesn't say which gateway has asked.
+      if (mode === 'query' && message.isForwarded !== true) this.#o.news?.answered(from, message, answer);
       if (answer.kind !== 'moved' || !this.#handOn(answer.leader, message, end)) end(answer);
     };
     if (mode === 'query') return group.query(body, answer, readHere?.has(asked) === true ? 'here' : message.bound);

@@ -36,6 +36,7 @@ import { LostAnswers } from './events/lost-answers.ts';
 import { failedFeatures } from './failed-features.ts';
 import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
+import { NewsSender } from './news-sender.ts';
 import { GroupRequestServer } from './group-request-server.ts';
 import { firstMark } from './history/first-mark.ts';
 import { HeldLines } from './history/held-lines.ts';
@@ -128,6 +129,7 @@ export class RegionCopies {
       regionNodes: regionNodesOf(topology),
       forwarding: this.#forwarding,
       replies: LateAnswers.ofRegions(clock),
+      news: new NewsSender({ clock, sender, copyOf: (log) => this.#sets.get(log) }),
     });
   }
 

@@ -76,7 +76,8 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
     received(from, message) {
       // Copies here hand asks on, and get their answers.
       if (message.kind === 'answer' && route.answered(from, message)) return;
-      if (message.kind === 'leads') route.led(from, message);
+      if (message.kind === 'leads') for (const part of [route, gateway.parts.live]) part.led(from, message);
+      else if (message.kind === 'news') gateway.parts.live.told(from, message);
       else if (message.kind === 'beat-heard') appointments.heard(from, message);
       else if (message.kind === 'room' || message.kind === 'room-asked') gateway.parts.finder?.received(from, message);
       else if (message.kind === 'incarnations') hearRefusal(setting, from, message);
@@ -86,7 +87,7 @@ export function openRegionNode(setting: NodeSetting, probe: RegionProbe = {}): N
       else notify(message, gateway, sharing);
     },
     up: (node) => [copies, store, appointments].forEach((part) => part.up(node)),
-    lost: (node) => [copies, store, appointments, route].forEach((part) => part.lost(node)),
+    lost: (node) => [copies, store, appointments, route, gateway.parts.live].forEach((part) => part.lost(node)),
     adopt() {
       route.adopt(routedLogs(setting.topology));
       for (const part of [copies, events, store, spaces, appointments, gateway]) part.adopt(setting.topology);
@@ -338,7 +339,8 @@ function openLiveQueries(
     name === null ? regional.hears(player) : regions.find((region) => region.name === name)?.number;
   const isBetweenRegions = (player: PlayerId): boolean => presences.isBetweenRegions(player);
   const zoneFor: ZoneRouting['firstLog'] = (...words) => zones.firstLog(...words);
-  const live = new LiveQueries({ clock, calls, regionFor, zoneFor, zones, isBetweenRegions, survey });
+  const canTravel = (): boolean => regions.length > 1 && presences.mapsRegion === undefined;
+  const live = new LiveQueries({ clock, calls, canTravel, regionFor, zoneFor, zones, isBetweenRegions, survey });
   // Copies of the store report no change when a node returns with other code.
   releases?.watch(() => live.codeChanged());
   return live;
@@ -443,6 +445,7 @@ function placedFor(
   return ({ number, primary, epoch, fence, appointments }) => {
     o.route.appointed(number, primary, epoch);
     o.spaces.appointed(number, primary);
+    o.gateway.parts.live.led(primary, { group: number });
     const name = findRegion(setting.topology, number)?.name;
     if (fence !== null || name === undefined) return;
     o.gateway.regionAppointed({ name, appointments });

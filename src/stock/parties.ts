@@ -9,7 +9,7 @@ import { call, t } from '../authoring/index.ts';
 import type { MadeStock } from '../authoring/made-stock.ts';
 import type { Mirrorable, MirrorSource } from '../authoring/mirrors/mirror-source.ts';
 import { mirroredTable } from '../authoring/mirrors/mirrored-table.ts';
-import type { FeaturePlan, SomeFeature } from '../authoring/plan.ts';
+import type { SomeFeature } from '../authoring/plan.ts';
 import type { Event } from '../authoring/push.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
@@ -18,15 +18,7 @@ import { partyDeeds } from './party-deeds.ts';
 import { isOpen, memberCommands, noteAbsence, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
 import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';
 import { checkTicket, queueCommands } from './party-queue.ts';
-import {
-  leaderOf,
-  partyDefinition,
-  partyOf,
-  type PartyState,
-  playerList,
-  queueName,
-  removeMember,
-} from './party-tables.ts';
+import { leaderOf, partyDefinition, partyOf, playerList, queueName, removeMember } from './party-tables.ts';
 
 /** The methods that `mirror(party)` gives a regional rule. */
 export interface PartyMirror {
@@ -62,16 +54,6 @@ const mine = {
   ticket: t.object({ queue: queueName, since: t.int }).optional,
 };
 
-/** Keep it in step with `mine`, which reads the rows of the player, of their leader, and of players who invite them. */
-const watchedByPlayer: NonNullable<FeaturePlan['watchedByPlayer']> = {
-  playersOf: ({ player, from, leader }) => [player, from, leader],
-  dependsOn: (state: PartyState, player) => [
-    player,
-    leaderOf(state, player),
-    ...state.invitations.by('player', player).map(({ from }) => from),
-  ],
-};
-
 /** Players form parties, and wait in queues for a dungeon. Call it once, and list the result in `stock`. */
 export function parties<Queue extends string = never>(options: PartyOptions<Queue>): Parties<Queue> {
   const sizes = readPartyOptions(options);
@@ -81,7 +63,7 @@ export function parties<Queue extends string = never>(options: PartyOptions<Queu
     guarantee,
     parts,
     name: 'parties',
-    '~plan': { ...plan, watchedByPlayer },
+    '~plan': { ...plan, wasWatchedByPlayer: true },
     '~stock': (own) => {
       if (sizes.queues.size > 0 && !own.some(takesMatches)) throw new InvalidInputError(NO_HANDLER);
     },

@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type ContextOf, feature, holdings, t, table, takes, world } from 'bluemarble';
+import { parties } from 'bluemarble/stock';
+import { worldFeatures } from '../../src/presets/registry.ts';
 import { decodeReply, encodeQuery } from '../../src/wire/calls/command.ts';
 import { changes, type LookResult, type PartChange } from '../../src/wire/clients/live-queries.ts';
 import { decodeWith, encodeWith, nothing } from '../../src/wire/schema.ts';
@@ -115,4 +117,19 @@ test('a query that is corrected while nothing else changes counts as changed, so
   assert.ok(command);
   machine.apply({ index: 7, timeMs: 7, command });
   assert.deepEqual(ask(7), changedAt(7));
+});
+
+test('a gateway of 0.2.0 hears of no changed party, and so is told to ask each second', () => {
+  const all = worldFeatures(world({ notes }, { stock: [parties({ max: 3 })] }));
+  const { needs } = all.find(({ name }) => name === 'parties') ?? assert.fail();
+  const group = new AuthoredGroup(
+    all.filter(({ name }) => name === 'parties' || (name !== 'holdings' && needs.includes(name))),
+  );
+  const looked = valueOf(group, 'parties.$look', {
+    player: 2,
+    call: 'mine',
+    args: encodeWith(nothing, null),
+  }) as LookResult;
+  assert.deepEqual([looked.isOwn, looked.isTimed], [true, true]);
+  assert.deepEqual(valueOf(group, 'parties.$touched', { after: 0 }), { knownAfter: 0, players: [] });
 });

@@ -6,11 +6,9 @@ import { parties } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import { GroupCalls } from '../../src/services/calls/group-calls.ts';
 import { decodeQuery } from '../../src/wire/calls/command.ts';
-import { LOOK, look, TOUCHED_MAX } from '../../src/wire/clients/live-queries.ts';
-import { decodeWith, integer } from '../../src/wire/schema.ts';
-import { createTable } from '../../src/world/tables/of-tables.ts';
-import { UndoLog } from '../../src/world/tables/undo-log.ts';
-import { touchedAfter, type WatchedRows } from '../../src/world/touched-players.ts';
+import { RUN } from '../../src/wire/clients/live-news.ts';
+import { look } from '../../src/wire/clients/live-queries.ts';
+import { decodeWith } from '../../src/wire/schema.ts';
 import { SECOND } from '../support/linked-shards.ts';
 
 const goods = holdings.with({
@@ -33,7 +31,7 @@ const game = world({ armory }, { stock: [parties({ max: 3 })], newPlayers: { gol
 function countRuns({ mock }: TestContext): () => readonly number[] {
   const asks = mock.method(GroupCalls.prototype, 'ask').mock;
   return () => {
-    const looks = asks.calls.map((each) => each.arguments[0]).filter(({ call }) => call.name.endsWith(LOOK));
+    const looks = asks.calls.map((each) => each.arguments[0]).filter(({ call }) => call.name.endsWith(RUN));
     asks.resetCalls();
     return [...new Set(looks.map(({ body }) => decodeWith(look.args, decodeQuery(body).args).player))].sort();
   };
@@ -103,22 +101,4 @@ test("a party's change runs only the watches of its members and of invited playe
     await ann.parties.accept({ from: cy.session.player }).orThrow();
     await expectRuns(ann, bob, cy);
   });
-});
-
-test('a log admits what it has forgotten, and stops recording when nobody asks', () => {
-  const undoLog = new UndoLog();
-  const rows = createTable({ name: 'rows', columns: { player: integer(0, 1e6) }, key: 'player' }, undoLog);
-  const source: WatchedRows = { undoLog, rules: rows, playersOf: ({ player }) => [player] };
-  const change = (count: number): void => {
-    for (let player = 1; player <= count; player++) rows.put({ player });
-    undoLog.commit();
-  };
-  assert.deepEqual(touchedAfter(source, 0, 5), { knownAfter: 5, players: [] });
-  change(1);
-  assert.deepEqual(touchedAfter(source, 5, 6), { knownAfter: 5, players: [{ player: 1, order: 6 }] });
-  change(TOUCHED_MAX + 1);
-  assert.equal(touchedAfter(source, 6, 7).knownAfter, 7);
-  for (let entry = 0; entry < 9; entry++) change(TOUCHED_MAX);
-  assert.equal(undoLog.onKeptRow, undefined);
-  assert.deepEqual(touchedAfter(source, 7, 20), { knownAfter: 20, players: [] });
 });

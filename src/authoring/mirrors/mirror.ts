@@ -40,7 +40,15 @@ export function mirror(given: unknown, table?: unknown): Mirror<unknown> {
   const { catalogue } = Object(given) as { readonly catalogue?: unknown };
   const source = sourceOf(Object(given) as object, table);
   const open = (state: unknown) => (state as Copies).viewOf(source) as MirrorStatus;
-  const part = { kind: 'capability', of: MIRRORS, guarantee: 'regional', '~source': source, open, look: open } as const;
+  const part = {
+    kind: 'capability',
+    of: MIRRORS,
+    guarantee: 'regional',
+    '~source': source,
+    readsTables: true,
+    open,
+    look: open,
+  } as const;
   // The world gets its catalogue from the parts of its features, and this may be the only one.
   return catalogue === undefined ? part : Object.assign(part, { catalogue });
 }

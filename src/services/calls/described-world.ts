@@ -5,7 +5,7 @@
 import { crc32c } from '../../base/crc32c.ts';
 import { accountCalls } from '../../wire/calls/calls.ts';
 import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
-import { LOOK } from '../../wire/clients/live-queries.ts';
+import { RUN } from '../../wire/clients/live-news.ts';
 import { placesFor } from '../../wire/calls/parcel-arguments.ts';
 import { positionCalls } from '../../wire/space/position-calls.ts';
 import { type Form, formOf, isTextOfJson, type Schema } from '../../wire/schema.ts';
@@ -130,7 +130,7 @@ function callsOf({ commands, queries }: Feature, { tables = {}, answered = {} }:
     (Object.entries(calls) as [string, Described][]).flatMap(([name, call]) =>
       call.by === 'player' ? [[name, shownCall(kind, call, answerTo(name))]] : [],
     );
-  const isWatchable = Object.hasOwn(queries, LOOK);
+  const isWatchable = Object.hasOwn(queries, RUN);
   return [
     ...shown('command', commands),
     ...shown('query', queries).map(([name, call]): [string, ShownCall] => [name, { ...call, isWatchable }]),

@@ -58,6 +58,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
       parts.subscriptions.regionOf = (player) => parts.regional.hears(player);
       parts.subscriptions.onMissed = () => parts.sanctions.missed();
     }
+    parts.sanctions.onBarsChanged = () => parts.live.reviewAll();
     parts.sanctions.onChanged = (players) => {
       if (players.has(EVERYBODY)) for (const session of this.#players.values()) session.sanctioned();
       for (const player of players) {
@@ -139,6 +140,7 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   adopt(): void {
     this.isDraining = this.parts.isDraining?.() === true;
     if (this.isDraining) this.reconnectAll();
+    this.parts.live.reviewAll();
     const { guard } = this.parts.accounts;
     if (guard.rewind?.id === this.#rewind) return;
     this.#rewind = guard.rewind?.id;

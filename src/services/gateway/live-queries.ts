@@ -4,44 +4,37 @@
 // `player-session.ts` hands in what its player watches. `live-requests.ts` says what to ask for it, and
 // `live-query.ts` keeps a result and sends it. Nothing of this is kept anywhere else: a player who comes from another gateway watches anew.
 // 1. A result is shared only if the query never looked at who asks. Else it's for the player alone in whose name it was asked.
-// 2. Logs are asked ten times a second what has changed, and a query right after. What changes faster is shown as it is then.
+// 2. Logs report their changes up to ten times a second, and `live-source.ts` finds the queries that have read them.
 // 3. Thousands who watch one table cost a gateway a part of its time and no more: they see fewer states.
 // 4. A query that takes long is asked seldom, so that players who watch it leave its log time for everybody else.
 // 5. A watch shows what the same call would return. It moves to another query when its player's region, the sanctions
 //    or the world's calls change.
+// 6. The timer runs only when some work is due.
 import { done, InvalidInputError, type Outcome, rejected } from '../../base/errors.ts';
-import type { PlayerId } from '../../base/id.ts';
+import type { NodeId, PlayerId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { encodeQuery, type GroupRefusal } from '../../wire/calls/command.ts';
 import { ELSEWHERE } from '../../wire/economy/journeys.ts';
-import {
-  changes,
-  look,
-  type LookResult,
-  touched,
-  unwatchArgs,
-  WATCH,
-  watchArgs,
-  type WatchRefusal,
-} from '../../wire/clients/live-queries.ts';
+import { NEWS_EVERY_MS } from '../../wire/clients/live-news.ts';
+import { unwatchArgs, WATCH, watchArgs, type WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
-import { encodeWith, type Infer, type Schema } from '../../wire/schema.ts';
+import type { NewsMessage } from '../../wire/peers/peer.ts';
+import type { Infer } from '../../wire/schema.ts';
 import { UNDER_WAY } from '../../wire/zones/zones.ts';
-import { type GroupCall, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
+import type { GroupCall, GroupCalls } from '../calls/group-calls.ts';
 import { type Gathering, isRedirect, nextLogOf, type Redirect } from '../calls/zone-calls.ts';
-import { Timers } from '../timers.ts';
+import { askNews, askResult, shownOf } from './live-asks.ts';
 import { longNameOf } from './live-frames.ts';
 import { LiveQuery, type Watch } from './live-query.ts';
 import { type AskedRequest, LiveRequests, type LiveRequestsOptions, type Watcher } from './live-requests.ts';
-import type { LiveSource, Seen } from './live-source.ts';
-import { TouchedSource } from './touched-source.ts';
+import { type LiveSource, sourceKey } from './live-source.ts';
 
-const LOOK_MS = 100;
+const LOOK_MS: number = NEWS_EVERY_MS;
 /** Queries that look at the time are asked again so often. */
 const TIMED_MS = 1_000;
 /** A query that threw may have looked at the time, too. Each run reports the exception, so these are rarer. */
 const THROWN_MS = 5_000;
-/** Each look checks so many watches for another region or a sanction: 20,000 a second. */
+/** Each look checks at most so many watches for another region or a sanction: 20,000 a second. */
 const REVIEWS_MAX = 2_000;
 /**
  * Frames that a gateway sends within `LOOK_MS`: some 10 µs each, so a quarter of a core. Beyond it queries wait, and then
@@ -62,7 +55,6 @@ const KEPT_MAX: number = 64 * 1024 * 1024;
 /** Of one link: a page shows a few. */
 const WATCHES_MAX = 64;
 const RETRY_AFTER_MS = 1_000;
-const UNKNOWN: GroupRefusal & CommonRefusal = 'unknown-call';
 const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 
 export interface LiveQueriesOptions extends LiveRequestsOptions {
@@ -75,28 +67,34 @@ type Settle = (outcome: Outcome<null>) => void;
 
 export class LiveQueries {
   readonly #o: LiveQueriesOptions;
-  readonly #timers: Timers;
+  #timer: { readonly atMs: number; readonly cancel: () => void } | undefined;
+  #isStopped = false;
   /** By what is asked, and of whom. */
   readonly #queries = new Map<string, LiveQuery>();
   readonly #requests: LiveRequests;
   /** By the client's number. */
   readonly #watches = new Map<Watcher, Map<number, Watch>>();
-  /** Goes round the links: each look continues where the last one stopped. */
-  #unreviewed = this.#watches.values();
+  /** These watches may have to move to another query. */
+  readonly #unreviewed = new Set<Watch>();
+  /** These queries have watchers who wait for their result. */
+  readonly #behind = new Set<LiveQuery>();
   /** To be asked, the first one first: those that many may share, and those of one player each. */
   readonly #due = { shared: new Set<LiveQuery>(), own: new Set<LiveQuery>() };
   #isOwnFirst = false;
   #kept = 0;
   /** Frames that may be sent until the next look. A query with many watchers may take more, which the next looks lack. */
   #left = FRAMES_MAX;
-  /** Whether any query is watched here. */
-  isWatched = false;
+  #refillsAtMs = 0;
   #numbers = 0;
 
   constructor(options: LiveQueriesOptions) {
     this.#o = options;
-    this.#timers = new Timers(options.clock);
     this.#requests = new LiveRequests(options);
+  }
+
+  /** Whether any query is watched here. */
+  get isWatched(): boolean {
+    return this.#queries.size > 0;
   }
 
   /** How many queries are watched here, each counted once for all who share it. */
@@ -138,11 +136,23 @@ export class LiveQueries {
     if (mine.size >= WATCHES_MAX)
       return settle(refused('too-many-watches', `a link watches ${WATCHES_MAX} queries at most`));
     const wantsEdits = edits === true;
-    const watch: Watch = { as, wantsEdits, watcher, wanted, read, asked, number: 0, knows, query: undefined, settle };
+    const watch: Watch = {
+      as,
+      wantsEdits,
+      watcher,
+      wanted,
+      read,
+      asked,
+      number: 0,
+      knows,
+      usedUntilMs: former?.usedUntilMs ?? 0,
+      query: undefined,
+      settle,
+    };
     this.#watches.set(watcher, mine.set(as, watch));
+    this.#unreviewed.add(watch);
     this.#join(watch, asked.key);
     this.#goOn();
-    if (!this.isWatched) this.#look();
   }
 
   #unwatch(watcher: Watcher, as: number): void {
@@ -167,7 +177,7 @@ export class LiveQueries {
     if (mode === 'query') return;
     const nowMs = this.#o.clock.monotonicMs();
     for (const source of this.#requests.sources.values()) {
-      if (source.feature === feature.name && nowMs - source.askedAtMs >= LOOK_MS / 2) this.#askChanges(source);
+      if (source.news.feature.name === feature.name && nowMs - source.checkedAtMs >= LOOK_MS / 2) this.#askNews(source);
     }
   }
 
@@ -179,35 +189,63 @@ export class LiveQueries {
         this.#review(watch);
       }
     }
-    for (const query of this.#queries.values()) query.seen = undefined;
+    for (const source of this.#requests.sources.values()) source.forget();
+    this.reviewAll();
+  }
+
+  /** The sanctions or the topology have changed, so any watch may belong to another query. */
+  reviewAll(): void {
+    for (const mine of this.#watches.values()) for (const watch of mine.values()) this.#unreviewed.add(watch);
+    if (this.isWatched) this.#lookAt(0);
+  }
+
+  /** A node has sent the changes of a feature. */
+  told(from: NodeId, message: NewsMessage): void {
+    const source = this.#requests.sources.get(sourceKey(message.call, message.log));
+    if (source === undefined) return;
+    source.told(from, message, this.#o.clock.monotonicMs());
+    this.#runDue(source);
+    this.#goOn();
+  }
+
+  /** The log has elected or appointed this node. */
+  led(leader: NodeId, { group }: { readonly group: number }): void {
+    for (const source of this.#requests.sources.values()) {
+      if ((source.log ?? source.news.group) !== group) continue;
+      if (source.teller !== leader) source.teller = undefined;
+      source.askAgain();
+      this.#lookAt(0);
+    }
+  }
+
+  /** The link to this node has broken, so its news may be lost. */
+  lost(node: NodeId): void {
+    for (const source of this.#requests.sources.values()) {
+      if (source.teller !== node) continue;
+      source.teller = undefined;
+      this.#lookAt(0);
+    }
   }
 
   stop(): void {
-    this.#timers.stop();
-  }
-
-  #reviewSome(): void {
-    for (let reviewed = 0; reviewed < REVIEWS_MAX;) {
-      const { value: mine } = this.#unreviewed.next();
-      if (mine === undefined) {
-        this.#unreviewed = this.#watches.values();
-        return;
-      }
-      for (const watch of mine.values()) this.#review(watch);
-      reviewed += mine.size;
-    }
+    this.#isStopped = true;
+    this.#timer?.cancel();
   }
 
   /** Moves the watch if its player would get another query's result by now. */
   #review(watch: Watch): void {
     const asked = this.#requests.requestFor(watch, watch.asked);
-    if (asked === undefined) return;
-    const isSame = asked.key === watch.asked.key;
-    watch.asked = asked;
-    if (isSame) return;
-    this.#leave(watch);
-    this.#join(watch, asked.key);
-    this.#left -= 1;
+    const isSame = asked === undefined || asked.key === watch.asked.key;
+    watch.asked = asked ?? watch.asked;
+    if (!isSame) {
+      this.#leave(watch);
+      this.#join(watch, asked.key);
+      this.#left -= 1;
+    }
+    // Nothing announces that a sanction has run out.
+    const isBarred = 'refused' in watch.asked && !('refused' in watch.read);
+    const mayMove = asked === undefined || isBarred || this.#requests.followsPlayer(watch);
+    if (mayMove && watch.query !== undefined) this.#unreviewed.add(watch);
   }
 
   #join(watch: Watch, key: string): void {
@@ -215,7 +253,7 @@ export class LiveQueries {
     if (!this.#watches.has(watch.watcher)) return;
     let query = this.#queries.get(key);
     if (query === undefined) {
-      query = new LiveQuery({ number: ++this.#numbers, asked: watch.asked, key });
+      query = new LiveQuery({ number: ++this.#numbers, asked: watch.asked, key, clock: this.#o.clock });
       this.#queries.set(key, query);
       if ('source' in watch.asked) watch.asked.source.queries.add(query);
       this.#askSoon(query);
@@ -224,6 +262,8 @@ export class LiveQueries {
     watch.number = isTwin ? ++this.#numbers : query.number;
     query.add(watch);
     if (query.isMissed) this.#askSoon(query);
+    else if (query.isBehind) this.#behind.add(query);
+    this.#lookAt(0);
   }
 
   #askSoon(query: LiveQuery): void {
@@ -237,6 +277,7 @@ export class LiveQueries {
 
   #leave(watch: Watch): void {
     const { query } = watch;
+    this.#unreviewed.delete(watch);
     query?.remove(watch);
     if (query?.watches.size === 0) this.#drop(query);
   }
@@ -244,66 +285,80 @@ export class LiveQueries {
   #drop(query: LiveQuery): void {
     if (this.#queries.get(query.key) !== query) return;
     this.#queries.delete(query.key);
+    this.#behind.delete(query);
     this.#isDone(query);
     this.#kept -= query.kept;
     if ('source' in query.asked) query.asked.source.queries.delete(query);
   }
 
+  /** Has `#look` run at the first tick from that time on, or earlier. */
+  #lookAt(dueMs: number): void {
+    const { clock } = this.#o;
+    const atMs = nextTickMs(Math.max(clock.monotonicMs(), dueMs - 1), LOOK_MS);
+    if (this.#isStopped || atMs >= (this.#timer?.atMs ?? Infinity)) return;
+    this.#timer?.cancel();
+    this.#timer = { atMs, cancel: clock.wakeAt(atMs, () => this.#look()) };
+  }
+
   #look(): void {
-    this.isWatched = this.#queries.size > 0;
+    this.#timer = undefined;
     const { sources } = this.#requests;
-    if (!this.isWatched) return sources.clear();
-    this.#left = Math.min(FRAMES_MAX, this.#left + FRAMES_MAX);
-    this.#reviewSome();
+    const nowMs = this.#o.clock.monotonicMs();
+    this.#refill();
+    const reviewed = this.#unreviewed.values().take(REVIEWS_MAX).toArray();
+    for (const watch of reviewed) if (this.#unreviewed.delete(watch)) this.#review(watch);
     for (const [key, source] of sources) {
       if (source.queries.size === 0) sources.delete(key);
-      else this.#askChanges(source);
+      else if (source.asksAtMs <= nowMs) this.#askNews(source);
+      this.#runDue(source);
     }
-    for (const query of this.#queries.values()) {
+    for (const query of [...this.#behind]) {
+      this.#behind.delete(query);
       if (query.isMissed) this.#askSoon(query);
-      else if (query.isBehind && !query.isUnderWay) this.#send(query, query.catchUp());
+      else if (query.isUnderWay) this.#behind.add(query);
+      else this.#send(query, query.catchUp());
     }
     this.#goOn();
-    this.#timers.after(LOOK_MS, () => this.#look());
+    if (this.#unreviewed.size + this.#behind.size > 0) this.#lookAt(0);
   }
 
-  #askChanges(source: LiveSource): void {
-    if (source.isUnderWay) return;
-    source.isUnderWay = true;
-    source.askedAtMs = this.#o.clock.monotonicMs();
-    if (source instanceof TouchedSource) {
-      const after = source.checkedUpTo;
-      this.#askSource(source, touched, { after }, (value, { order }) => source.touched(value, { after, order }));
-    } else this.#askSource(source, changes, null, (parts, { epoch }) => source.changed(parts, epoch));
+  #refill(): void {
+    const nowMs = this.#o.clock.monotonicMs();
+    if (nowMs < this.#refillsAtMs) return;
+    const looks = 1 + Math.floor((nowMs - this.#refillsAtMs) / LOOK_MS);
+    this.#left = Math.min(FRAMES_MAX, this.#left + looks * FRAMES_MAX);
+    this.#refillsAtMs = nextTickMs(nowMs, LOOK_MS);
   }
 
-  #askSource<Args, Value>(
-    source: LiveSource,
-    shape: { readonly args: Schema<Args>; readonly value: Schema<Value> },
-    args: Args,
-    take: (value: Value, at: Pick<Seen, 'order' | 'epoch'>) => void,
-  ): void {
-    const body = encodeQuery({ player: 0, call: source.changes.name, args: encodeWith(shape.args, args) });
-    this.#ask({ source, call: source.changes, value: shape.value, body }, (outcome, epoch) => {
-      source.isUnderWay = false;
-      if (outcome.kind !== 'done') return;
-      const nowMs = this.#o.clock.monotonicMs();
-      source.answeredInMs = nowMs - source.askedAtMs;
-      take(outcome.value, { order: outcome.order ?? 0, epoch });
-      for (const seen of source.queries) {
-        const stale = source.isStale(seen, nowMs) ? this.#queries.get(seen.key) : undefined;
-        if (stale?.isUnderWay === false) this.#askSoon(stale);
-      }
+  #askNews(source: LiveSource): void {
+    const { calls, clock } = this.#o;
+    const question = source.nextQuestion(clock.monotonicMs());
+    if (question === undefined) return;
+    askNews(calls, source, question, (outcome, epoch) => {
+      source.answered(outcome, epoch, clock.monotonicMs());
+      this.#runDue(source);
       this.#goOn();
     });
   }
 
+  /** Lines up the source's outdated queries. A query that is under way is looked at again when it's through. */
+  #runDue(source: LiveSource): void {
+    const nowMs = this.#o.clock.monotonicMs();
+    source.readClocks(nowMs, this.#o.clock.wallMs());
+    for (const { key } of source.takeDue(nowMs)) {
+      const query = this.#queries.get(key);
+      if (query?.isUnderWay === false) this.#askSoon(query);
+    }
+    if (source.queries.size > 0) this.#lookAt(source.dueMs);
+  }
+
   #goOn(): void {
+    this.#refill();
     const { shared, own } = this.#due;
     this.#isOwnFirst = !this.#isOwnFirst;
     // By turns: a query that runs for each of thousands holds up no list that they share.
     for (const query of this.#isOwnFirst ? byTurns(own, shared) : byTurns(shared, own)) {
-      if (this.#left <= 0) return;
+      if (this.#left <= 0) break;
       // Changes arrive in their order: the next one waits until all have been sent this one.
       if (query.isUnderWay) continue;
       this.#left -= ASKING;
@@ -312,49 +367,51 @@ export class LiveQueries {
       if ('source' in asked) this.#askQuery(query, asked);
       else this.#send(query, query.show({ refused: asked.refused, isList: false, rows: [] }));
     }
+    if (shared.size + own.size > 0) this.#lookAt(0);
   }
 
-  #askQuery(query: LiveQuery, { call, args, source }: AskedRequest): void {
+  #askQuery(query: LiveQuery, asked: AskedRequest): void {
+    const { source } = asked;
     const [first] = query.watches;
     if (first === undefined) return;
     const { player } = first.watcher;
     query.isUnderWay = true;
     const askedAtMs = this.#o.clock.monotonicMs();
-    // The player may use a former name of the feature.
-    const name = call.name.slice(call.name.indexOf('.') + 1);
-    const body = encodeQuery({
-      player: 0,
-      call: source.look.name,
-      args: encodeWith(look.args, { player, call: name, args }),
-    });
-    this.#ask({ source, call: source.look, value: look.value, body, runs: call.name }, (outcome, epoch) => {
+    askResult(this.#o.calls, asked, player, (outcome, epoch) => {
       query.isUnderWay = false;
       if (this.#queries.get(query.key) !== query) return;
-      if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE)
-        return this.#follow(query, Number(outcome.detail));
-      if (isRedirect(outcome)) this.#o.zones?.gather(source.log ?? 0, outcome);
-      if (isRedirect(outcome)) return this.#followZone(query, player, outcome);
-      const looked = lookedOf(outcome);
-      if (looked === undefined) return this.#askLater(query);
-      const { isOwn, isTimed, reads } = looked;
+      const looked = shownOf(outcome);
+      if (looked === undefined) return this.#retry(query, source, player, outcome);
+      const { isOwn, isTimed, reads, maxAgeMs } = looked;
       const shown = this.#placed(query, { isOwn, player });
       if (shown === undefined || shown.isUnderWay) return;
       const order = 'order' in outcome ? (outcome.order ?? 0) : 0;
       const nowMs = this.#o.clock.monotonicMs();
       const workedMs = Math.max(0, nowMs - askedAtMs - source.answeredInMs);
       // A single slow answer may have waited for an election.
-      const restsUntilMs = nowMs + REST * Math.min(workedMs, shown.workedMs);
+      const restsUntilMs = Math.max(askedAtMs + maxAgeMs, nowMs + REST * Math.min(workedMs, shown.workedMs));
       const holdsMs = outcome.kind === 'done' ? (isTimed ? TIMED_MS : Infinity) : THROWN_MS;
       shown.workedMs = workedMs;
+      source.readClocks(nowMs, this.#o.clock.wallMs());
       shown.seen = { order, epoch, reads, untilMs: nowMs + holdsMs, restsUntilMs };
       this.#isDone(shown);
       this.#send(shown, shown.show(looked));
     });
   }
 
+  /** The query runs again once its log has answered a question, so a log that is away gets no flood of runs. */
+  #retry(query: LiveQuery, source: LiveSource, player: PlayerId, outcome: Outcome<unknown>): void {
+    query.seen = undefined;
+    source.askAgain();
+    this.#lookAt(0);
+    if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE) return this.#follow(query, Number(outcome.detail));
+    if (!isRedirect(outcome)) return this.#askLater(query);
+    this.#o.zones?.gather(source.log ?? 0, outcome);
+    this.#followZone(query, player, outcome);
+  }
+
   /** The player lives in another shard. The next look asks there, so a player between two shards causes no busy loop. */
   #follow(query: LiveQuery, shard: number): void {
-    query.seen = undefined;
     for (const watch of [...query.watches]) {
       watch.shard = shard;
       this.#review(watch);
@@ -363,7 +420,6 @@ export class LiveQueries {
 
   /** Only the player in whose name the query ran goes on to the other log. The next look asks again. */
   #followZone(query: LiveQuery, player: PlayerId, refusal: Redirect): void {
-    query.seen = undefined;
     if (refusal.reason === UNDER_WAY) return;
     for (const watch of [...query.watches].filter(({ watcher }) => watcher.player === player)) {
       watch.zone = { first: this.#requests.firstLogOf(watch), log: nextLogOf(refusal, 0) };
@@ -377,7 +433,7 @@ export class LiveQueries {
       if (frames.next().done === true) return this.#sent(query);
       this.#left -= 1;
     }
-    this.#o.clock.defer(() => this.#timers.isStopped || this.#send(query, frames));
+    this.#o.clock.defer(() => this.#isStopped || this.#send(query, frames));
   }
 
   #sent(query: LiveQuery): void {
@@ -386,6 +442,11 @@ export class LiveQueries {
     this.#kept -= query.kept;
     query.keep(KEPT_MAX - this.#kept);
     this.#kept += query.kept;
+    if (query.isBehind || query.isMissed) this.#behind.add(query);
+    if (this.#behind.size > 0) this.#lookAt(0);
+    if (!('source' in query.asked)) return;
+    query.asked.source.follow(query);
+    this.#lookAt(query.asked.source.dueMs);
   }
 
   /**
@@ -409,7 +470,6 @@ export class LiveQueries {
 
   /** The log can't answer, or doesn't know the query yet. Those who have a result keep it. */
   #askLater(query: LiveQuery): void {
-    query.seen = undefined;
     for (const watch of [...query.watches]) {
       const { settle, watcher, as } = watch;
       if (settle === undefined) continue;
@@ -417,31 +477,6 @@ export class LiveQueries {
       this.#unwatch(watcher, as);
       settle({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
     }
-  }
-
-  #ask<Value>(
-    o: {
-      readonly source: LiveSource;
-      readonly call: GroupCall;
-      readonly value: Schema<Value>;
-      readonly body: Uint8Array;
-      readonly runs?: string;
-    },
-    settle: (outcome: Outcome<Value>, epoch?: number) => void,
-  ): void {
-    const {
-      source: { log },
-      call,
-      value,
-      body,
-      runs,
-    } = o;
-    const bound = isOfStore(call)
-      ? ({ kind: 'copies', level: 'one' } as const)
-      : call.group !== undefined || log === undefined
-        ? undefined
-        : ({ kind: 'primary' } as const);
-    this.#o.calls.ask({ call, runs, value, body, bound, ...(log === undefined ? {} : { log }), settle });
   }
 }
 
@@ -455,14 +490,6 @@ function* byTurns<Item>(...all: readonly Iterable<Item>[]): Generator<Item> {
       else yield step.value;
     }
   }
-}
-
-/** `undefined`: to be asked again. A query that threw may have thrown for this player alone. */
-function lookedOf(outcome: Outcome<LookResult>): (Omit<LookResult, 'reads'> & Pick<Seen, 'reads'>) | undefined {
-  if (outcome.kind === 'done') return outcome.value;
-  if (outcome.kind !== 'rejected' || outcome.reason === UNKNOWN) return undefined;
-  const { reason } = outcome;
-  return { isOwn: true, isTimed: false, reads: undefined, refused: { reason, detail: null }, isList: false, rows: [] };
 }
 
 function refused(reason: WatchRefusal | CommonRefusal, detail: string): Outcome<null> {

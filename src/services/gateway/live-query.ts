@@ -4,13 +4,19 @@
 // 1. A player who reads too slowly, or has just come, is behind. Until they read again they get nothing, so that a link never
 //    has more than `UNREAD_MAX` and one frame waiting.
 // 2. Then they get the changes since the result that they have, or the whole new one if that is shorter.
+// 3. A watch that has used up its share of characters is behind, too.
 import type { Outcome } from '../../base/errors.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import { ChangeFrames, frameOf, type Result, resultOf, type Shown, type WholeResult } from './live-frames.ts';
 import type { Detour, QueryRequest, ParsedRequest, RefusedRequest, Watcher, WatchRequest } from './live-requests.ts';
 import type { Seen } from './live-source.ts';
 
 /** A newer result replaces an older one, so there is no use in a long line of them. */
 const UNREAD_MAX: number = 16 * 1024;
+/** A watch gets 32,000 characters a second on average, which is a page of 50 rows five times. */
+const CHARACTERS_PER_MS = 32;
+/** A watch may take the share of this time at once. That covers two of the longest results. */
+const AHEAD_MS_MAX = 4_000;
 
 /** A link that watches. */
 export interface Watch {
@@ -29,6 +35,8 @@ export interface Watch {
   number: number;
   /** The result that the client has. */
   knows: string | null;
+  /** Its frames so far have used its share up to this time. */
+  usedUntilMs: number;
   query: LiveQuery | undefined;
   /** Answers the call to watch; `undefined` once it is answered. */
   settle: ((outcome: Outcome<null>) => void) | undefined;
@@ -52,6 +60,7 @@ export class LiveQuery {
   seen: Seen | undefined;
   /** The log took so long for the latest run, without the way there and back. */
   workedMs = 0;
+  readonly #clock: Clock;
   readonly #watches = new Set<Watch>();
   readonly #behind = new Set<Watch>();
   #result: Result | undefined;
@@ -59,7 +68,13 @@ export class LiveQuery {
   #changes: readonly Change[] = [];
   #kept = 0;
 
-  constructor(o: { readonly number: number; readonly asked: QueryRequest; readonly key: string }) {
+  constructor(o: {
+    readonly number: number;
+    readonly asked: QueryRequest;
+    readonly key: string;
+    readonly clock: Clock;
+  }) {
+    this.#clock = o.clock;
     this.number = o.number;
     this.asked = o.asked;
     this.key = o.key;
@@ -124,7 +139,7 @@ export class LiveQuery {
       for (const watch of [...this.#watches]) {
         // Between two steps a watch may leave, or come back with another result.
         if (!this.#watches.has(watch) || this.#behind.has(watch) || watch.knows !== before.state) continue;
-        if (watch.watcher.offer(frames.frameFor(watch), UNREAD_MAX)) {
+        if (this.#offer(watch, frames.frameFor(watch))) {
           watch.knows = after.state;
           yield;
         } else {
@@ -151,15 +166,22 @@ export class LiveQuery {
 
   /** False if they can't read it now. */
   #serve(watch: Watch, result: Result): boolean {
-    const { as, number, watcher, settle } = watch;
+    const { as, number, settle } = watch;
     if (result.whole === undefined) return false;
     watch.settle = undefined;
     settle?.({ kind: 'done', value: null });
     for (const { to, text } of this.#stepsFrom(watch.knows, { ...result, whole: result.whole })) {
-      if (!watcher.offer(frameOf({ as, number, state: to, text }), UNREAD_MAX)) return false;
+      if (!this.#offer(watch, frameOf({ as, number, state: to, text }))) return false;
       watch.knows = to;
     }
     this.#behind.delete(watch);
+    return true;
+  }
+
+  #offer(watch: Watch, frame: string): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (watch.usedUntilMs > nowMs + AHEAD_MS_MAX || !watch.watcher.offer(frame, UNREAD_MAX)) return false;
+    watch.usedUntilMs = Math.max(watch.usedUntilMs, nowMs) + frame.length / CHARACTERS_PER_MS;
     return true;
   }
 

@@ -5,14 +5,14 @@
 // same call would get.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { CHANGES, LOOK, TOUCHED, type WatchRefusal } from '../../wire/clients/live-queries.ts';
+import { NEWS, RUN } from '../../wire/clients/live-news.ts';
+import type { WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
 import { encodeWith } from '../../wire/schema.ts';
 import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/group-calls.ts';
 import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
-import { LiveSource } from './live-source.ts';
+import { LiveSource, sourceKey } from './live-source.ts';
 import type { Survey } from './survey.ts';
-import { TouchedSource } from './touched-source.ts';
 
 /** A player's link. */
 export interface Watcher {
@@ -33,8 +33,8 @@ export interface WatchRequest {
 /** A watch request, parsed with the world's current calls. */
 export interface ParsedRequest {
   readonly call: GroupCall;
-  readonly look: GroupCall;
-  readonly changes: GroupCall;
+  readonly run: GroupCall;
+  readonly news: GroupCall;
   readonly args: Uint8Array;
   /** All spellings of the same arguments have the same key. */
   readonly key: string;
@@ -75,6 +75,8 @@ export interface LiveRequestsOptions {
   zoneFor?(region: number, call: GroupCall, player: PlayerId, args: unknown): number | undefined;
   /** Whether the player is about to enter a region, and none has them yet. */
   isBetweenRegions?(player: PlayerId): boolean;
+  /** Whether `regionFor` may change for a player, while the topology and the code stay the same. By default it may. */
+  canTravel?(): boolean;
   /** Puts the parcel into the arguments of a query about a place. */
   readonly survey: Survey;
 }
@@ -103,14 +105,14 @@ export class LiveRequests {
       return refusedRequest(argsRefusal(cause), cause.message);
     }
     const find = (query: string): GroupCall | undefined => calls.find(`${call.feature.name}.${query}`);
-    const [look, changes] = [find(LOOK), find(CHANGES) ?? find(TOUCHED)];
+    const [run, news] = [find(RUN), find(NEWS)];
     const hasLog = (call.group ?? regionFor(player, region)) !== undefined;
-    if (call.mode !== 'query' || look === undefined || changes === undefined || !hasLog)
+    if (call.mode !== 'query' || run === undefined || news === undefined || !hasLog)
       return refused('not-watchable', `players can't watch ${name}`);
     return {
       call,
-      look,
-      changes,
+      run,
+      news,
       args,
       key: `${name} ${Array.from(args, (byte) => String.fromCharCode(byte)).join('')}`,
     };
@@ -123,7 +125,7 @@ export class LiveRequests {
   requestFor(watch: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
     const { watcher, wanted, read, shard, zone } = watch;
     if ('refused' in read) return read;
-    const { call, look, changes } = read;
+    const { call, run, news } = read;
     const barred = watcher.barredFrom?.(call);
     if (barred !== undefined) return refusedRequest(barred.reason, barred.detail ?? null);
     const isRegional = call.group === undefined;
@@ -133,14 +135,20 @@ export class LiveRequests {
     const log = isDetoured ? zone.log : first;
     if (current !== undefined && 'source' in current && current.args === read.args && current.source.log === log)
       return current;
-    const feature = call.feature.name;
-    const place = `${changes.name} ${log ?? call.group}`;
-    const Source = changes.name.endsWith(TOUCHED) ? TouchedSource : LiveSource;
-    const source = this.sources.get(place) ?? new Source({ feature, log, look, changes });
+    const place = sourceKey(news.name, log ?? call.group);
+    const source = this.sources.get(place) ?? new LiveSource({ log, run, news });
     this.sources.set(place, source);
     // A shard sends each player on to their own home, so two players never share such a request.
     const whose = call.isAtHome === true ? ` ${watcher.player}` : '';
     return { ...read, source, key: `${place}${whose} ${read.key}` };
+  }
+
+  /** Whether the player's steps may take the watch to another log. */
+  followsPlayer({ watcher: { player }, wanted, read }: WatchedBy): boolean {
+    if ('refused' in read || read.call.group !== undefined) return false;
+    if (wanted.region === null && this.#o.canTravel?.() !== false) return true;
+    const region = this.#o.regionFor(player, wanted.region);
+    return region !== undefined && this.#o.zoneFor?.(region, read.call, player, null) !== undefined;
   }
 
   /** Returns the log of a region or zone that a regional watch goes to, unless a log has sent it on. */

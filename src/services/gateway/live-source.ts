@@ -1,20 +1,45 @@
 // Knows what has changed in one feature of one log, and so which watched results are out of date.
 //
-// `live-queries.ts` hands in the log's answers to `$changes`.
-import { type PartChange, RULES_PART } from '../../wire/clients/live-queries.ts';
-import type { GroupCall } from '../calls/group-calls.ts';
+// `live-queries.ts` hands in the log's answers to `$news`, and the news that the answering node sends afterwards.
+// 1. Each result remembers up to which entry it was checked. News checks it only if it covers all later entries and all of
+//    the result's topics. Otherwise the gateway asks again, so a late result or a lost message misses no change.
+// 2. Another copy, epoch or state may have other entries at the same positions. So each of these outdates all results.
+// 3. While no node has promised news, the gateway polls.
+import type { Outcome } from '../../base/errors.ts';
+import type { NodeId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
+import type { GroupRefusal } from '../../wire/calls/command.ts';
+import {
+  ANY_READ,
+  ANY_TOPIC,
+  type News,
+  news as newsShape,
+  NEWS_EVERY_MS,
+  type NewsQuestion,
+  RENEW_MS,
+  type TopicNews,
+  type TopicRead,
+  TOPICS_MAX,
+} from '../../wire/clients/live-news.ts';
+import type { NewsMessage } from '../../wire/peers/peer.ts';
+import { type GroupCall, outcomeOf } from '../calls/group-calls.ts';
+import { overlaps } from './live-overlap.ts';
 
-/** A result was read from these tables, at this position of its log. */
+const OUTDATED = -1;
+/** While a query waits for its time, the gateway looks this often whether the wall clock has jumped. */
+const CLOCK_CHECK_MS = 500;
+
+/** What a result was read from. */
 export interface Seen {
+  /** The result holds up to this entry of its log. */
   order: number;
   /** Only a region's log has an epoch. */
   readonly epoch: number | undefined;
-  /** `undefined`: nobody knows. */
-  readonly reads: readonly string[] | undefined;
-  /** A result that depends on the time is good until then. `touched-source.ts` sets 0 after a change. */
+  reads: readonly TopicRead[];
+  /** A result that depends on the time is good until then. A change sets it to `OUTDATED`. */
   untilMs: number;
   /** Before that the query isn't asked again. */
-  readonly restsUntilMs: number;
+  restsUntilMs: number;
 }
 
 /** A watched query, as far as its source needs it. */
@@ -25,50 +50,217 @@ export interface SeenQuery {
 }
 
 export interface SourceOptions {
-  readonly feature: string;
   /** A region or a shard. It's `undefined` for the call's own group, and for the store. */
   readonly log: number | undefined;
-  readonly look: GroupCall;
-  readonly changes: GroupCall;
+  readonly run: GroupCall;
+  readonly news: GroupCall;
 }
 
-/** A feature in one log, as far as a gateway knows what has changed in it since its players' queries were asked. */
+/** News covers these topics in the entries after `after`. */
+interface Coverage {
+  readonly after: number;
+  readonly topics: ReadonlyMap<string, TopicNews>;
+}
+
 export class LiveSource implements SourceOptions {
-  readonly feature: string;
   readonly log: number | undefined;
-  readonly look: GroupCall;
-  readonly changes: GroupCall;
+  readonly run: GroupCall;
+  readonly news: GroupCall;
   readonly queries: Set<SeenQuery> = new Set();
-  isUnderWay = false;
-  askedAtMs: number = Number.NEGATIVE_INFINITY;
-  /** How long the latest answer took, which costs the log nothing: the way there and back. */
+  /** This node has promised to send news. */
+  teller: NodeId | undefined;
+  /** When the gateway last asked, or got news. */
+  checkedAtMs: number = Number.NEGATIVE_INFINITY;
+  /** How long the latest answer took, which costs the log next to nothing: the way there and back. */
   answeredInMs: number = Number.POSITIVE_INFINITY;
-  #orders: ReadonlyMap<string, number> = new Map();
+  /** The log's last answer. A node of 0.2.0 doesn't know the question. */
+  #answer: 'news' | 'unknown-call' | 'none' = 'news';
+  #asked: { readonly atMs: number; isOpen: boolean; isPromised: boolean } | undefined;
+  #mustAsk = false;
+  /** What the teller's next news will cover. */
+  #coming: Coverage = { after: 0, topics: new Map() };
+  #lastTeller: NodeId | undefined;
   #epoch: number | undefined;
+  #beganAt: number | undefined;
+  /** No query has to run before this time. */
+  #runsAtMs = Infinity;
+  #clocks: { readonly nowMs: number; readonly wallMs: number } | undefined;
 
-  constructor({ feature, log, look, changes }: SourceOptions) {
-    this.feature = feature;
+  constructor({ log, run, news }: SourceOptions) {
     this.log = log;
-    this.look = look;
-    this.changes = changes;
+    this.run = run;
+    this.news = news;
   }
 
-  /** What the log answered. */
-  changed(parts: readonly PartChange[], epoch: number | undefined): void {
-    // Another copy answers, which may have had other entries at the same places.
-    const isOther = epoch !== this.#epoch || parts.some(({ part, order }) => order < (this.#orders.get(part) ?? 0));
+  get isOld(): boolean {
+    return this.#answer === 'unknown-call';
+  }
+
+  get asksAtMs(): number {
+    if (this.#asked === undefined) return 0;
+    if (this.#asked.isOpen) return Infinity;
+    const mayWait = !this.#mustAsk && (this.teller !== undefined || this.isOld);
+    return nextTickMs(this.#asked.atMs, mayWait ? RENEW_MS : NEWS_EVERY_MS);
+  }
+
+  /** When the next question or run is due. */
+  get dueMs(): number {
+    if (this.#answer === 'none' || this.#runsAtMs === Infinity) return this.asksAtMs;
+    return Math.min(this.asksAtMs, this.#runsAtMs, nextTickMs(this.#clocks?.nowMs ?? 0, CLOCK_CHECK_MS));
+  }
+
+  askAgain(): void {
+    this.#mustAsk = true;
+  }
+
+  /** Has all queries run again without their rest. */
+  forget(): void {
+    for (const query of this.queries) query.seen = undefined;
+    this.askAgain();
+  }
+
+  /** Call it when a query's result has been sent. */
+  follow({ seen }: SeenQuery): void {
+    this.#runsAtMs = Math.min(this.#runsAtMs, runsAtMs(seen));
+    if (isCurrent(seen) && !this.isOld && !this.#covers(this.#coming, seen)) this.askAgain();
+  }
+
+  /** Results also age while only the wall clock runs: on a suspended machine, or when a test lets an hour pass. */
+  readClocks(nowMs: number, wallMs: number): void {
+    const before = this.#clocks ?? { nowMs, wallMs };
+    const jumpMs = wallMs - before.wallMs - (nowMs - before.nowMs);
+    this.#clocks = { nowMs, wallMs };
+    if (jumpMs < NEWS_EVERY_MS) return;
+    this.#runsAtMs = 0;
+    for (const { seen } of this.queries) {
+      if (seen === undefined) continue;
+      seen.restsUntilMs -= jumpMs;
+      if (isCurrent(seen)) seen.untilMs = Math.max(0, seen.untilMs - jumpMs);
+    }
+  }
+
+  /** Returns the queries that must run now. None runs while the log doesn't answer. */
+  takeDue(nowMs: number): readonly SeenQuery[] {
+    if (nowMs < this.#runsAtMs || this.#answer === 'none') return [];
+    const due: SeenQuery[] = [];
+    this.#runsAtMs = Infinity;
+    for (const query of this.queries) {
+      const atMs = runsAtMs(query.seen);
+      if (atMs <= nowMs) due.push(query);
+      else this.#runsAtMs = Math.min(this.#runsAtMs, atMs);
+    }
+    return due;
+  }
+
+  /** Returns `undefined` while the last question has no answer. */
+  nextQuestion(nowMs: number): NewsQuestion | undefined {
+    if (this.#asked?.isOpen === true) return undefined;
+    this.#asked = { atMs: nowMs, isOpen: true, isPromised: false };
+    this.checkedAtMs = nowMs;
+    this.#mustAsk = false;
+    const topics = new Set<string>();
+    let after = Number.MAX_SAFE_INTEGER;
+    for (const { seen } of this.queries) {
+      if (seen === undefined) continue;
+      if (isCurrent(seen)) after = Math.min(after, seen.order);
+      // The last place stays free for the topic that covers all others.
+      for (const { topic } of seen.reads) if (topics.size < TOPICS_MAX - 1) topics.add(topic);
+      if (seen.reads.every(({ topic }) => topics.has(topic))) continue;
+      seen.reads = [ANY_READ];
+      topics.add(ANY_TOPIC);
+    }
+    return { after, topics: [...topics] };
+  }
+
+  answered(outcome: Outcome<News>, epoch: number | undefined, nowMs: number): void {
+    const asked = this.#asked;
+    if (asked === undefined) return;
+    asked.isOpen = false;
+    if (!asked.isPromised || outcome.kind !== 'done') this.teller = undefined;
+    if (isUnknownCall(outcome) !== this.isOld) this.#outdateAll();
+    this.#answer = outcome.kind === 'done' ? 'news' : isUnknownCall(outcome) ? 'unknown-call' : 'none';
+    this.#runsAtMs = 0;
+    if (this.#answer !== 'none') this.answeredInMs = nowMs - asked.atMs;
+    if (outcome.kind !== 'done') return;
     this.#epoch = epoch;
-    this.#orders = new Map(parts.map(({ part, order }) => [part, order]));
-    if (isOther) for (const query of this.queries) query.seen = undefined;
+    for (const { seen } of this.queries) if (seen !== undefined && seen.epoch !== epoch) seen.untilMs = OUTDATED;
+    this.#take(outcome.value, outcome.order ?? 0);
   }
 
-  /** Whether the query may have another result by now. */
-  isStale({ seen }: SeenQuery, nowMs: number): boolean {
-    if (seen !== undefined && nowMs < seen.restsUntilMs) return false;
-    if (seen === undefined || seen.epoch !== this.#epoch || seen.untilMs <= nowMs) return true;
-    const { order, reads = [...this.#orders.keys()] } = seen;
-    // Every query depends on the rules. Logs from before 0.2.0 don't report them.
-    if ((this.#orders.get(RULES_PART) ?? 0) > order) return true;
-    return reads.some((part) => (this.#orders.get(part) ?? Infinity) > order);
+  /** The first message has the same news as the answer. Only the store of this node answers before it. */
+  told(from: NodeId, { isFirst, reply }: NewsMessage, nowMs: number): void {
+    if (!isFirst && from !== this.teller) return;
+    const outcome = outcomeOf({ kind: 'answered', reply }, newsShape.value);
+    if (outcome.kind !== 'done') return this.askAgain();
+    const { value: news, order = 0 } = outcome;
+    this.#coming = { ...coverageOf(news), after: order };
+    if (isFirst) this.#promised(from);
+    if (isFirst && this.#asked?.isOpen !== false) return;
+    // The teller sends nothing more after its state was replaced.
+    if (news.beganAt !== this.#beganAt) this.askAgain();
+    this.checkedAtMs = nowMs;
+    this.#take(news, order);
   }
+
+  #promised(teller: NodeId): void {
+    if ((this.#lastTeller ?? teller) !== teller) this.#outdateAll();
+    this.#lastTeller = teller;
+    this.teller = teller;
+    if (this.#asked !== undefined) this.#asked.isPromised = true;
+  }
+
+  #take(news: News, order: number): void {
+    const { after, beganAt } = news;
+    const isRewound = order < after && after !== Number.MAX_SAFE_INTEGER;
+    if (isRewound || (this.#beganAt ?? beganAt) !== beganAt) this.#outdateAll();
+    this.#beganAt = beganAt;
+    const coverage = coverageOf(news);
+    for (const { seen } of this.queries) {
+      if (!isCurrent(seen)) continue;
+      if (beganAt > seen.order || isTouched(seen, coverage)) this.#outdate(seen);
+      else if (this.#covers(coverage, seen)) seen.order = Math.max(seen.order, order);
+      else this.askAgain();
+      if (isCurrent(seen) && seen.order < this.#coming.after) this.askAgain();
+    }
+  }
+
+  #covers({ after, topics }: Coverage, { order, epoch, reads }: Seen): boolean {
+    return epoch === this.#epoch && order >= after && reads.every(({ topic }) => topics.has(topic));
+  }
+
+  #outdateAll(): void {
+    for (const { seen } of this.queries) if (seen !== undefined) this.#outdate(seen);
+  }
+
+  #outdate(seen: Seen): void {
+    seen.untilMs = OUTDATED;
+    this.#runsAtMs = Math.min(this.#runsAtMs, seen.restsUntilMs);
+  }
+}
+
+export function sourceKey(newsCall: string, log: number | undefined): string {
+  return `${newsCall} ${log}`;
+}
+
+export function isUnknownCall(outcome: Outcome<unknown>): boolean {
+  return outcome.kind === 'rejected' && outcome.reason === ('unknown-call' satisfies GroupRefusal);
+}
+
+function isCurrent(seen: Seen | undefined): seen is Seen {
+  return seen !== undefined && seen.untilMs !== OUTDATED;
+}
+
+function runsAtMs(seen: Seen | undefined): number {
+  return seen === undefined ? 0 : Math.max(seen.untilMs, seen.restsUntilMs);
+}
+
+function coverageOf({ after, topics }: News): Coverage {
+  return { after, topics: new Map(topics.map((each) => [each.topic, each])) };
+}
+
+function isTouched({ reads, order }: Seen, { topics }: Coverage): boolean {
+  return reads.some((read) => {
+    const news = topics.get(read.topic);
+    return news !== undefined && overlaps(read, news, order);
+  });
 }

@@ -51,6 +51,8 @@ export class Sanctions {
   #isMissing = false;
   /** Told of the players who are banned or signed out since. */
   onChanged: (players: ReadonlySet<number>) => void = () => {};
+  /** Called when `refusalOf` may have other answers, except when a sanction ends at its time. */
+  onBarsChanged: () => void = () => {};
 
   constructor(options: SanctionsOptions) {
     this.#o = options;
@@ -170,7 +172,9 @@ export class Sanctions {
   }
 
   #take(list: readonly Sanction[]): void {
-    const news = list.filter((each) => this.#known.take(each) && ['ban', 'signed-out', 'ended'].includes(each.kind));
+    const taken = list.filter((each) => this.#known.take(each));
+    if (taken.length > 0) this.onBarsChanged();
+    const news = taken.filter((each) => ['ban', 'signed-out', 'ended'].includes(each.kind));
     if (news.length > 0) this.onChanged(new Set(news.map(({ player }) => player)));
   }
 }

@@ -17,6 +17,7 @@ import { Forwarding } from '../calls/forwarding.ts';
 import { type BatchedSender, notifyPlayers } from '../calls/batched-sender.ts';
 import { type Ask, randomNumber, type Route } from '../calls/route.ts';
 import { failedFeatures } from '../failed-features.ts';
+import { NewsSender } from '../news-sender.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Opening } from '../opening.ts';
 import { openWhole } from '../region-copies.ts';
@@ -75,6 +76,7 @@ export class Store {
   #isClosing = false;
   readonly #sender: BatchedSender;
   readonly #forwarding: Forwarding;
+  readonly #news: NewsSender;
   #tasks: StoreOutbox | undefined;
   readonly #dispatcher: Dispatcher;
   /** The copy decides a call as it arrives, so calls of players wait in front of it. */
@@ -101,6 +103,7 @@ export class Store {
     this.#playerCalls = new WorkLine(ports.clock, (work) => work());
     const firstNumber = randomNumber(ports.entropy.bytes(6));
     this.#forwarding = new Forwarding({ clock: ports.clock, sender, firstNumber });
+    this.#news = new NewsSender({ clock: ports.clock, sender, copyOf: () => this.#servingCopy });
     const onChanged = (): void => this.#dispatcher.changed(STORE);
     const targets = new TaskTargets({ topology: () => setting.topology, features: () => featuresNow(setting) });
     this.#options = { sender, tuning, sanctions, targets, onChanged };
@@ -131,7 +134,7 @@ export class Store {
   /** As a route does, for what is asked of `STORE`. */
   ask(ask: Ask): void {
     const { mode, body, level, bound, answer } = ask;
-    if (this.#servingCopy !== undefined) return this.#answerInTurn(ask, answer);
+    if (this.#servingCopy !== undefined) return this.#answerInTurn(this.#setting.node, ask, answer);
     const asked: AskMessage = { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
     const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);
     if (this.#serving.some((node) => this.#forwarding.forward(node, asked, notify))) return;
@@ -179,7 +182,7 @@ export class Store {
     const answer = (said: GroupAnswer): void => {
       this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: said }));
     };
-    this.#answerInTurn(ask, answer);
+    this.#answerInTurn(from, ask, answer);
   }
 
   get #servingCopy(): StoreCopy | undefined {
@@ -243,7 +246,11 @@ export class Store {
     });
   }
 
-  #answerInTurn(call: StoreCall, answer: Ask['answer']): void {
+  #answerInTurn(from: NodeId, call: StoreCall, send: Ask['answer']): void {
+    const answer: Ask['answer'] = (said) => {
+      if (call.mode === 'query') this.#news.answered(from, { group: STORE, body: call.body }, said);
+      send(said);
+    };
     // The copy may have begun to leave while the call waited.
     const run = (): void => (this.#servingCopy ? answerHere(this.#servingCopy, call, answer) : answer(UNAVAILABLE));
     if (!isFromPlayer(call.mode, call.body)) return run();

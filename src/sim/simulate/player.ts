@@ -22,7 +22,7 @@ import { refusedToPlayers } from '../../services/calls/group-calls.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
 import { type LoggedIn, register } from '../../wire/calls/calls.ts';
 import { CALLS_PUSH } from '../../wire/calls/described-calls.ts';
-import { LOOK } from '../../wire/clients/live-queries.ts';
+import { RUN } from '../../wire/clients/live-news.ts';
 import { WATCHED_PUSH } from '../../wire/clients/player.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import { SimulatedClient } from './simulated-client.ts';
@@ -208,7 +208,7 @@ export class TestPlayer implements Carrier {
     const notify = (shown: Shown): void => {
       hasResult = true;
       // A gateway wraps the query in another one, so an exception has that one's name.
-      const cause = rules.thrownBy(`${call.slice(0, call.indexOf('.'))}.${LOOK}`, shown);
+      const cause = rules.thrownBy(`${call.slice(0, call.indexOf('.'))}.${RUN}`, shown);
       story.happens(this.name, `sees ${call}: ${describeOutcome(shown, cause)}`);
       listener(cause === undefined ? shown : rejected('faulty-call', String(cause)));
       time.notify();

@@ -3,17 +3,18 @@
 // Time limits and skips go by the result, so that one player's live query can't cost the others theirs.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { QueryCaller } from '../../base/query-runner.ts';
+import { RUN } from '../clients/live-news.ts';
 import { LOOK, look } from '../clients/live-queries.ts';
 import { decodeWith } from '../schema.ts';
 import type { QueryEnvelope } from './command.ts';
 
-const WATCHED = `.${LOOK}`;
+const WATCHED = [`.${RUN}`, `.${LOOK}`];
 
 export function callerOf(query: QueryEnvelope): QueryCaller {
-  if (query.player > 0 || !query.call.endsWith(WATCHED)) return query;
+  if (query.player > 0 || !WATCHED.some((end) => query.call.endsWith(end))) return query;
   try {
     const { player, call } = decodeWith(look.args, query.args);
-    return { player, call: query.call.slice(0, -LOOK.length) + call };
+    return { player, call: query.call.slice(0, query.call.lastIndexOf('.') + 1) + call };
   } catch (cause) {
     // The log refuses such a query before any rule runs.
     if (cause instanceof InvalidInputError) return query;

@@ -1,6 +1,6 @@
 // Describes the messages of live queries: from gateways to logs, and between players and gateways.
 //
-// `services/gateway/live-queries.ts` asks, and `authoring/watched.ts` answers.
+// `services/gateway/live-queries.ts` asks, and `world/watched` answers. `live-news.ts` has today's questions to logs.
 import { shape } from '../calls/call-shape.ts';
 import type { Edit } from './edits.ts';
 import { CALL_NAME_MAX } from './player.ts';
@@ -10,11 +10,11 @@ import { boolean, integer, type Infer, list, nothing, nullable, object, octets, 
 export const WATCH = 'watch';
 /** Ends that. */
 export const UNWATCH = 'unwatch';
-/** Of each feature: the result of one of its players' queries, and what that depends on. */
+/** Nodes of 0.2.0 have it in place of `$run`. It names the parts that the query has read. */
 export const LOOK = '$look';
-/** Of each feature: when its parts have last changed. */
+/** Gateways of 0.2.0 ask it when a feature's parts have last changed. */
 export const CHANGES = '$changes';
-/** Replaces `$changes` in a feature that reports its changes player by player. */
+/** Gateways of 0.2.0 ask it of `holdings` and `parties` in place of `$changes`. */
 export const TOUCHED = '$touched';
 /** `$changes` lists the feature's rules as a part of this name, because every query depends on them. */
 export const RULES_PART = '$rules';
@@ -23,16 +23,15 @@ const ARGS_BYTES_MAX: number = 64 * 1024;
 /** An answer has at most 60,000 characters, and a row at least one. */
 const ROWS_MAX = 65_536;
 const ROW_MAX = 65_536;
-export const PARTS_MAX = 1_024;
-/** A log remembers the last changes of this many players. If more change at once, all watches run again. */
-export const TOUCHED_MAX = 4_096;
+const PARTS_MAX = 1_024;
+const TOUCHED_MAX = 4_096;
 const PART_MAX = 256;
 const REASON_MAX = 256;
 const STATE_MAX = 64;
 const REGION_MAX = 32;
 const count: Schema<number> = integer(0, Number.MAX_SAFE_INTEGER);
 
-const result = object({
+export const lookedFields = {
   /** The query looked at who asks: the result is for that player alone. */
   isOwn: boolean(),
   /** It looked at the time: the result may change while nothing else does. */
@@ -44,7 +43,8 @@ const result = object({
   isList: boolean(),
   /** As JSON: the items of a list, or one that is the whole result. */
   rows: list(text(0, ROW_MAX), ROWS_MAX),
-});
+};
+const result = object(lookedFields);
 export type LookResult = Infer<typeof result>;
 
 /** What `player` would be answered. The call is named without its feature, its arguments are in bytes of its own schema. */
@@ -63,13 +63,7 @@ const touchedPlayers = object({
   /** No entry after `order` has changed the player's rows. */
   players: list(object({ player: count, order: count }), TOUCHED_MAX),
 });
-export type TouchedResult = Infer<typeof touchedPlayers>;
 export const touched = shape(object({ after: count }), touchedPlayers, []);
-
-/** Names a player's rows in `reads`, for a feature with `$touched`. */
-export function playerPart(player: number): string {
-  return `@${player}`;
-}
 
 /** Read by the query's own schema. */
 const given: Schema<unknown> = {

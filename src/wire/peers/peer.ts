@@ -4,6 +4,7 @@
 // - `ask` takes a command or query to the presumed leader. It gets exactly one `answer` while the link lasts.
 // - `leads` announces a new leader, so that no gateway waits for the old one.
 // - `notice` gives a gateway a push for one of its players.
+// - `news` tells a gateway of changes that its watched queries may have read.
 // - `incarnations` lists each node's known data folder.
 // - `clock` answers `clock-asked`, so that a node notices a wrong clock.
 // - `release` lists the rules that a node can run.
@@ -77,6 +78,14 @@ export type PeerMessage =
       /** JSON. */
       readonly value: string;
     }
+  /** Carries a reply to the query `call`. `isFirst` promises further ones: see `services/news-sender.ts`. */
+  | {
+      readonly kind: 'news';
+      readonly log: number;
+      readonly call: string;
+      readonly isFirst: boolean;
+      readonly reply: Uint8Array;
+    }
   /** Of a region's space: see `space.ts`. */
   | { readonly kind: 'space'; readonly region: number; readonly body: Uint8Array }
   | {
@@ -115,6 +124,7 @@ const NOTICE = 8;
 const LEADS = 9;
 const REGION = 10;
 const STORE = 11;
+const NEWS = 14;
 const BEAT = 16;
 const BEAT_HEARD = 17;
 const SPACE = 20;
@@ -150,6 +160,8 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
       return writer.u8(REGION).varint(message.region).bytes(message.body).finish();
     case 'store':
       return writer.u8(STORE).bytes(message.body).finish();
+    case 'news':
+      return encodeNews(writer, message);
     case 'ask':
       return encodeAsk(writer, message);
     case 'space':
@@ -210,6 +222,16 @@ export function decodePeerMessage(bytes: Uint8Array): PeerMessage {
 
 export function linkFrame(news: LinkNews): Uint8Array {
   return encodePeerMessage({ kind: 'link', news });
+}
+
+export type NewsMessage = Extract<PeerMessage, { kind: 'news' }>;
+
+function encodeNews(writer: ByteWriter, { log, call, isFirst, reply }: NewsMessage): Uint8Array {
+  return writer.u8(NEWS).varint(log).text(call).u8(Number(isFirst)).bytes(reply).finish();
+}
+
+function decodeNews(reader: ByteReader): NewsMessage {
+  return { kind: 'news', log: reader.varint(), call: reader.text(), isFirst: reader.u8() === 1, reply: reader.view() };
 }
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
@@ -302,6 +324,8 @@ function decodeBody(reader: ByteReader): PeerMessage {
       return { kind: 'raft', group: reader.varint(), body: reader.view() };
     case REGION:
       return { kind: 'region', region: reader.varint(), body: reader.view() };
+    case NEWS:
+      return decodeNews(reader);
     case STORE:
       return { kind: 'store', body: reader.view() };
     case ASK_COMMAND:

@@ -2,6 +2,7 @@
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { Fields, RowOf } from './plan.ts';
+import { watching } from './table-reader.ts';
 import type { Undoable, UndoLog } from './undo-log.ts';
 
 type AnyRow = Readonly<Record<string, unknown>>;
@@ -13,7 +14,10 @@ export class SingleRow<Columns extends Fields> {
   readonly #undoable: Undoable;
   #row: RowOf<Columns>;
 
-  constructor(o: { readonly name: string; readonly columns: Columns; readonly first: RowOf<Columns> }, undoLog: UndoLog) {
+  constructor(
+    o: { readonly name: string; readonly columns: Columns; readonly first: RowOf<Columns> },
+    undoLog: UndoLog,
+  ) {
     this.name = o.name;
     this.#columns = Object.entries(o.columns);
     this.#undoLog = undoLog;
@@ -22,6 +26,7 @@ export class SingleRow<Columns extends Fields> {
   }
 
   get(): RowOf<Columns> {
+    watching.reader?.other(this.#undoLog);
     return this.#row;
   }
 
@@ -37,6 +42,8 @@ export class SingleRow<Columns extends Fields> {
   }
 
   load(reader: ByteReader): void {
-    this.#row = Object.fromEntries(this.#columns.map(([name, schema]) => [name, schema.decode(reader)])) as RowOf<Columns>;
+    this.#row = Object.fromEntries(
+      this.#columns.map(([name, schema]) => [name, schema.decode(reader)]),
+    ) as RowOf<Columns>;
   }
 }

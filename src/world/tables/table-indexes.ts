@@ -179,6 +179,16 @@ export class TableIndexes {
       : index.count(value);
   }
 
+  /** Returns the values under which the key or an index finds the row, and none for any other name. */
+  valuesOf(row: Row, name: string): readonly Value[] {
+    const isColumn = this.#columns.some((column) => column.name === name);
+    const ordered = this.#ordered.find((column) => column.name === name);
+    const own =
+      isColumn || name === this.#keyName || ordered !== undefined ? [this.#valueOf(row, name, ordered?.parts)] : [];
+    const many = this.#many.find((each) => each.name === name);
+    return many === undefined ? own : [...own, ...many.valuesOf(row as never)];
+  }
+
   ordered(name: string): OrderedIndex {
     // Asked at each entry for what is due.
     for (const column of this.#ordered) if (column.name === name) return column.index;

@@ -5,6 +5,7 @@
 // 1. Two tables with the same rows in the same order answer alike and save the same bytes, however each came to them.
 // 2. A call that throws has changed nothing.
 // 3. A value is checked before it is stored: nothing is saved as something else than it is.
+// 4. Each read reports to `table-reader.ts` what its result depends on.
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError } from '../../base/errors.ts';
 import { flatCopy } from '../../base/flat-copy.ts';
@@ -24,7 +25,8 @@ import { RowPages } from './row-pages.ts';
 import { Slots, type Value } from './slots.ts';
 import { TableBytes } from './table-bytes.ts';
 import { type ManyValues, TableIndexes } from './table-indexes.ts';
-import { DELETED, type FollowedTable, INSERTED, type Undoable, type UndoLog } from './undo-log.ts';
+import { type ReadRange, type ReadTable, watching } from './table-reader.ts';
+import { DELETED, type FollowedTable, INSERTED, type KeptTable, type Undoable, type UndoLog } from './undo-log.ts';
 
 /** All rows as they were at one moment, however slowly they are read. */
 export interface TableSnapshot<Row> {
@@ -76,13 +78,8 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   readonly #undoable: Undoable;
   readonly #rowIn = (slot: number): Row => this.#pages.row(slot);
   /** What undoes `updateLast`, after the update itself. */
-  readonly #moving: Undoable = {
-    undo: (slot, place) => {
-      this.#indexes.reorder(slot, this.#pages.row(slot) as never, () => this.#order.moveBack(slot, place as RowPlace));
-    },
-    putBack: (slot, place) => this.#order.setPlace(slot, place as RowPlace),
-    rebuild: () => this.#rebuild(),
-  };
+  readonly #moving: Undoable;
+  readonly #watched: KeptTable & ReadTable;
 
   constructor(plan: Plan<Fields>, undoLog: UndoLog) {
     this.plan = plan;
@@ -101,19 +98,30 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       get: (key) => this.get(key as Key),
       keyAt: (slot) => this.#key.of(this.#pages.row(slot) as AnyRow),
     };
+    const valuesOf: KeptTable['valuesOf'] = (row, index) => this.#indexes.valuesOf(row as never, index);
+    this.#watched = { name: this.name, undoLog, rowIn: this.#rowIn, valuesOf };
     this.#undoable = this.#undoing();
+    this.#moving = this.#undoingMoves();
   }
 
   get size(): number {
+    watching.reader?.members(this.#watched);
+    return this.#order.size;
+  }
+
+  /** Use it only to choose how to read. A watched query doesn't run again when it changes. */
+  get unwatchedSize(): number {
     return this.#order.size;
   }
 
   get(key: Key): Row | undefined {
+    watching.reader?.value(this.#watched, this.#keyName, key);
     const slot = this.#keys.get(key);
     return slot < 0 ? undefined : this.#pages.row(slot);
   }
 
   has(key: Key): boolean {
+    watching.reader?.value(this.#watched, this.#keyName, key);
     return this.#keys.get(key) >= 0;
   }
 
@@ -185,6 +193,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   /** Rows with a value, in the order of all rows; with `part` some of them. */
   by(index: string, value: Value, part?: PartOfRows<Row>): Row[] {
     const all = this.#indexes.slots(index, value, this.#pages);
+    watching.reader?.value(this.#watched, index, value);
     if (part === undefined) return all.map(this.#rowIn);
     const { from = () => true, max } = part;
     let [low, high] = [0, all.length];
@@ -197,11 +206,14 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   count(index: string, value: Value): number {
-    return this.#indexes.count(index, value, this.#pages);
+    const count = this.#indexes.count(index, value, this.#pages);
+    watching.reader?.value(this.#watched, index, value);
+    return count;
   }
 
   /** Rows from one value to another, both included, by value; equal ones by key. */
   *range(column: string, from?: Value, to?: Value): Generator<Row> {
+    if (watching.reader !== undefined) this.dependsOn(column, { from, to });
     for (const slot of this.#indexes.ordered(column).range(from, to)) {
       // Whoever deletes rows while reading them comes past some that are gone.
       if (this.#order.turn(slot) >= 0) yield this.#pages.row(slot);
@@ -211,28 +223,39 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   /** Rows in the order of their keys, or of an ordered column, equal values by key. */
   inOrder(column: string = this.#keyName, bounds: Bounds = {}): Row[] {
     if (column === this.#keyName) this.#indexes.orderByKey(this.#order, this.#rowIn);
-    return this.#indexes.ordered(column).read(bounds).map(this.#rowIn);
+    const rows = this.#indexes.ordered(column).read(bounds).map(this.#rowIn);
+    if (watching.reader !== undefined) this.#readInOrder(column, bounds, rows);
+    return rows;
   }
 
-  /** Counts the rows that `inOrder` returns before this value and key. Without a value it counts all. */
+  /** Makes a watched query run again when a row in this range of an ordered index changes. */
+  dependsOn(column: string, range: ReadRange): void {
+    watching.reader?.range(this.#watched, column, range, this.#indexes.ordered(column).first()?.value);
+  }
+
+  /**
+   * Counts the rows that `inOrder` returns before this value and key. Without a value it counts all.
+   * Callers subtract two counts, so they report the range between them with `dependsOn`.
+   */
   countBefore(column: string, value: Value | undefined, key?: Value): number {
     return this.#indexes.ordered(column).countBefore(value, key);
   }
 
   /** The first call reads all rows. The table then keeps the groups up to date, and must always get the same function. */
   groupedBy(groupOf: GroupOf): RowGroups {
+    watching.reader?.whole(this.#watched);
     return (this.#indexes.groups ??= new RowGroups(groupOf, this.#order.turnOf, this.#rowIn, this.#order));
   }
 
   /** The first row by an ordered column. */
   first(column: string): Row | undefined {
-    const first = this.#indexes.ordered(column).first();
+    const first = this.#firstIn(column);
     return first === undefined ? undefined : this.#pages.row(first.slot);
   }
 
   /** The least value in an ordered column. */
   least(column: string): Value | undefined {
-    return this.#indexes.ordered(column).first()?.value;
+    return this.#firstIn(column)?.value;
   }
 
   /** When the next timer ends. */
@@ -242,20 +265,23 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** In the order of insertion. */
   *[Symbol.iterator](): Generator<Row> {
-    for (const slot of this.#order) yield this.#pages.row(slot);
+    watching.reader?.members(this.#watched);
+    for (const slot of this.#order) yield this.#readRow(slot);
   }
 
   /** The row that was inserted first. */
   get oldest(): Row | undefined {
     const { first } = this.#order;
-    return first < 0 ? undefined : this.#pages.row(first);
+    watching.reader?.members(this.#watched);
+    return first < 0 ? undefined : this.#readRow(first);
   }
 
   /** The rows that were inserted last, the newest behind the others. */
   newest(max: number): Row[] {
+    watching.reader?.members(this.#watched);
     const rows: Row[] = [];
     for (let slot = this.#order.last; slot >= 0 && rows.length < max; slot = this.#order.before(slot)) {
-      rows.push(this.#pages.row(slot));
+      rows.push(this.#readRow(slot));
     }
     return rows.reverse();
   }
@@ -342,6 +368,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** `indexes`: those that it is asked by; one such snapshot at a time. */
   snapshot(indexes: readonly string[] = []): TableSnapshot<Row> {
+    watching.reader?.whole(this.#watched);
     const { first, size } = this.#order;
     const pages = this.#pages.snapshot();
     const rings = new Map(indexes.map((name) => [name, this.#indexes.ring(name)]));
@@ -355,6 +382,25 @@ export class Table<Row extends object = object, Key extends Value = Value> {
         pages.end();
       },
     };
+  }
+
+  #readRow(slot: number): Row {
+    const row = this.#pages.row(slot);
+    watching.reader?.value(this.#watched, this.#keyName, this.keyOf(row));
+    return row;
+  }
+
+  #firstIn(column: string): { readonly value: Value; readonly slot: number } | undefined {
+    const first = this.#indexes.ordered(column).first();
+    if (watching.reader !== undefined) this.dependsOn(column, { to: first?.value });
+    return first;
+  }
+
+  /** A full page doesn't depend on the rows behind its last one. */
+  #readInOrder(column: string, { from, below, max = Infinity, isDescending }: Bounds, rows: readonly Row[]): void {
+    const last = rows.length < max ? undefined : rows.at(-1);
+    const [end] = last === undefined ? [] : this.#watched.valuesOf(last, column);
+    this.dependsOn(column, isDescending ? { from: end ?? from, below } : { from, to: end, below });
   }
 
   #timers(): ReturnType<TableIndexes['ordered']> | undefined {
@@ -443,6 +489,19 @@ export class Table<Row extends object = object, Key extends Value = Value> {
       this.#indexes.change(slot, before as never, row as never);
   }
 
+  #undoingMoves(): Undoable {
+    return {
+      table: this.#watched,
+      undo: (slot, place) => {
+        this.#indexes.reorder(slot, this.#pages.row(slot) as never, () =>
+          this.#order.moveBack(slot, place as RowPlace),
+        );
+      },
+      putBack: (slot, place) => this.#order.setPlace(slot, place as RowPlace),
+      rebuild: () => this.#rebuild(),
+    };
+  }
+
   /** What the undo log asks for. */
   #undoing(): Undoable {
     const clear = (slot: number): void => {
@@ -456,6 +515,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
     };
     return {
       followed: this.#followed,
+      table: this.#watched,
       rowIn: this.#rowIn,
       release,
       undo: (slot, before) => {

@@ -16,6 +16,14 @@ export type { Changed, FollowedTable };
 export const INSERTED: unique symbol = Symbol('inserted');
 export const DELETED: unique symbol = Symbol('deleted');
 
+/** A table, as the record of watched changes needs it. */
+export interface KeptTable {
+  readonly name: string;
+  rowIn(slot: number): object;
+  /** Returns the values under which the key or an index finds the row. */
+  valuesOf(row: object, index: string): readonly Value[];
+}
+
 /** What can be undone: a table, or anything else that notes what it was before it changes. */
 export interface Undoable {
   /** Makes it what it was: `slot` and `before` are those of `begin`. */
@@ -30,6 +38,8 @@ export interface Undoable {
   readonly followed?: FollowedTable;
   /** Only a table has it. A deleted row stays in its slot until `release`. */
   readonly rowIn?: (slot: number) => object;
+  /** The table whose row changes or moves. */
+  readonly table?: KeptTable;
 }
 
 /** Of each change: the table, the slot, what was there before, and whether it is followed. */
@@ -44,6 +54,8 @@ export class UndoLog {
   onFirstChange: (() => void) | undefined = undefined;
   /** `commit` calls it with each changed row, both as it was and as it is. */
   onKeptRow: ((row: AnyRow, table: string) => void) | undefined = undefined;
+  /** `commit` calls it for each change of a table. `before` is absent if a row comes, goes or moves in the order. */
+  onKeptChange: ((table: KeptTable, slot: number, before: object | undefined) => void) | undefined = undefined;
   #changes: unknown[] = new Array(256).fill(undefined);
   #count = 0;
   #commits = 0;
@@ -97,6 +109,7 @@ export class UndoLog {
     const count = this.#count;
     this.#commits += 1;
     if (this.onKeptRow !== undefined) this.#reportRows(this.onKeptRow);
+    if (this.onKeptChange !== undefined) this.#reportChanges(this.onKeptChange);
     for (let at = 0; at < count; at += STRIDE) {
       const changed = changes[at] as Undoable;
       const slot = changes[at + 1] as number;
@@ -162,6 +175,16 @@ export class UndoLog {
       const before = this.#changes[at + 2];
       if (before !== INSERTED && before !== DELETED) report(before as AnyRow, followed.name);
       report(rowIn(this.#changes[at + 1] as number) as AnyRow, followed.name);
+    }
+  }
+
+  #reportChanges(report: NonNullable<UndoLog['onKeptChange']>): void {
+    for (let at = 0; at < this.#count; at += STRIDE) {
+      const { table, rowIn } = this.#changes[at] as Undoable;
+      const before = this.#changes[at + 2];
+      const isUpdate = rowIn !== undefined && before !== INSERTED && before !== DELETED;
+      if (table !== undefined)
+        report(table, this.#changes[at + 1] as number, isUpdate ? (before as object) : undefined);
     }
   }
 

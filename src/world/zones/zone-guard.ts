@@ -4,6 +4,7 @@
 import type { TileOwners } from '../../base/zone-tiles.ts';
 import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import type { Surroundings } from '../feature.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard, ZoneLink } from './zoning.ts';
 
 /** A timer that needed an absent player runs again after this time. A claim usually takes less. */
@@ -29,6 +30,8 @@ export interface ZoneHooks {
   readonly link: ZoneLink;
   /** The last entry that sent or read a letter. */
   readonly movedAt: number;
+  /** Of the tables that say which players and things are here. */
+  readonly undoLog: UndoLog;
   /** Whether the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */

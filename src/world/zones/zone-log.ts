@@ -76,6 +76,10 @@ export class ZoneLog implements ZoneHooks {
     return this.zone.head.movedAt;
   }
 
+  get undoLog(): ZoneHooks['undoLog'] {
+    return this.zone.state.undoLog;
+  }
+
   get isLacking(): boolean {
     return this.#watch.isLacking;
   }

@@ -129,7 +129,7 @@ export class Zone {
   /** Whether this log has the player's partition, with all their rows in its tables. */
   has(player: number): boolean {
     const { away, held, kept } = this.state;
-    if (kept.size > 0 && kept.count('player', player) > 0) return false;
+    if (kept.count('player', player) > 0) return false;
     return this.isRegion ? !away.has(player) : held.has(player);
   }
 }

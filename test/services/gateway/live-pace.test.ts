@@ -9,7 +9,8 @@ import { LiveQueries } from '../../../src/services/gateway/live-queries.ts';
 import type { Watcher } from '../../../src/services/gateway/live-requests.ts';
 import { patched } from '../../../src/wire/clients/differences.ts';
 import { decodeQuery } from '../../../src/wire/calls/command.ts';
-import { look, type LookResult, RULES_PART, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
+import { type News, news, type RunResult } from '../../../src/wire/clients/live-news.ts';
+import { look, type WatchedFrame } from '../../../src/wire/clients/live-queries.ts';
 import { decodeWith, integer, nothing, object, type Schema } from '../../../src/wire/schema.ts';
 import { VirtualClock } from '../../support/virtual-clock.ts';
 
@@ -59,32 +60,27 @@ class Log {
         call: { name },
         body,
       } = o;
-      const tookMs = this.wayMs + (name === 'notes.$look' ? this.queryMs : 0);
+      const tookMs = this.wayMs + (name === 'notes.$run' ? this.queryMs : 0);
       const settle: typeof o.settle = (...answer) =>
         tookMs === 0
           ? o.settle(...answer)
           : void this.#clock.wakeAt(this.#clock.monotonicMs() + tookMs, () => o.settle(...answer));
       const { order } = this;
       if (this.failure !== undefined) return settle(this.failure);
-      if (name === 'notes.$changes')
-        return settle(
-          {
-            kind: 'done',
-            order,
-            value: [
-              { part: 'pages', order },
-              { part: RULES_PART, order: this.rulesOrder },
-            ] as never,
-          },
-          this.epoch,
-        );
+      if (name === 'notes.$news') {
+        const { after, topics } = decodeWith(news.args, decodeQuery(body).args);
+        const changed = topics.map((topic) => ({ topic, allAt: order, digests: [], marks: [] }));
+        const told: News = { after, beganAt: this.rulesOrder, topics: changed };
+        return settle({ kind: 'done', order, value: told as never }, this.epoch);
+      }
       const { call } = decodeWith(look.args, decodeQuery(body).args);
       this.looks.push(call);
       if (this.throws) return settle({ ...rejected('faulty-call'), order });
-      const value: LookResult = {
+      const value: RunResult = {
         isOwn: call === 'mine',
         isTimed: false,
-        reads: this.reads,
+        reads: this.reads.map((topic) => ({ topic, digests: [], ranges: [] })),
+        maxAgeMs: 0,
         refused: null,
         isList: true,
         rows: this.rows ?? [`"${order} ${this.epoch}"`],
@@ -377,6 +373,8 @@ test('a query that takes long leaves its log time for others, however often its 
   log.queryMs = 100;
   const ann = new Reader(1);
   watch(ann, 'notes.all');
+  // A query rests after its second slow run.
+  log.order += 1;
   clock.advance(1_000);
   log.looks.length = 0;
   for (let step = 0; step < 2_000; step++) {
@@ -422,14 +420,16 @@ test('a query that has thrown is asked again though nothing changes, since it ma
 });
 
 test('a sanction reaches the last of ten thousand watchers within a second, and so does its end', () => {
-  const { clock, watch } = opened();
+  const { clock, live, watch } = opened();
   let barred: { readonly reason: string } | undefined;
   const crowd = Array.from({ length: 10_000 }, (_, place) =>
     Object.assign(new Reader(place + 1), { barredFrom: () => barred }),
   );
   for (const reader of crowd) watch(reader, 'notes.all');
   const seeAll = (text: string): boolean => crowd.every(({ frames }) => frames.at(-1)?.includes(text));
+  clock.advance(1_000);
   barred = { reason: 'call-closed' };
+  live.reviewAll();
   clock.advance(1_000);
   assert.ok(seeAll('call-closed'));
   barred = undefined;
@@ -447,4 +447,18 @@ test('a query that reads no table is asked again when its log has other rules, a
   log.rulesOrder = ++log.order;
   clock.advance(1_000);
   assert.equal(log.looks.length, 2);
+});
+
+test('a watch of a long result that changes all the time gets 32,000 characters a second, and then the last state', () => {
+  const { clock, log, watch } = opened();
+  const ann = new Reader(1);
+  watch(ann, 'notes.all');
+  for (let step = 0; step < 200; step++) {
+    log.rows = [`"${++log.order} ${'x'.repeat(20_000)}"`];
+    clock.advance(100);
+  }
+  const seconds = ann.frames.join('').length / 32_000;
+  assert.ok(seconds > 20 && seconds < 25, `the share of ${seconds} seconds in 20`);
+  clock.advance(1_000);
+  assert.ok(ann.frames.at(-1)?.includes(`"${log.order} `));
 });

@@ -62,7 +62,7 @@ async function aroundABell() {
 test("a watch shows a player's first row, which another zone writes, and follows them over the edge", async () => {
   const { town, ann, bell } = await aroundABell();
   const me = await ann.watches('square.me');
-  // A new watch is asked twice in any case.
+  // The gateway first has to ask for the log's news.
   await town.pass(500);
   await ann.does('square.ring', { bell });
   await town.until('she sees her first ring', () => me()?.['rings'] === 1);

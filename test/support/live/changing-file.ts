@@ -1,6 +1,7 @@
 // The world file in which `property.ts` watches queries. Each edition changes rules, defaults, or which queries exist.
 import { call, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import type { Feature } from '../../../src/world/feature.ts';
+import { READS, scores } from './every-read.ts';
 import { shapedRow } from './shaped-row.ts';
 
 export const EDITIONS = 6;
@@ -20,6 +21,7 @@ export const WATCHED: readonly WatchedCall[] = [
   ...['mine', 'titles', 'even', 'motto', 'sale', 'purse'].map((name) => ({ call: `shop.${name}`, args: {} })),
   ...['board.notes', 'board.mine', 'board.motto', 'moods.all', 'moods.motto'].map((name) => ({ call: name, args: {} })),
   ...['rows', 'ranked', 'record'].map((name) => ({ call: `shapes.${name}`, args: {} })),
+  ...READS.map((name) => ({ call: `scores.${name}`, args: { id: 7 } })),
   { call: 'moderation.mine', args: {} },
 ];
 
@@ -47,7 +49,7 @@ export function fileOf(edition: number): readonly Feature[] {
   const moods = feature('convergent', { moods: table({ player: t.player.key, text }) })
     .commands({ add: takes({ text }, ({ moods: rows, player }, row) => void rows.put({ player, ...row })) })
     .queries({ all: ({ moods: rows }) => rows.all().map((row) => `${edition} ${row.text}`), motto });
-  return world({ shop: shopOf(edition, motto), board, moods, shapes });
+  return world({ shop: shopOf(edition, motto), board, moods, shapes, scores });
 }
 
 function shopOf(edition: number, motto: () => string) {

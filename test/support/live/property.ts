@@ -14,6 +14,7 @@ import type { Driver } from '../vectors/runner.ts';
 import { EDITIONS, WATCHED, type WatchedCall } from './changing-file.ts';
 import { ChangingWorld } from './changing-world.ts';
 import { DrivenPlayer } from './driven-player.ts';
+import { drawWrite } from './every-read.ts';
 import { MARK_MAX } from './shaped-row.ts';
 
 const STEP_MS = 50;
@@ -213,6 +214,7 @@ class Run {
       this.#bobCalls('board.add', { text: this.#text() }, this.#pick(TOWNS).region);
       this.#bobCalls('moods.add', { text: this.#text() });
       this.#changeShapes();
+      for (const { call, args } of [drawWrite(random), drawWrite(random)]) this.#bobCalls(`scores.${call}`, args);
       this.#bobCalls('trade.give', { to: ANN, gold: 1, items: [] });
       await this.#pass(random.integer(0, 2) * STEP_MS);
       const [label, watched] = this.#pick([...this.#listeners]);

@@ -1,0 +1,63 @@
+// Asks a log for the result of a watched query, or for its changes.
+//
+// `live-queries.ts` calls it. A node of 0.2.0 knows only `$look` and reports no rows, so its results count as timed.
+import type { Outcome } from '../../base/errors.ts';
+import type { PlayerId } from '../../base/id.ts';
+import { serviceQuery } from '../../wire/calls/command.ts';
+import { ANY_READ, type News, news, type NewsQuestion, run, type RunResult } from '../../wire/clients/live-news.ts';
+import { LOOK, look } from '../../wire/clients/live-queries.ts';
+import { ELSEWHERE } from '../../wire/economy/journeys.ts';
+import { type CallAsk, type GroupCalls, isOfStore } from '../calls/group-calls.ts';
+import { isRedirect } from '../calls/zone-calls.ts';
+import type { AskedRequest } from './live-requests.ts';
+import { isUnknownCall, type LiveSource } from './live-source.ts';
+
+type Calls = Pick<GroupCalls, 'ask'>;
+type Settle<Value> = CallAsk<Value>['settle'];
+
+const UNTRACKED = { reads: [ANY_READ], maxAgeMs: 0 } as const;
+
+export function askNews(calls: Calls, source: LiveSource, question: NewsQuestion, settle: Settle<News>): void {
+  const body = serviceQuery({ name: source.news.name, shape: news }, question);
+  // Where any member answers, another one would have no record of the changes.
+  calls.ask({ ...placeOf(source), call: source.news, value: news.value, body, prefer: source.teller, settle });
+}
+
+export function askResult(calls: Calls, asked: AskedRequest, player: PlayerId, settle: Settle<RunResult>): void {
+  const { call, args, source } = asked;
+  // The player may use a former name of the feature.
+  const request = { player, call: call.name.slice(call.name.indexOf('.') + 1), args };
+  const ask = { ...placeOf(source), call: source.run, runs: call.name };
+  const askOldNode = (): void =>
+    calls.ask({
+      ...ask,
+      value: look.value,
+      body: serviceQuery({ name: `${call.feature.name}.${LOOK}`, shape: look }, request),
+      settle(outcome, epoch) {
+        if (outcome.kind !== 'done') return settle(outcome, epoch);
+        settle({ ...outcome, value: { ...outcome.value, ...UNTRACKED, isTimed: true } }, epoch);
+      },
+    });
+  if (source.isOld) return askOldNode();
+  calls.ask({
+    ...ask,
+    value: run.value,
+    body: serviceQuery({ name: source.run.name, shape: run }, request),
+    settle: (outcome, epoch) => (isUnknownCall(outcome) ? askOldNode() : settle(outcome, epoch)),
+  });
+}
+
+/** Returns `undefined` if the query must be asked again. A query that threw may have thrown for this player alone. */
+export function shownOf(outcome: Outcome<RunResult>): RunResult | undefined {
+  if (outcome.kind === 'done') return outcome.value;
+  if (outcome.kind !== 'rejected') return undefined;
+  const { reason } = outcome;
+  if (reason === ELSEWHERE || isUnknownCall(outcome) || isRedirect(outcome)) return undefined;
+  return { ...UNTRACKED, isOwn: true, isTimed: false, refused: { reason, detail: null }, isList: false, rows: [] };
+}
+
+function placeOf({ log, run: call }: LiveSource): Pick<CallAsk<unknown>, 'log' | 'bound'> {
+  if (isOfStore(call)) return { bound: { kind: 'copies', level: 'one' } };
+  if (log === undefined) return {};
+  return call.group === undefined ? { log, bound: { kind: 'primary' } } : { log };
+}

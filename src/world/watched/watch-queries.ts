@@ -1,0 +1,104 @@
+// Builds the queries by which gateways watch a feature: `$run` and `$news`, and those that gateways of 0.2.0 ask.
+//
+// `authoring/watched.ts` and `system/watched-holdings.ts` say how a player's query runs.
+import { type Decision, done } from '../../base/errors.ts';
+import { NEWS, news, RUN, run, type RunResult } from '../../wire/clients/live-news.ts';
+import {
+  CHANGES,
+  changes,
+  LOOK,
+  look,
+  type LookRequest,
+  type LookResult,
+  RULES_PART,
+  TOUCHED,
+  touched,
+} from '../../wire/clients/live-queries.ts';
+import { type Query, query, type QueryContext } from '../feature.ts';
+import { runningFeaturesOf } from '../log-features.ts';
+import { readWith } from '../tables/table-reader.ts';
+import type { ZoneHooks } from '../zones/zone-guard.ts';
+import { ReadSet } from './read-set.ts';
+import { type WatchedPart, WatchedParts } from './watched-parts.ts';
+
+/** Runs the part of a query on whose reads the result depends. */
+export type Tracked = <Result>(read: () => Result) => Result;
+
+export interface WatchedFeature<State> {
+  partsOf(state: State): ReadonlyMap<string, WatchedPart>;
+  look(state: State, request: LookRequest, context: QueryContext, tracked: Tracked): Decision<LookResult, never>;
+  /** Any result may change when this returns another object. */
+  rulesOf(state: State): object;
+  maxAgeMsOf?(call: string): number | undefined;
+  /** Returns the log's zones, if the feature is zoned. A query must follow a player or thing that leaves. */
+  zonesOf?(state: State, context: QueryContext): ZoneHooks | undefined;
+  /** Whether gateways of 0.2.0 ask this feature `$touched` in place of `$changes`. */
+  readonly wasWatchedByPlayer: boolean;
+}
+
+type Queries<State> = Readonly<Record<string, Query<State>>>;
+
+interface WatchedState {
+  readonly parts: WatchedParts;
+  /** If one of these is another object, any result may have changed. */
+  readonly basis: readonly unknown[];
+  readonly beganAt: number;
+}
+
+const ZONES_PART = '$zones';
+
+/** By state. Nothing that is saved depends on it. */
+const watchedStates = new WeakMap<object, WatchedState>();
+
+export function watchQueries<State extends object>(feature: WatchedFeature<State>): Queries<State> {
+  return {
+    [RUN]: query('service', run, (state: State, request, context): Decision<RunResult, never> => {
+      const set = new ReadSet();
+      const { parts } = watchedNow(feature, state, context);
+      const looked = feature.look(state, request, context, (read) => readWith(set, read));
+      if (looked.kind !== 'done') return looked;
+      // The zone decides by the same reads whether another log must answer.
+      readWith(set, () => feature.zonesOf?.(state, context)?.isLacking);
+      const reads = parts.readsOf(set, looked.value.reads, context.order ?? 0);
+      return done({ ...looked.value, reads, maxAgeMs: feature.maxAgeMsOf?.(request.call) ?? 0 });
+    }) as Query<State>,
+    [NEWS]: query('service', news, (state: State, question, context) => {
+      const { parts, beganAt } = watchedNow(feature, state, context);
+      return done({ after: question.after, beganAt, topics: parts.newsOf(question, context.order ?? 0) });
+    }) as Query<State>,
+    ...formerQueries(feature),
+  };
+}
+
+/** `$touched` reports no changes. Its results count as timed instead, so a gateway of 0.2.0 asks for them each second. */
+function formerQueries<State extends object>(feature: WatchedFeature<State>): Queries<State> {
+  const { wasWatchedByPlayer } = feature;
+  const looking = query('service', look, (state: State, request, context) => {
+    const looked = feature.look(state, request, context, (read) => read());
+    return looked.kind === 'done' && wasWatchedByPlayer ? done({ ...looked.value, isTimed: true }) : looked;
+  }) as Query<State>;
+  const untouched = query('service', touched, (_state: State) => done({ knownAfter: 0, players: [] })) as Query<State>;
+  const changed = query('service', changes, (state: State, _args, context) => {
+    const { parts, beganAt } = watchedNow(feature, state, context);
+    const movedAt = feature.zonesOf?.(state, context)?.movedAt ?? 0;
+    return done([...parts.upTo(context.order ?? 0), { part: RULES_PART, order: Math.max(beganAt, movedAt) }]);
+  }) as Query<State>;
+  return wasWatchedByPlayer ? { [LOOK]: looking, [TOUCHED]: untouched } : { [LOOK]: looking, [CHANGES]: changed };
+}
+
+function watchedNow<State extends object>(
+  feature: WatchedFeature<State>,
+  state: State,
+  context: QueryContext,
+): WatchedState {
+  const undoLog = feature.zonesOf?.(state, context)?.undoLog;
+  const running = runningFeaturesOf(context);
+  const basis = [feature.rulesOf(state), running.length === 0 ? undefined : running, undoLog];
+  const known = watchedStates.get(state);
+  if (known?.basis.every((each, place) => each === basis[place]) === true) return known;
+  const parts = new Map(feature.partsOf(state));
+  if (undoLog !== undefined) parts.set(ZONES_PART, { undoLog, readsTables: true });
+  const watched = { parts: new WatchedParts(parts), basis, beganAt: context.order ?? 0 };
+  watchedStates.set(state, watched);
+  return watched;
+}
