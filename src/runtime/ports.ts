@@ -326,6 +326,8 @@ export interface PlayerLink {
   readonly address?: string | undefined;
   /** Queues a text frame. Returns `false` if the connection is closed. */
   sendText(text: string): boolean;
+  /** Like `sendText`, for a push to a crowd. It may wait up to 100 ms for the link's next frame, and keeps its order. */
+  sendShared?(text: string): boolean;
   /** Queues a binary frame. Returns `false` if the connection is closed. */
   sendBinary(bytes: Uint8Array): boolean;
   /** Returns how many bytes are waiting to be sent. A high number indicates a slow client. */

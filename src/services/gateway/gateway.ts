@@ -25,6 +25,8 @@ import type { Visits } from './visits.ts';
 
 /** WebSocket's own code for an error of the server. */
 const INTERNAL_ERROR_CODE = 1011;
+/** From this many players on, a push for a whole region is worth no write of its own to each of them. */
+const CROWD_PLAYERS = 32;
 
 export interface GatewayOptions extends GatewayParts {
   /** Where features hear of players who come and go. */
@@ -124,8 +126,11 @@ export class Gateway implements PlayerListener, SessionGateway<PlayerSession> {
   }
 
   #notifyRegion(region: number, frame: string): void {
+    const isCrowd = this.#players.size >= CROWD_PLAYERS;
     for (const [player, session] of this.#players) {
-      if (this.parts.regional.hears(player) === region) session.offer(frame);
+      if (this.parts.regional.hears(player) !== region) continue;
+      if (isCrowd) session.offerShared(frame);
+      else session.offer(frame);
     }
   }
 

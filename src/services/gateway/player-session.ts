@@ -160,15 +160,24 @@ export class PlayerSession implements Viewer {
     frame: string | Uint8Array,
     unreadMax: number = typeof frame === 'string' ? SLOW_BYTES : SLOW_MOTION_BYTES,
   ): boolean {
+    if (!this.#admits(frame.length, unreadMax)) return false;
+    return typeof frame === 'string' ? this.#link.sendText(frame) : this.#link.sendBinary(frame);
+  }
+
+  /** Like `offer`, for a push to a crowd. It leaves with the player's next frame. */
+  offerShared(frame: string): boolean {
+    return this.#admits(frame.length, SLOW_BYTES) && (this.#link.sendShared?.(frame) ?? this.#link.sendText(frame));
+  }
+
+  #admits(bytes: number, unreadMax: number): boolean {
     if (this.#isEnded) return false;
     if (this.#link.queuedBytes() > unreadMax) {
       // Motion and live queries have lower limits, and catch up by themselves.
       if (unreadMax === SLOW_BYTES) noteLimit('unread-pushes');
       return false;
     }
-    const isText = typeof frame === 'string';
-    this.#gateway.sent(frame.length);
-    return isText ? this.#link.sendText(frame) : this.#link.sendBinary(frame);
+    this.#gateway.sent(bytes);
+    return true;
   }
 
   crossed(entered: Entered): void {

@@ -17,7 +17,8 @@ import { READS_LISTS } from '../../../wire/clients/player.ts';
 import { http } from './listen.ts';
 import { rareLogger } from '../log.ts';
 import { playerAddress } from './player-address.ts';
-import { LastFrame, type Outgoing, SocketLink } from './socket-link.ts';
+import { PlayerWrites } from './player-writes.ts';
+import { type Outgoing, SocketLink } from './socket-link.ts';
 
 export const PLAYERS_PATH = '/v1/ws';
 
@@ -69,8 +70,6 @@ export class Players {
   readonly #heard: Heard;
   readonly #outgoing: Outgoing;
   readonly #pings: NodeJS.Timeout;
-  /** Links that were sent to since the running callback began. */
-  #written: SocketLink[] = [];
   #lastNumber = 0;
   #second = 0;
 
@@ -81,13 +80,7 @@ export class Players {
     this.#path = options.path ?? PLAYERS_PATH;
     this.#proxies = options.proxies;
     this.#heard = hearing(this.#links, options.listener, this.#rare);
-    const framed = new LastFrame();
-    this.#outgoing = {
-      queueBytesMax: options.limits.queueBytesMax,
-      framed: (bytes) => framed.of(bytes),
-      written: (writer) => this.#collect(writer),
-      tooSlow: (slow) => this.#cutOff(slow, 'reads too slowly'),
-    };
+    this.#outgoing = new PlayerWrites(options.limits.queueBytesMax, (slow) => this.#cutOff(slow, 'reads too slowly'));
     this.#upgrader = new WebSocketServer({
       noServer: true,
       clientTracking: false,
@@ -137,17 +130,6 @@ export class Players {
     webSocket.on('message', message).on('pong', pong).on('error', error).on('close', close);
     this.#listener.opened(link);
   }
-
-  #collect(link: SocketLink): void {
-    if (this.#written.length === 0) process.nextTick(this.#release);
-    this.#written.push(link);
-  }
-
-  readonly #release = (): void => {
-    const written = this.#written;
-    this.#written = [];
-    for (const link of written) link.release();
-  };
 
   /** A fifteenth of the links each second, so that pinging all never holds up the loop. */
   #pingSome(): void {

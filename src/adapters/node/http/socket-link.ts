@@ -1,6 +1,6 @@
 // One player's WebSocket behind `PlayerLink`: it gathers the frames of one turn, and writes them at once.
 //
-// `players` makes one for each connection, and calls `release` when the turn ends. Messages go to the socket directly:
+// `players` makes one for each connection, and `player-writes` calls `release`. Messages go to the socket directly:
 // ws would make two buffers for each. That is safe, because without compression ws writes its own frames at once.
 // Invariants: texts, motion and the close leave in the order of the calls. Only a client that asked gets lists.
 // Source: RFC 6455, 5.2.
@@ -16,12 +16,18 @@ import { LIST_FRAMES_MAX, PLAYER_FRAME_BYTES_MAX } from '../../../wire/clients/p
 const FINAL_TEXT = 0x81;
 const FINAL_BINARY = 0x82;
 const BRACKETS_BYTES = 2;
+/** More pushes than this leave at once. Otherwise the gateway would take their player for slow, and skip motion. */
+const HELD_BYTES_MAX = 4_096;
 
 /** All links of a server share this. */
 export interface Outgoing {
   readonly queueBytesMax: number;
   /** Returns the bytes as a whole WebSocket message, which other links may share. */
-  framed(bytes: Uint8Array): Buffer;
+  framed(bytes: Uint8Array): string;
+  /** Returns `textBytes` of a text that many links send in a row. */
+  encoded(text: string): string;
+  /** Asks for a `release` within a tick. */
+  holds(link: SocketLink): void;
   /** Asks for a `release` at the end of this turn. */
   written(link: SocketLink): void;
   tooSlow(link: SocketLink): void;
@@ -44,7 +50,6 @@ export class SocketLink implements PlayerLink {
   #listFrames = 0;
   #hasSentList = false;
   #awaitsRelease = false;
-  #isCorked = false;
 
   constructor(number: number, webSocket: WebSocket, socket: Duplex, outgoing: Outgoing) {
     this.number = number;
@@ -55,23 +60,22 @@ export class SocketLink implements PlayerLink {
 
   sendText(text: string): boolean {
     if (!this.#begin()) return false;
-    const bytes = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
-    if (this.readsLists && bytes.length + BRACKETS_BYTES <= PLAYER_FRAME_BYTES_MAX) {
-      this.#addToList(bytes);
-    } else {
-      // The notice of a long answer thus arrives in a message of its own, ahead of the answer.
-      this.#endList();
-      this.#messages += textMessage(bytes);
-    }
+    this.#addText(textBytes(text));
+    return this.#isTaken();
+  }
+
+  sendShared(text: string): boolean {
+    if (!this.#isOpen()) return false;
+    this.#addText(this.#outgoing.encoded(text));
+    if (this.#messages.length + this.#list.length > HELD_BYTES_MAX) this.#begin();
+    else this.#outgoing.holds(this);
     return this.#isTaken();
   }
 
   sendBinary(bytes: Uint8Array): boolean {
     if (!this.#begin()) return false;
-    if (!this.#isCorked) this.#socket.cork();
-    this.#isCorked = true;
-    this.#writeTexts();
-    this.#socket.write(this.#outgoing.framed(bytes));
+    this.#endList();
+    this.#messages += this.#outgoing.framed(bytes);
     return this.#isTaken();
   }
 
@@ -80,7 +84,7 @@ export class SocketLink implements PlayerLink {
   }
 
   close(code: number, reason: string): void {
-    this.#writeTexts();
+    this.#write();
     this.#webSocket.close(code, reason);
   }
 
@@ -97,9 +101,7 @@ export class SocketLink implements PlayerLink {
   /** Hands all that waits to the system, in one call. */
   release(): void {
     this.#awaitsRelease = false;
-    this.#writeTexts();
-    if (this.#isCorked) this.#socket.uncork();
-    this.#isCorked = false;
+    this.#write();
   }
 
   /** Makes sure that a `release` follows. Returns false if the link is gone. */
@@ -108,6 +110,13 @@ export class SocketLink implements PlayerLink {
     if (!this.#awaitsRelease) this.#outgoing.written(this);
     this.#awaitsRelease = true;
     return true;
+  }
+
+  #addText(bytes: string): void {
+    if (this.readsLists && bytes.length + BRACKETS_BYTES <= PLAYER_FRAME_BYTES_MAX) return this.#addToList(bytes);
+    // The notice of a long answer thus arrives in a message of its own, ahead of the answer.
+    this.#endList();
+    this.#messages += message(FINAL_TEXT, bytes);
   }
 
   #addToList(bytes: string): void {
@@ -121,13 +130,13 @@ export class SocketLink implements PlayerLink {
     if (this.#listFrames === 0) return;
     // The first list shows the client that it may send lists. After it, a single frame needs no brackets.
     const isBare = this.#listFrames === 1 && this.#hasSentList;
-    this.#messages += textMessage(isBare ? this.#list : `[${this.#list}]`);
+    this.#messages += message(FINAL_TEXT, isBare ? this.#list : `[${this.#list}]`);
     this.#hasSentList = true;
     this.#list = '';
     this.#listFrames = 0;
   }
 
-  #writeTexts(): void {
+  #write(): void {
     this.#endList();
     // Nothing may follow a close, which ws may have sent by itself.
     if (this.#messages !== '' && this.#isOpen()) this.#socket.write(this.#messages, 'latin1');
@@ -145,39 +154,23 @@ export class SocketLink implements PlayerLink {
   }
 }
 
-/** Frames binary messages. If many links in a row get the same bytes, they share one frame. */
-export class LastFrame {
-  #bytes: Uint8Array | undefined;
-  #frame: Buffer = Buffer.alloc(0);
-
-  of(bytes: Uint8Array): Buffer {
-    if (bytes !== this.#bytes) {
-      this.#bytes = bytes;
-      this.#frame = binaryMessage(bytes);
-    }
-    return this.#frame;
-  }
+/** Returns a text's UTF-8, with one character for each byte. */
+export function textBytes(text: string): string {
+  return Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
 }
 
-/** Returns a whole unmasked text message. Both strings have one character for each byte. */
-function textMessage(bytes: string): string {
+/** Returns a whole binary message, with one character for each byte. */
+export function binaryMessage({ buffer, byteOffset, length }: Uint8Array): string {
+  invariant(length < 65_536, 'a binary message to a player is below 64 KiB');
+  return message(FINAL_BINARY, Buffer.from(buffer, byteOffset, length).toString('latin1'));
+}
+
+/** Returns a whole unmasked message. Both strings have one character for each byte. */
+function message(first: number, bytes: string): string {
   const { length } = bytes;
-  if (length < 126) return String.fromCharCode(FINAL_TEXT, length) + bytes;
+  if (length < 126) return String.fromCharCode(first, length) + bytes;
   const high = (length >>> 8) & 0xff;
   const low = length & 0xff;
-  if (length < 65_536) return String.fromCharCode(FINAL_TEXT, 126, high, low) + bytes;
-  return String.fromCharCode(FINAL_TEXT, 127, 0, 0, 0, 0, length >>> 24, (length >>> 16) & 0xff, high, low) + bytes;
-}
-
-/** Returns a whole unmasked binary message. */
-function binaryMessage(bytes: Uint8Array): Buffer {
-  invariant(bytes.length < 65_536, 'a binary message to a player is below 64 KiB');
-  const isShort = bytes.length < 126;
-  const head = isShort ? 2 : 4;
-  const frame = Buffer.allocUnsafeSlow(head + bytes.length);
-  frame[0] = FINAL_BINARY;
-  frame[1] = isShort ? bytes.length : 126;
-  if (!isShort) frame.writeUInt16BE(bytes.length, 2);
-  frame.set(bytes, head);
-  return frame;
+  if (length < 65_536) return String.fromCharCode(first, 126, high, low) + bytes;
+  return String.fromCharCode(first, 127, 0, 0, 0, 0, length >>> 24, (length >>> 16) & 0xff, high, low) + bytes;
 }
