@@ -491,10 +491,13 @@ export class ReplicaSet implements Group, RuledLog {
     const nowMs = this.#options.clock.monotonicMs();
     this.#copy.tick(nowMs);
     // The primary enters the time into the log where the state has waited for it.
-    if (this.#copy.isPrimary && this.#state.isWorkDue) this.#copy.propose(TIME_ENTRY, this.#now());
+    const isWorkDue = this.#copy.isPrimary && this.#state.isWorkDue;
+    if (isWorkDue) this.#copy.propose(TIME_ENTRY, this.#now());
     this.changeRules();
     this.#proposals.expire(nowMs);
-    this.#loop.run();
+    // Other timers of this tick may add entries, which then share the sync.
+    if (isWorkDue || this.#proposals.size > 0) this.#loop.wake();
+    else this.#loop.run();
   }
 
   changeRules(): boolean {

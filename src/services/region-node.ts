@@ -191,6 +191,7 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     quitAt: (region, player) => spaces().quitAt(region, player),
     people: (region) => spaces().people(region),
     standing: (region) => spaces().standing(region),
+    isOpen: (region) => spaces().residentsOf(region) !== undefined,
     isOverloaded: (region) => spaces().isOverloaded(region),
     isLand,
     thingsNear: (region, place, search) => spaces().sights.around(region, place, search),

@@ -111,13 +111,23 @@ export function placeAt({ lat, lon, way }: Spot, nowMs: number): Place {
 /** The same place with as much of its way as is left, from another time on: clocks differ from node to node. */
 export function spotFrom(spot: Spot, nowMs: number, atMs: number): Spot {
   const { up = 0, way } = spot;
-  const place = placeAt(spot, nowMs);
-  if (!way || way.until <= nowMs) return { ...place, up };
+  const { lat, lon } = placeAt(spot, nowMs);
+  if (!way || way.until <= nowMs) return { lat, lon, up };
   return {
-    ...place,
+    lat,
+    lon,
     up,
     way: { north: way.north, east: way.east, since: atMs, until: atMs + way.until - Math.max(nowMs, way.since) },
   };
+}
+
+/** Returns whether both have the same position, height and way. */
+export function isSameSpot(one: Spot, other: Spot): boolean {
+  if (one.lat !== other.lat || one.lon !== other.lon || one.up !== other.up) return false;
+  const { way } = other;
+  if (!one.way || !way) return !one.way && !way;
+  const { north, east, since, until } = one.way;
+  return north === way.north && east === way.east && since === way.since && until === way.until;
 }
 
 export function readI16(reader: ByteReader): number {
@@ -137,9 +147,10 @@ export function writeSeen(writer: ByteWriter, spot: Spot, nowMs: number): void {
 }
 
 export function readSeen(reader: ByteReader, nowMs: number): Spot {
-  const place = { lat: reader.i32(), lon: reader.i32(), up: reader.i32() };
-  if (Math.abs(place.lat) > LAT_MAX || Math.abs(place.lon) > LON_HALF_TURN)
-    throw new InvalidInputError('no place on Earth');
-  const [north, east, lasts] = [readI16(reader), readI16(reader), reader.u16()];
-  return lasts === 0 ? place : { ...place, way: { north, east, since: nowMs, until: nowMs + lasts * 10 } };
+  const lat = reader.i32();
+  const lon = reader.i32();
+  const up = reader.i32();
+  if (Math.abs(lat) > LAT_MAX || Math.abs(lon) > LON_HALF_TURN) throw new InvalidInputError('no place on Earth');
+  const way = { north: readI16(reader), east: readI16(reader), since: nowMs, until: nowMs + reader.u16() * 10 };
+  return way.until === nowMs ? { lat, lon, up } : { lat, lon, up, way };
 }

@@ -4,6 +4,8 @@
 // Invariant: nobody enters before the log has applied an entry of this primary, so no player gets an outdated stay.
 import { invariant } from '../../base/errors.ts';
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import { packTiles } from '../../wire/space/map-calls.ts';
 import type { SpaceMessage } from '../../wire/space/space.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/terrain.ts';
@@ -28,6 +30,7 @@ export interface MapLog {
 export interface MapSpaceOptions extends Pick<MapCrossingsOptions, 'admit' | 'wantsRows'> {
   readonly plan: RegionPlan;
   readonly log: MapLog;
+  readonly clock: Clock;
   toGateway(gateway: NodeId, message: SpaceMessage): void;
 }
 
@@ -42,6 +45,7 @@ export class MapSpace {
   /** The players who have got their last news in this period. */
   readonly #told = new Set<PlayerId>();
   #repeatAtMs = 0;
+  #cancelSave: (() => void) | undefined;
 
   constructor(options: MapSpaceOptions) {
     this.#o = options;
@@ -55,19 +59,30 @@ export class MapSpace {
     return this.#state === 'ready';
   }
 
+  /** Whether this log has all the maps, because its region has no zones. */
+  get isAlone(): boolean {
+    return this.#o.log.zone?.() === undefined;
+  }
+
   close(): void {
+    this.#cancelSave?.();
     this.#state = 'closed';
   }
 
-  /** Call it after each phase of a tick. */
+  /** Call it after each burst of phases. */
   turned(nowMs: number): void {
     if (this.#state === 'behind') this.#catchUp();
     this.crossings.turn(nowMs);
     if (nowMs >= this.#repeatAtMs) {
-      this.#repeatAtMs = nowMs + REPEAT_MS;
+      this.#repeatAtMs = nextTickMs(nowMs, REPEAT_MS);
       this.#told.clear();
-      this.#save();
     }
+    // Creatures get their turns at whole ticks too, so both entries share a sync and a round to the copies.
+    if (this.region.hasSaves)
+      this.#cancelSave ??= this.#o.clock.wakeAt(nextTickMs(nowMs, REPEAT_MS), () => {
+        this.#cancelSave = undefined;
+        this.#save();
+      });
     for (const player of this.region.unheard) if (!this.#told.has(player)) this.tell(player, nowMs);
   }
 

@@ -5,13 +5,14 @@
 // Invariant: a thing is shown as a majority of its region's copies has it, so no promotion takes anything back.
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import type { Notice } from '../../protocols/state-machine.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import type { SpaceMessage } from '../../wire/space/space.ts';
+import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
-import { nearestFirst } from '../../world/space/nearest-frames.ts';
+import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
@@ -22,6 +23,8 @@ import type { RegionPlan } from '../topology/topology.ts';
 
 /** Players are sent what has changed so often. */
 const SHOW_MS = 100;
+/** Halfway through a tick, its creatures' turns and its first motion have arrived. */
+const SHOW_AT_MS = 50;
 /** Changes of a region wait so long for others, to leave together. */
 const GATHER_MS = 20;
 /** Regions are asked so often for every cell that somebody sees: a message may have been lost. */
@@ -146,6 +149,23 @@ export class Sights {
     return notices.filter(({ push }) => push !== SHOWN_PUSH);
   }
 
+  /** Sends gateways the changes that wait. Call it before the region sends motion, so that both travel together. */
+  sendGathered(region: number): void {
+    const [cancel, own] = [this.#gathering.get(region), this.#own.get(region)];
+    if (cancel === undefined) return;
+    cancel();
+    this.#gathering.delete(region);
+    if (own !== undefined) this.#send(region, own);
+  }
+
+  /** These players have just been sent motion. What has changed around them leaves in the same write. */
+  showWith(motion: readonly Pick<SharedFrame, 'players'>[]): void {
+    if (this.#viewers.size === 0) return;
+    const nowMs = this.#nowMs;
+    for (const { players } of motion)
+      for (const player of players) this.#sendAll(this.#scenes.takeWithMotion(playerId(player), nowMs));
+  }
+
   /** Another node has the region now. */
   closed(region: number): void {
     this.#own.get(region)?.outbox.stop();
@@ -217,11 +237,7 @@ export class Sights {
     }
     if (own.rows.length > 0) return this.#o.clock.defer(() => this.#takeRows(region));
     if (!own.things.hasNews || this.#gathering.has(region)) return;
-    const cancel = this.#o.clock.wakeAt(this.#nowMs + GATHER_MS, () => {
-      this.#gathering.delete(region);
-      const now = this.#own.get(region);
-      if (now !== undefined) this.#send(region, now);
-    });
+    const cancel = this.#o.clock.wakeAt(this.#nowMs + GATHER_MS, () => this.sendGathered(region));
     this.#gathering.set(region, cancel);
   }
 
@@ -272,7 +288,7 @@ export class Sights {
   }
 
   #showSoon(): () => void {
-    return this.#o.clock.wakeAt(this.#nowMs + SHOW_MS, () => {
+    return this.#o.clock.wakeAt(nextTickMs(this.#nowMs - SHOW_AT_MS, SHOW_MS) + SHOW_AT_MS, () => {
       this.#cancelShow = this.#viewers.size > 0 ? this.#showSoon() : undefined;
       this.#show();
     });
@@ -288,8 +304,16 @@ export class Sights {
     }
     this.#ask();
     this.#offerUnsent();
-    for (const { frames, players } of this.#scenes.take(this.#nowMs))
-      for (const player of players) this.#sendFrames(player, frames);
+    this.#sendAll(this.#scenes.take(this.#nowMs));
+  }
+
+  #sendAll(scenes: Iterable<SceneFrames>): void {
+    for (const { frames, players } of scenes) {
+      for (const player of players) {
+        if (this.#o.placeOf(player) === undefined) this.#leaves(player);
+        else this.#sendFrames(player, frames);
+      }
+    }
   }
 
   #sendFrames(player: PlayerId, frames: readonly Uint8Array[]): void {

@@ -5,7 +5,7 @@
 // stops it when another one does. Gateways speak to it in space messages, the one of this very node as
 // well. Nothing here is durable: a new primary begins with nobody, and the gateways bring theirs
 // (promise `ephemeral`). A tick is turned in phases, so that no burst of sending holds up the calls and
-// the peers of the node; what one phase shows goes to each gateway in one message.
+// the peers of the node; what one wake-up shows goes to each gateway in one message.
 import type { Standing } from '../../world/region-visits.ts';
 import { normalLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -26,6 +26,7 @@ import { ZoneEdges } from '../../world/space/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
 import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
 import { Overload, type OverloadOptions, SLOW_TICK_MS } from './overload.ts';
+import { TickBursts } from './tick-bursts.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -73,6 +74,7 @@ export interface SpaceOptions {
 export class Space {
   readonly #options: SpaceOptions;
   readonly #tickMs = new RecentMax();
+  #bursts = new TickBursts();
   #region: Region | MapRegion;
   #maps: MapSpace | undefined;
   #residents: Residents;
@@ -204,10 +206,11 @@ export class Space {
   open(): void {
     if (this.isOpen) return;
     this.#openedAtMs = this.#nowMs;
-    const { plan, toGateway, meter, logger } = this.#options;
+    const { plan, toGateway, meter, logger, clock } = this.#options;
     const log = this.#options.mapLog?.();
     const [admit, wantsRows] = [this.#enter.bind(this), (player: PlayerId) => this.#claims.add(player)];
-    this.#maps = log && new MapSpace({ plan, log, toGateway, admit, wantsRows });
+    this.#bursts = new TickBursts();
+    this.#maps = log && new MapSpace({ plan, log, clock, toGateway, admit, wantsRows });
     this.#region = this.#maps?.region ?? this.#newRegion();
     this.#residents = this.#maps?.residents ?? new Residents(this.#region);
     const { sightMetres } = this.#region.described;
@@ -395,8 +398,10 @@ export class Space {
   #turn(atMs: number): void {
     const startMs = this.#nowMs;
     // Every phase has its turn, also after a stall, but none of them twice: the newest is enough.
-    const missed = Math.floor((startMs - atMs) / this.#phaseMs);
-    const due = Math.min(PHASES, missed + 1);
+    const { phases } = this.#bursts;
+    const passed = phases * (Math.floor((startMs - atMs) / (phases * this.#phaseMs)) + 1);
+    // A burst ends early once if that makes the next tick begin with a burst.
+    const due = Math.min(PHASES, passed) - ((this.#maps?.region.nextPhase ?? 0) % phases);
     const frames: TickFrame[] = [];
     if ((this.#phases % PHASES) + due >= PHASES) this.#residents.expire(startMs);
     for (let turn = 0; turn < due; turn++) this.#region.turn(startMs, (frame) => frames.push(frame));
@@ -409,14 +414,16 @@ export class Space {
     // Gateways can bring their players only once the log has caught up.
     if (this.#maps?.isReady === false) this.#openedAtMs = startMs;
     // A region that rests is not behind, so its rate of ticks stays the same.
-    this.#phases += this.#restsSinceMs === undefined ? due : missed + 1;
+    this.#phases += this.#restsSinceMs === undefined ? due : passed;
     // From the planned time, so that lateness does not add up.
-    const nextMs = atMs + (missed + 1) * this.#phaseMs;
+    const nextMs = atMs + passed * this.#phaseMs;
     this.#overload?.turn(this.#region.players, this.#nowMs);
     this.#maps?.region.ticksEvery(this.#phaseMs * PHASES);
     const endMs = this.#nowMs;
     this.#tickMs.record(endMs, endMs - startMs);
-    this.#turnAt(nextMs);
+    // Logs that show or hand each other players do that in every phase.
+    const players = this.#maps?.isAlone === true && !this.#region.isEmpty ? this.#region.players : Infinity;
+    this.#turnAt(this.#bursts.plan(players, this.#phaseMs * PHASES, startMs) ?? nextMs);
   }
 
   #show(frames: readonly TickFrame[]): void {

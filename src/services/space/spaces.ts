@@ -358,7 +358,10 @@ export class Spaces {
       spawnFor: (place) => options.spawnFor?.(number, place),
       keptAt: (player, place) => options.keptAt?.(number, player, place),
       mapLog: () => (this.presences.mapsRegion?.number === region.number ? options.mapLog?.(number) : undefined),
-      toGateway: (gateway, message) => this.#send(gateway, number, message),
+      toGateway: (gateway, message) => {
+        if (message.kind === 'frames') this.sights.sendGathered(number);
+        this.#send(gateway, number, message);
+      },
       toRegion: (region, message, primary) => this.#toPrimary(region, message, primary),
     });
   }
@@ -383,6 +386,7 @@ export class Spaces {
     if (message.kind === 'hand-over' && message.owner !== null) this.#learn([message.owner]);
     if (message.kind === 'things') this.sights.received(from, region, message);
     else this.presences.received(region, message);
+    if (message.kind === 'frames') this.sights.showWith(message.frames);
   }
 
   #toPrimary(region: number, message: SpaceMessage, primary = this.#primaries.get(region)): void {

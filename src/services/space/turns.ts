@@ -45,6 +45,8 @@ export interface SeenSpace extends PlayerPlaces {
   people(region: number): readonly Place[];
   /** Returns at least the things that `search` asks for, or else those in sight. Close players mostly share one list. */
   thingsNear(region: number, place: Place, search?: ThingSearch): readonly Thing[];
+  /** Whether this node is the region's primary. */
+  isOpen?(region: number): boolean;
   isOverloaded?(region: number): boolean;
   /** While it's true, no creature gets a turn. */
   readonly holdsTurns?: boolean;
@@ -120,6 +122,7 @@ export class Turns {
   }
 
   #look(log: TurningLog, untilMs: number): void {
+    if (this.#space.isOpen?.(log.set.number) === false) return log.turning.clear();
     const isOverloaded = this.#space.isOverloaded?.(log.set.number) === true;
     if (isOverloaded && this.#nowMs < log.restsUntilMs) return;
     log.restsUntilMs = nextTickMs(this.#nowMs, OVERLOADED_LOOK_MS);

@@ -109,6 +109,8 @@ const PLACE_BYTES = 22;
 const FRAME_BYTES = 8_192;
 /** Of one frame. */
 const GONE_MAX = 2_000;
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 
 /** A thing under the number that a player knows it by. */
 export interface NumberedThing {
@@ -176,7 +178,7 @@ function frameOf({ isAll, put, gone }: ThingsShown, isMore: boolean, nowMs: numb
     gone.length === 0 ? '' : `"gone":[${gone.join()}]`,
   ];
   const json = parts.filter((part) => part !== '').join();
-  if (json !== '') writer.raw(new TextEncoder().encode(`{${json}}`));
+  if (json !== '') writer.raw(encoder.encode(`{${json}}`));
   return writer.finish();
 }
 
@@ -229,7 +231,8 @@ export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
     places.delete(thing);
     return { thing, region, of, key, place, row };
   });
-  const moved = Array.from(places, ([thing, place]) => ({ thing, place }));
+  const moved: ThingsFrame['moved'][number][] = [];
+  places.forEach((place, thing) => moved.push({ thing, place }));
   return { timeMs, isAll: (flags & FORGET_ALL) !== 0, isMore: (flags & MORE) !== 0, things, moved, gone };
 }
 
@@ -237,7 +240,7 @@ function describedIn(reader: ByteReader): Described {
   if (reader.remaining === 0) return {};
   let given: unknown;
   try {
-    given = JSON.parse(new TextDecoder().decode(reader.rawView(reader.remaining)));
+    given = JSON.parse(decoder.decode(reader.rawView(reader.remaining)));
   } catch (cause) {
     throw new InvalidInputError('things without their rows', { cause });
   }

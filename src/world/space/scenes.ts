@@ -11,7 +11,7 @@ import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { CellParts } from '../../wire/space/cell-parts.ts';
-import { placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
+import { isSameSpot, placeAt, spotFrom, WAY_METRES_MAX } from '../../wire/spot.ts';
 import {
   type CellNews,
   MOVING,
@@ -33,6 +33,8 @@ const NUMBER_MAX = 0xffff_ffff;
 const CELLS = 2 ** 42;
 /** A thing that has left a log for another is shown for at most this long, until the other log shows it. */
 export const LINGER_MS = 1_000;
+
+const NO_FRAMES: readonly SceneFrames[] = [];
 
 export interface SceneRegion extends Meridians {
   readonly number: number;
@@ -80,6 +82,9 @@ interface View {
   readonly arriving: Map<PlayerId, readonly number[]>;
   /** By number, since the last `take`: whether more is new than the place. */
   readonly changed: Map<number, boolean>;
+  /** The last round in which its players got motion, and whether they did in the round before too. */
+  motionIn: number;
+  hasSteadyMotion: boolean;
 }
 
 export class Scenes {
@@ -105,6 +110,8 @@ export class Scenes {
   /** When each view drops the cells of logs that have lost their tiles. */
   readonly #shrinking = new Map<View, number>();
   #number = 0;
+  /** Each `take` ends a round. */
+  #round = 1;
 
   /** Without `territory`, no region has zones. */
   constructor(regions: readonly SceneRegion[], territory?: Pick<Territory, 'logsIn' | 'tilesOf'>) {
@@ -148,11 +155,13 @@ export class Scenes {
 
   /** The player stands there: whoever comes into another cell is sent all that is around it. */
   stands(player: PlayerId, place: Place): void {
+    const last = this.#places.get(player);
+    if (last?.lat === place.lat && last.lon === place.lon) return;
     const region = regionAt(this.#regions, place);
     if (region === undefined) return this.leaves(player);
     const key = this.#regions.indexOf(region) * CELLS + this.#gridOf(region).at(place);
     const former = this.#viewOf.get(player);
-    this.#places.set(player, place);
+    this.#places.set(player, { lat: place.lat, lon: place.lon });
     if (former?.key === key) return;
     const view = this.#viewFor(key, region);
     const differing = former?.settled.has(player) === true ? differingThings(former, view) : undefined;
@@ -221,12 +230,23 @@ export class Scenes {
     return asked;
   }
 
-  /** What players have to be sent since the last call. */
+  /** What players have to be sent since the last call. Changes wait one round for motion, if that comes steadily. */
   *take(nowMs: number): Iterable<SceneFrames> {
     this.#expire(nowMs);
-    const dirty = [...this.#dirty];
-    this.#dirty.clear();
-    for (const view of dirty) yield* this.#takeFrom(view, nowMs);
+    const round = this.#round++;
+    for (const view of [...this.#dirty]) {
+      const waits = view.motionIn === round && view.hasSteadyMotion && view.fresh.size + view.arriving.size === 0;
+      if (!waits && this.#dirty.delete(view)) yield* this.#takeFrom(view, nowMs);
+    }
+  }
+
+  /** The player gets motion now. Returns what everybody in their cell has to be sent, once in each round. */
+  takeWithMotion(player: PlayerId, nowMs: number): readonly SceneFrames[] {
+    const view = this.#viewOf.get(player);
+    if (view === undefined || view.motionIn === this.#round) return NO_FRAMES;
+    view.hasSteadyMotion = view.motionIn === this.#round - 1;
+    view.motionIn = this.#round;
+    return this.#dirty.delete(view) ? this.#takeFrom(view, nowMs) : NO_FRAMES;
   }
 
   #takeFrom(view: View, nowMs: number): readonly SceneFrames[] {
@@ -280,7 +300,7 @@ export class Scenes {
 
   #change(known: Shown, cell: SeenCell, thing: Thing): Shown {
     const isWhole = known.cell !== cell || known.thing.row !== thing.row;
-    const isNews = isWhole || !isSame(known.thing, thing);
+    const isNews = isWhole || !isSameSpot(known.thing.place, thing.place);
     known.thing = thing;
     if (known.cell !== cell) {
       known.cell.things.delete(known);
@@ -401,6 +421,8 @@ export class Scenes {
       fresh: new Set(),
       arriving: new Map(),
       changed: new Map(),
+      motionIn: -1,
+      hasSteadyMotion: false,
     };
     for (const cell of cells) cell.views.add(view);
     this.#views.set(key, view);
@@ -466,9 +488,4 @@ function thingsIn(cells: ReadonlySet<SeenCell>): readonly Shown[] {
 
 function cellKey(log: number, key: number): string {
   return `${log} ${key}`;
-}
-
-function isSame(one: Thing, other: Thing): boolean {
-  const [a, b] = [one.place, other.place];
-  return one.row === other.row && !a.way && !b.way && a.lat === b.lat && a.lon === b.lon && a.up === b.up;
 }

@@ -7,7 +7,7 @@
 // 3. Every row with a place is shown. Only the size of the log's state limits their number.
 import type { NodeId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { placeAt, spotFrom } from '../../wire/spot.ts';
+import { isSameSpot, placeAt, spotFrom } from '../../wire/spot.ts';
 import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/space/things.ts';
 import { Cells } from './cells.ts';
 
@@ -73,6 +73,9 @@ export class Things {
     const cell = this.#cellFor(this.#grid.at(placeAt(thing.place, nowMs)));
     if ((thing.place.way?.until ?? 0) > nowMs) this.#walking.add(id);
     else this.#walking.delete(id);
+    // Most turns of a creature change only columns that nobody sees.
+    const shown = cell.things.get(id);
+    if (shown?.row === thing.row && isSameSpot(shown.place, thing.place)) return;
     if (former !== undefined && former !== cell) this.#takeOut(id, former);
     this.#cellOf.set(id, cell);
     cell.things.set(id, thing);

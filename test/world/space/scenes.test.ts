@@ -6,6 +6,7 @@ import { Random } from '../../../src/base/random.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { type CellNews, decodeThings, type SeenThing, type Thing, thingId } from '../../../src/wire/space/things.ts';
 import { Cells } from '../../../src/world/space/cells.ts';
+import type { SceneFrames } from '../../../src/world/space/nearest-frames.ts';
 import { Scenes } from '../../../src/world/space/scenes.ts';
 import { Things } from '../../../src/world/space/things.ts';
 
@@ -72,6 +73,8 @@ class Stage {
 
   tick(): void {
     this.nowMs += 100;
+    for (const player of this.places.keys())
+      if (this.#random.chance(2, 3)) this.#send(this.#scenes.takeWithMotion(playerId(player), this.nowMs));
     for (const [region, messages] of this.#scenes.asks(this.nowMs % 1_000 === 0)) {
       for (const cells of messages) if (this.#arrives()) this.#things.get(region)?.watched(GATEWAY, cells, this.nowMs);
     }
@@ -87,7 +90,11 @@ class Stage {
       // A gateway hears nobody who has the region no more.
       else if (each.from === this.#things.get(each.region)) this.#scenes.received(each.region, each.news, this.nowMs);
     }
-    for (const { frames, players } of this.#scenes.take(this.nowMs)) {
+    this.#send(this.#scenes.take(this.nowMs));
+  }
+
+  #send(scenes: Iterable<SceneFrames>): void {
+    for (const { frames, players } of scenes) {
       for (const player of players) {
         if (this.#random.chance(this.slow, 100)) this.#scenes.missed(player);
         else for (const frame of frames) this.#show(player, frame);

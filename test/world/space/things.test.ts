@@ -43,3 +43,13 @@ test('a region shows more than 100,000 things', () => {
   for (let key = 0; key <= 100_000; key++) things.put(thing(key), 0);
   assert.equal(things.around(PLACE).length, 100_001);
 });
+
+test('a gateway gets no thing that looks the same and goes the same way', () => {
+  const things = new Things(SIGHT, 1);
+  things.watched(GATEWAY, [{ cell: CELL, version: 0 }], 0);
+  const sent = [5_000, 5_000, 6_000].map((until, nowMs) => {
+    things.put({ ...thing(1), place: { ...PLACE, way: { north: 1, east: 0, since: 0, until } } }, nowMs);
+    return things.take(nowMs).size;
+  });
+  assert.deepEqual(sent, [1, 0, 1]);
+});

@@ -196,9 +196,14 @@ export class MapRegion {
     this.#aheadMs = Math.ceil(tickMs * STOP_AHEAD_TICKS);
   }
 
+  /** A tick begins with phase 0, which stops players before walls. */
+  get nextPhase(): number {
+    return (this.#phase + 1) % PHASES;
+  }
+
   /** Turns one of the `PHASES` of a tick. */
   turn(nowMs: number, send: (frame: TickFrame) => void): void {
-    this.#phase = (this.#phase + 1) % PHASES;
+    this.#phase = this.nextPhase;
     if (this.#phase === 0 && !this.isEmpty) this.#tick(nowMs);
     this.#interest.turn({ nowMs, phase: this.#phase }, send);
   }
@@ -238,6 +243,10 @@ export class MapRegion {
     const here = this.#players.get(player);
     here?.noteHeard(serial, nowMs);
     if (here?.heard === here?.serial) this.#unheard.delete(player);
+  }
+
+  get hasSaves(): boolean {
+    return this.#toSave.size + this.#rested.size + this.#waysBack.size > 0;
   }
 
   /** Returns the next places to save. It returns none until `saved` has reported on the last ones. */
