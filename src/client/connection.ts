@@ -427,8 +427,20 @@ export class Connection {
   }
 
   #tellThings(changes: readonly ThingChange[]): void {
-    for (const change of changes.map((each) => this.stay.saw(each)))
-      queueMicrotask(() => this.#listeners.thing(change));
+    if (changes.length === 0) return;
+    const seen = changes.map((each) => this.stay.saw(each));
+    queueMicrotask(() => {
+      for (const change of seen) {
+        try {
+          this.#listeners.thing(change);
+        } catch (cause) {
+          // The game gets its error, and the other changes too.
+          queueMicrotask(() => {
+            throw cause;
+          });
+        }
+      }
+    });
   }
 
   /** Another region has him now: it is told anew where he goes. */

@@ -118,7 +118,7 @@ export class MapStay {
     if (map === undefined) return change;
     const { of, place } = change.thing;
     if (map.news.doors.some((door) => door.of === of)) map.forgetDoors();
-    return map.holds(place) ? { ...change, point: map.pointOf(place) } : change;
+    return map.holds(place) ? { kind: change.kind, thing: change.thing, point: map.pointOf(place) } : change;
   }
 
   moveTo(point: Point, nowMs: number): void {

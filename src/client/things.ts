@@ -3,7 +3,7 @@
 // `connection.ts` hands in each frame, and tells the game what has changed. Pure.
 // Invariant: a thing keeps its number here over links and gateways, for as long as it is in sight.
 import type { Point } from '../base/tile-grid.ts';
-import { spotFrom } from '../wire/spot.ts';
+import { isSameSpot, spotFrom } from '../wire/spot.ts';
 import type { SeenThing, ThingsFrame } from '../wire/space/things.ts';
 
 /** Reports that a thing came into sight, changed, or went out of sight. */
@@ -36,8 +36,14 @@ export class ThingsInSight {
     if (isAll) this.#coming = new Map();
     const coming = this.#coming;
     if (coming === undefined) {
-      const whole = [...things, ...moved.flatMap((move) => this.#moved(move))];
-      return [...gone.flatMap((number) => this.#went(number)), ...whole.flatMap((thing) => this.#put(thing))];
+      const whole = things.slice();
+      for (const { thing, place } of moved) {
+        const former = this.#things.get(this.#numbers.get(thing) ?? 0);
+        if (former !== undefined) whole.push(seenAs(thing, former, place));
+      }
+      const changes = gone.flatMap((number) => this.#went(number));
+      for (const thing of whole) this.#put(thing, changes);
+      return changes;
     }
     for (const thing of things) coming.set(thing.thing, thing);
     if (isMore) return [];
@@ -62,23 +68,20 @@ export class ThingsInSight {
     const here = new Set(numbers.values());
     const left = [...this.#things.values()].filter(({ thing }) => !here.has(thing));
     for (const { thing } of left) this.#things.delete(thing);
-    return [...left.map((thing) => ({ kind: 'went', thing }) as const), ...things.flatMap((thing) => this.#put(thing))];
+    const changes = left.map((thing): ThingChange => ({ kind: 'went', thing }));
+    for (const thing of things) this.#put(thing, changes);
+    return changes;
   }
 
-  #put(given: SeenThing): readonly ThingChange[] {
+  #put(given: SeenThing, changes: ThingChange[]): void {
     const known = this.#numbers.get(given.thing);
     const number = known ?? ++this.#last;
-    const thing = { ...given, thing: number };
+    const thing = seenAs(number, given, given.place);
     const former = this.#things.get(number);
-    this.#numbers.set(given.thing, number);
+    if (known === undefined) this.#numbers.set(given.thing, number);
     this.#things.set(number, thing);
-    if (former === undefined) return [{ kind: 'came', thing }];
-    return JSON.stringify(former) === JSON.stringify(thing) ? [] : [{ kind: 'changed', thing }];
-  }
-
-  #moved({ thing, place }: ThingsFrame['moved'][number]): readonly SeenThing[] {
-    const former = this.#things.get(this.#numbers.get(thing) ?? 0);
-    return former === undefined ? [] : [{ ...former, thing, place }];
+    if (former === undefined) changes.push({ kind: 'came', thing });
+    else if (!isSame(former, thing)) changes.push({ kind: 'changed', thing });
   }
 
   #went(given: number): readonly ThingChange[] {
@@ -88,6 +91,20 @@ export class ThingsInSight {
     this.#things.delete(number);
     return thing === undefined ? [] : [{ kind: 'went', thing }];
   }
+}
+
+function seenAs(thing: number, { region, of, key, row }: SeenThing, place: SeenThing['place']): SeenThing {
+  return { thing, region, of, key, place, row };
+}
+
+/** Nearly every change shows in the place or in a plain column, which spares the comparison as JSON. */
+function isSame(one: SeenThing, other: SeenThing): boolean {
+  if (!isSameSpot(one.place, other.place)) return false;
+  for (const column in one.row) {
+    const value = one.row[column];
+    if (typeof value !== 'object' && value !== other.row?.[column]) return false;
+  }
+  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 /** Each region gives its rows keys of its own. */
