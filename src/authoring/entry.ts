@@ -3,7 +3,7 @@
 // `logged-feature.ts` runs commands, due work and taken events through it, `visits.ts` what players who come and go bring
 // about. Exceptions go on to the log, which takes back what the rule did.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
-import { flatCopy } from '../base/flat-copy.ts';
+import { copyTemplate, flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { EventShape } from '../wire/events/events.ts';
@@ -122,7 +122,7 @@ export class Call implements CallUnderWay {
     const { tell, tellRegion, send, trySend } = this;
     const sight = sightWithin(reach, () => this.#now);
     this.#refusesStandsAt = reach === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
-    this.#context = flatCopy({
+    this.#context = copyTemplate({
       order: 0,
       origin: undefined,
       here: undefined,

@@ -1,6 +1,6 @@
 // The form of a table's rows: what a new row and a changed value must be, before the table takes them.
 import { InvalidInputError } from '../../base/errors.ts';
-import { flatCopy } from '../../base/flat-copy.ts';
+import { copyTemplate, flatCopy } from '../../base/flat-copy.ts';
 import { type Form, formOf, type Schema } from '../../wire/schema.ts';
 import { type Fields, keysOf, type Plan } from './plan.ts';
 
@@ -26,7 +26,7 @@ export class RowForm {
     this.#byName = new Map(this.columns.map((column) => [column.name, column]));
     this.#archived = this.columns.filter(({ isTold, isKey }) => isTold && !isKey).map(({ name }) => name);
     this.blank = blankOf(Object.keys(plan.columns));
-    this.#empty = flatCopy(this.blank);
+    this.#empty = copyTemplate(this.blank);
     this.isFrozen = plan.isFrozen !== false;
   }
 
