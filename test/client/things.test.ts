@@ -195,3 +195,19 @@ test('no frame of things is longer than a link takes, however long keys are and 
     read.map((_, at) => at < read.length - 1),
   );
 });
+
+test("a listener's error surfaces, and the game still hears of the frame's other things", async ({ mock }) => {
+  const gateway = new TinyGateway();
+  const me = await entered(gateway);
+  const errors: unknown[] = [];
+  mock.method(globalThis, 'queueMicrotask', (run: () => void) => {
+    Promise.resolve()
+      .then(run)
+      .catch((cause: Error) => errors.push(cause.message));
+  });
+  me.position.onThing(({ thing }) => assert.fail(`herb ${String(thing.key)}`));
+  gateway.show(encodeThings(all(herb(5, 1), herb(6, 2)), 0));
+  await waitUntil('both have thrown', () => errors.length === 2);
+  assert.deepEqual(errors, ['herb 1', 'herb 2']);
+  me.session.close();
+});

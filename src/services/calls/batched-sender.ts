@@ -7,6 +7,9 @@ import type { Notice } from '../../protocols/state-machine.ts';
 import { type Clock, isLinked, type PeerListener, type Peers } from '../../runtime/ports.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 
+/** Clients send their steps 35 to 50 ms before a tick, so this wait rarely makes one miss it. */
+export const GATHER_MS = 5;
+
 /** The way to players by relays: see `links/pushes.ts`. */
 export interface RelayedPushes {
   readonly areRelayed: boolean;
@@ -18,6 +21,8 @@ export class BatchedSender {
   readonly #clock: Clock;
   readonly #peers: Peers;
   #flushDue = false;
+  #gathersUntilMs = -Infinity;
+  #isGathering = false;
 
   constructor(clock: Clock, peers: Peers, pushes?: RelayedPushes) {
     this.pushes = pushes;
@@ -34,6 +39,26 @@ export class BatchedSender {
       this.#clock.defer(this.#flush);
     }
     return true;
+  }
+
+  /**
+   * Sends one of many small frames, such as steps. A frame that closely follows another waits for the next write, and
+   * `GATHER_MS` at most. All frames keep their order.
+   */
+  sendGathered(to: NodeId, frame: Uint8Array): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs >= this.#gathersUntilMs) {
+      this.#gathersUntilMs = nowMs + GATHER_MS;
+      return void this.send(to, frame);
+    }
+    if (this.#peers.connected(to)) this.#peers.send(to, frame);
+    if (this.#flushDue || this.#isGathering) return;
+    this.#isGathering = true;
+    this.#clock.wakeAt(this.#gathersUntilMs, () => {
+      this.#isGathering = false;
+      this.#gathersUntilMs = this.#clock.monotonicMs() + GATHER_MS;
+      this.#peers.flush();
+    });
   }
 
   /** Sends a frame that isn't worth a new link. */

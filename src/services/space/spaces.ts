@@ -396,7 +396,8 @@ export class Spaces {
   #send(to: NodeId, region: number, message: SpaceMessage): void {
     const { self, sender } = this.#options;
     if (to === self) return this.#hear(self, region, message);
-    const body = encodeSpaceMessage(message);
-    sender.send(to, encodePeerMessage({ kind: 'space', region, body }));
+    const frame = encodePeerMessage({ kind: 'space', region, body: encodeSpaceMessage(message) });
+    if (message.kind === 'move') sender.sendGathered(to, frame);
+    else sender.send(to, frame);
   }
 }

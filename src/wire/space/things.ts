@@ -5,7 +5,6 @@
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import { stated } from '../../base/json-text.ts';
 import { readSeen, type Spot, spot, writeSeen } from '../spot.ts';
 
 /** A row that players in sight are shown. */
@@ -212,8 +211,8 @@ export interface ThingsFrame {
 }
 
 interface Described {
-  readonly rows?: readonly (Omit<SeenThing, 'place' | 'region'> & { readonly region?: string })[];
-  readonly gone?: readonly number[];
+  readonly rows?: readonly (Omit<SeenThing, 'place' | 'region'> & { readonly region?: string })[] | null;
+  readonly gone?: readonly number[] | null;
 }
 
 /** At `nowMs` of the reader's clock. Throws `InvalidInputError` for anything that a gateway would not send. */
@@ -224,8 +223,8 @@ export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
   const flags = reader.u8();
   const places = new Map<number, Spot>();
   for (let left = reader.u16(); left > 0; left--) places.set(reader.u32(), readSeen(reader, nowMs));
-  const { rows = [], gone = [] } = describedIn(reader);
-  const things = rows.map(({ thing, region = '', of, key, row }) => {
+  const { rows, gone } = describedIn(reader);
+  const things = (rows ?? []).map(({ thing, region = '', of, key, row }) => {
     const place = places.get(thing);
     if (place === undefined) throw new InvalidInputError(`thing ${thing} without a place`);
     places.delete(thing);
@@ -233,7 +232,7 @@ export function decodeThings(bytes: Uint8Array, nowMs: number): ThingsFrame {
   });
   const moved: ThingsFrame['moved'][number][] = [];
   places.forEach((place, thing) => moved.push({ thing, place }));
-  return { timeMs, isAll: (flags & FORGET_ALL) !== 0, isMore: (flags & MORE) !== 0, things, moved, gone };
+  return { timeMs, isAll: (flags & FORGET_ALL) !== 0, isMore: (flags & MORE) !== 0, things, moved, gone: gone ?? [] };
 }
 
 function describedIn(reader: ByteReader): Described {
@@ -246,7 +245,7 @@ function describedIn(reader: ByteReader): Described {
   }
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     throw new InvalidInputError('things without their rows');
-  return stated(given as Readonly<Record<string, unknown>>);
+  return given;
 }
 
 function listOf<Item>(reader: ByteReader, max: number, read: () => Item): readonly Item[] {

@@ -45,6 +45,8 @@ export class Residents {
   readonly #ended = new Map<PlayerId, { readonly epoch: number; readonly atMs: number }>();
   /** When each player left who was here of late, in that order. */
   readonly #leftAtMs = new Map<PlayerId, number>();
+  /** Every resident was named then or later, so most ticks need not look at any. */
+  #allNamedAtMs = -Infinity;
 
   constructor(region: Region | MapRegion) {
     this.#region = region;
@@ -143,9 +145,7 @@ export class Residents {
 
   /** Lets go whom no gateway names any more. Called at each tick. */
   expire(nowMs: number): void {
-    for (const [player, { epoch, namedAtMs }] of this.#residents) {
-      if (nowMs - namedAtMs >= UNNAMED_MS_MAX) this.#end(player, epoch, nowMs);
-    }
+    if (nowMs - this.#allNamedAtMs >= UNNAMED_MS_MAX) this.#endUnnamed(nowMs);
     for (const [player, atMs] of this.#leftAtMs) {
       if (nowMs - atMs < REMEMBERED_MS) break;
       this.#leftAtMs.delete(player);
@@ -153,6 +153,14 @@ export class Residents {
     for (const [player, { atMs }] of this.#ended) {
       if (nowMs - atMs < ENDED_MS_MAX) return;
       this.#ended.delete(player);
+    }
+  }
+
+  #endUnnamed(nowMs: number): void {
+    this.#allNamedAtMs = nowMs;
+    for (const [player, { epoch, namedAtMs }] of this.#residents) {
+      if (nowMs - namedAtMs >= UNNAMED_MS_MAX) this.#end(player, epoch, nowMs);
+      else this.#allNamedAtMs = Math.min(this.#allNamedAtMs, namedAtMs);
     }
   }
 
