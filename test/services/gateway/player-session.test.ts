@@ -7,6 +7,7 @@ import type { PlayerLink } from '../../../src/runtime/ports.ts';
 import { decodeServerMotion, encodeUpdate } from '../../../src/wire/space/motion.ts';
 import { ENTER_DEADLINE_MS } from '../../../src/world/space/presence.ts';
 import { timesReached } from '../../support/reached-limits.ts';
+import { SeedWorld } from '../../support/seed-world.ts';
 import { type Json, type TestLink, TinyWorld } from '../../support/tiny-world.ts';
 
 /** Inside the region of the tiny world, where all is land. */
@@ -429,4 +430,23 @@ test('a frame that breaks our own code ends its link alone', async () => {
   assert.deepEqual(codes, [1011]);
   const { link } = await world.loggedIn('ada');
   assert.equal(link.closing, undefined);
+});
+
+test('a chat line may wait for the next frame only in a crowd, and everybody gets it once', async () => {
+  const world = new SeedWorld();
+  await world.ready();
+  const ada = await world.player('ada');
+  const shared: string[] = [];
+  Object.assign(ada.link, { sendShared: (text: string) => shared.push(text) > 0 && ada.link.sendText(text) });
+  await ada.link.call('chat.say', { channel: 'world', text: 'alone' }, `${ada.session}.1`);
+  const links = [ada.link];
+  while (links.length < 32) links.push((await world.player(`player${links.length}`)).link);
+  await ada.link.call('chat.say', { channel: 'world', text: 'crowded' }, `${ada.session}.2`);
+  world.clock.advance(100);
+  assert.deepEqual(
+    shared.map((text) => text.includes('crowded')),
+    [true],
+  );
+  const heard = links.map(({ frames }) => frames.filter((frame) => frame['push'] === 'chat').length);
+  assert.deepEqual(heard, [2, ...Array<number>(31).fill(1)]);
 });

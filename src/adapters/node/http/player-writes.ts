@@ -18,7 +18,7 @@ export class PlayerWrites implements Outgoing {
   #written: SocketLink[] = [];
   /** Links that hold pushes, the oldest first, each with its last moment. */
   readonly #holding = new Map<SocketLink, number>();
-  #timer: NodeJS.Timeout | undefined;
+  #hasTimer = false;
 
   constructor(queueBytesMax: number, tooSlow: (link: SocketLink) => void) {
     this.queueBytesMax = queueBytesMax;
@@ -43,7 +43,12 @@ export class PlayerWrites implements Outgoing {
 
   holds(link: SocketLink): void {
     if (!this.#holding.has(link)) this.#holding.set(link, performance.now() + SHARED_WAIT_MS);
-    this.#timer ??= setTimeout(this.#releaseHeld, SHARED_WAIT_MS).unref();
+    if (!this.#hasTimer) this.#releaseHeldIn(SHARED_WAIT_MS);
+  }
+
+  #releaseHeldIn(ms: number): void {
+    this.#hasTimer = true;
+    setTimeout(this.#releaseHeld, ms).unref();
   }
 
   readonly #release = (): void => {
@@ -57,10 +62,10 @@ export class PlayerWrites implements Outgoing {
   };
 
   readonly #releaseHeld = (): void => {
-    this.#timer = undefined;
+    this.#hasTimer = false;
     for (const [link, untilMs] of this.#holding) {
       const leftMs = untilMs - performance.now();
-      if (leftMs > 0) return void (this.#timer = setTimeout(this.#releaseHeld, leftMs).unref());
+      if (leftMs > 0) return this.#releaseHeldIn(leftMs);
       this.#holding.delete(link);
       link.release();
     }
