@@ -19,6 +19,9 @@ const TOLERANCE: Counts = {
   sentBytes: 0.02,
   diskWrites: 0.02,
   syncs: 0.02,
+  entries: 0.02,
+  playerWrites: 0.02,
+  queryRuns: 0.02,
 };
 /** A budget that is so far above its count would hide the next loss. */
 const SLACK_MAX = 0.15;
@@ -41,7 +44,7 @@ for (const [workload, budget] of Object.entries(budgets.counts)) {
       // Another V8 has objects of other sizes.
       if (what === 'allocatedBytes' && v8 !== budgets.v8) continue;
       const count = counts[workload]?.[what] ?? Number.NaN;
-      const facts = `${what}: ${count} for each command, and the budget is ${budget[what]}`;
+      const facts = `${what}: ${count}, and the budget is ${budget[what]}`;
       assert.ok(count <= budget[what] * (1 + TOLERANCE[what]), `${facts}. If that is worth it, ${SAVE}.`);
       assert.ok(count >= budget[what] * (1 - SLACK_MAX), `${facts}. To keep this gain, ${SAVE}.`);
     }

@@ -1,4 +1,4 @@
-// Counts what one command costs in each workload, and prints the counts as JSON. `budgets.test.ts` runs it.
+// Counts what a command or a player's second costs, and prints the counts as JSON. `budgets.test.ts` runs it.
 //
 // `npm run costs` prints the same, and `npm run costs -- --save` makes the counts the new budgets.
 import assert from 'node:assert/strict';
@@ -54,12 +54,20 @@ async function open(features: typeof busyFeatures) {
     const counts = await world.count(work);
     if (command === transfer) transfers += 2 * inFlight * each;
     assert.deepEqual(await world.run(first.bank.balances({ from: 50, count: 1 }).orThrow()), [BALANCE + transfers]);
-    const perCommand = Object.entries(counts).map(([what, all]) => [
-      what,
-      Number((all / inFlight / each).toPrecision(4)),
-    ]);
-    return Object.fromEntries(perCommand) as Counts;
+    return divided(counts, inFlight * each);
   };
+}
+
+/** The game loads last, so that its module hooks can't affect the other workloads. */
+async function wholeGame(): Promise<Counts> {
+  const { countWholeGame } = await import('./whole-game.ts');
+  const { counts, seconds } = await countWholeGame(mkdtempSync(join(folder, 'world-')));
+  return divided(counts, seconds);
+}
+
+function divided(counts: Counts, by: number): Counts {
+  const shares = Object.entries(counts).map(([what, all]) => [what, Number((all / by).toPrecision(4))]);
+  return Object.fromEntries(shares) as Counts;
 }
 
 try {
@@ -70,6 +78,7 @@ try {
     'a bid with an index, a timer, a text and a push': await count(bid, 64, 3),
     'the same bid in a region': await count(regionalBid, 64, 3),
     'a transfer beside thirty idle features': await (await open([...busyFeatures, ...idleFeatures]))(transfer, 64, 3),
+    "a player's second of a whole game": await wholeGame(),
   };
   const text = `${JSON.stringify({ v8: process.versions.v8.split('.').slice(0, 2).join('.'), counts }, undefined, 2)}\n`;
   if (process.argv.includes('--save')) writeFileSync(join(import.meta.dirname, 'budgets.json'), text);

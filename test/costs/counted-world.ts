@@ -7,15 +7,21 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { openAuditLog } from '../../src/adapters/node/audit/audit-log-file.ts';
+import { type NodeId, nodeId } from '../../src/base/id.ts';
+import { useQueryRunner } from '../../src/base/query-runner.ts';
 import type { Socket, SocketConstructor } from '../../src/client/connection.ts';
 import { connect, type Player } from '../../src/client/index.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
+import type { Topology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
 
+/** `entries` counts each copy that applies one. Frames for one player in one millisecond are one of `playerWrites`. */
+const NO_WORK = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0, entries: 0, playerWrites: 0, queryRuns: 0 };
+
 /** Each count is for the whole world: the client, the gateway and all copies. */
-export type Counts = Record<'calls' | 'allocatedBytes' | 'messages' | 'sentBytes' | 'diskWrites' | 'syncs', number>;
+export type Counts = Record<'calls' | 'allocatedBytes' | keyof typeof NO_WORK, number>;
 type Listener = (event: { readonly code: number; readonly data: unknown }) => void;
 
 const PATIENCE_MS = 60_000;
@@ -47,13 +53,15 @@ function allocatedBytes(): number {
 
 export class CountedWorld {
   readonly #world: SeedWorld;
-  #io = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0 };
+  #io = { ...NO_WORK };
+  readonly #arrived: (() => void)[] = [];
   #links = 0;
 
-  constructor(features: readonly Feature[], folder: string) {
-    this.#world = new SeedWorld({}, features, undefined, (node) => ({
+  constructor(features: readonly Feature[], folder: string, tuned: Partial<Topology> = {}) {
+    this.#world = new SeedWorld(tuned, features, undefined, (node) => ({
       openBooks: (log) => openAuditLog(folder, `${log}${node}`, (cause) => this.#world.failures.push(cause)),
       openOutcomes: () => new VirtualDisk(),
+      tap: (_log, tapped) => void (this.#io.entries += Number('applied' in tapped)),
     }));
     // A real loop reads all that has arrived before it does deferred work. That is how commands share a write.
     const { clock } = this.#world;
@@ -69,11 +77,13 @@ export class CountedWorld {
     }
   }
 
-  async enter<World>(count: number): Promise<Player<World>[]> {
+  async enter<World>(count: number, gateways = 1): Promise<Player<World>[]> {
     await this.#world.ready();
-    const WebSocket = this.#socket();
     const enter = async (_: unknown, number: number) =>
-      connect<World>('ws://127.0.0.1:17408', { WebSocket }).enter({ name: `player${number}`, password: 'long enough' });
+      connect<World>('ws://127.0.0.1:17408', { WebSocket: this.#socket(nodeId(REGION - (number % gateways))) }).enter({
+        name: `player${number}`,
+        password: 'long enough',
+      });
     return this.run(Promise.all(Array.from({ length: count }, enter)));
   }
 
@@ -94,8 +104,14 @@ export class CountedWorld {
   }
 
   async count(work: () => Promise<unknown>): Promise<Counts> {
+    useQueryRunner({
+      run: (_query, read) => {
+        this.#io.queryRuns += 1;
+        return read();
+      },
+    });
     await functionCalls();
-    this.#io = { messages: 0, sentBytes: 0, diskWrites: 0, syncs: 0 };
+    this.#io = { ...NO_WORK };
     const before = allocatedBytes();
     await this.run(work());
     const allocated = allocatedBytes() - before;
@@ -107,13 +123,21 @@ export class CountedWorld {
     this.#io.sentBytes += bytes;
   }
 
-  #socket(): SocketConstructor {
-    const gateway = this.#world.node(REGION).players;
-    const arrived: (() => void)[] = [];
-    const carry = (text: string, deliver: () => void): boolean => {
-      this.#sent(text.length);
+  #socket(node: NodeId): SocketConstructor {
+    const gateway = this.#world.node(node).players;
+    const arrived = this.#arrived;
+    const carry = (frame: string | Uint8Array, deliver: () => void): boolean => {
+      this.#sent(frame.length);
       if (arrived.push(deliver) === 1) queueMicrotask(() => arrived.splice(0).forEach((each) => each()));
       return true;
+    };
+    let writtenAtMs = -1;
+    const toPlayer = (frame: string | Uint8Array, listener: Listener | undefined): boolean => {
+      const nowMs = this.#world.clock.monotonicMs();
+      if (writtenAtMs !== nowMs) this.#io.playerWrites += 1;
+      writtenAtMs = nowMs;
+      const data = typeof frame === 'string' ? frame : new Uint8Array(frame).buffer;
+      return carry(frame, () => listener?.({ code: 0, data }));
     };
     const nextNumber = (): number => ++this.#links;
     return class implements Socket {
@@ -122,8 +146,8 @@ export class CountedWorld {
       readonly #listeners = new Map<string, Listener>();
       readonly #link: PlayerLink = {
         number: nextNumber(),
-        sendText: (data) => carry(data, () => this.#listeners.get('message')?.({ code: 0, data })),
-        sendBinary: () => true,
+        sendText: (text) => toPlayer(text, this.#listeners.get('message')),
+        sendBinary: (bytes) => toPlayer(bytes, this.#listeners.get('message')),
         queuedBytes: () => 0,
         close: (code) => this.#listeners.get('close')?.({ code, data: '' }),
       };
@@ -139,6 +163,7 @@ export class CountedWorld {
 
       send(data: string | Uint8Array): void {
         if (typeof data === 'string') carry(data, () => gateway?.text(this.#link, data));
+        else carry(data, () => gateway?.binary(this.#link, data));
       }
 
       close(): void {
