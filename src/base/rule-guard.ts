@@ -35,6 +35,19 @@ const CHANCE = 'take `random` from the context, such as random.int(1, 6)';
 /** Of the rule that runs; empty between rules. */
 let underWay = '';
 
+/** Measures rules. It's called outside them, so it may read clocks. A nested rule counts for the outer one. */
+export interface RuleTimer {
+  /** Returns whether it times this run. Only then `end` follows, unless the rule is cut off. */
+  begin(rule: string): boolean;
+  end(): void;
+}
+
+let timer: RuleTimer | undefined;
+
+export function timeRules(given: RuleTimer | undefined): void {
+  timer = given;
+}
+
 /** Runs a rule; meanwhile guards throw a `RuleError`, in which `name` stands. One rule may run another. `run` gets `given`, so callers need no closure. */
 export function duringRule<Result, Given = undefined>(
   name: string,
@@ -42,6 +55,7 @@ export function duringRule<Result, Given = undefined>(
   given?: Given,
 ): Result {
   const outer = underWay;
+  const isTimed = outer === '' && timer?.begin(name) === true;
   if (outer === '') underWay = name;
   const isOwnRun = runDepth === 0;
   if (isOwnRun) beginRun(0, 0, 0, 0);
@@ -51,6 +65,7 @@ export function duringRule<Result, Given = undefined>(
   } finally {
     if (isOwnRun) endRun();
     underWay = outer;
+    if (isTimed) timer?.end();
   }
 }
 

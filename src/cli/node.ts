@@ -44,6 +44,7 @@ import {
 import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
+import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
 import { planNodeStart } from '../host/node-start.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
@@ -286,6 +287,7 @@ function machineOf({ data }: NodeOptions, proofs: NodeCredentials): NodePorts['m
     residentBytes: () => process.memoryUsage.rss(),
     processorMs,
     workTimes: () => ({ loopMs: performance.eventLoopUtilization().active, processorMs: processorMs() }),
+    ruleCosts: startRuleMeter(),
     heap: watchHeap(),
     reachedLimits: takeReachedLimits,
     disk: () => diskRoom(data),

@@ -18,6 +18,7 @@ import {
   type NodeStatus,
   type OutcomeCounts,
   loadStages,
+  type RuleCost,
   type SpaceStatus,
   storeRoles,
   type StoreStatus,
@@ -73,12 +74,24 @@ const INFO: Row<NodeStatus> = ['bluemarble_node_info', 'Always 1; the labels say
 function nodeFamilies(status: NodeStatus): readonly MetricFamily[] {
   const { name, kind, world, version } = status;
   const labels = { node: name, kind, world, version };
+  const rules = (status.ruleCosts ?? []).map((subject) => ({ labels: { rule: subject.rule }, subject }));
   return [
     ...families('gauge', [INFO], [{ labels, subject: status }]),
     ...families('gauge', NODE_GAUGES, [{ labels: {}, subject: status }]),
     ...families('counter', NODE_COUNTERS, [{ labels: {}, subject: status }]),
+    ...families('gauge', RULE_GAUGES, rules),
+    ...families('counter', RULE_COUNTERS, rules),
   ];
 }
+
+const RULE_GAUGES: readonly Row<RuleCost>[] = [
+  ['bluemarble_rule_slow_milliseconds', 'The last slow run of a rule that `status` names.', ({ slowMs }) => slowMs],
+];
+
+const RULE_COUNTERS: readonly Row<RuleCost>[] = [
+  ['bluemarble_rule_runs_total', 'Runs of the rule or query.', ({ runs }) => runs],
+  ['bluemarble_rule_seconds_total', 'Time in the rule or query, from samples.', ({ totalMs }) => totalMs / 1_000],
+];
 
 const ARCHIVE_GAUGES: readonly Row<ArchivedStatus>[] = [
   ['bluemarble_archive_place', 'The last log position that the archive has.', ({ place }) => place],
@@ -389,6 +402,7 @@ export interface ListedMetrics {
 export const METRICS: readonly ListedMetrics[] = [
   { reportedBy: 'every node', labels: ['node', 'kind', 'world', 'version'], metrics: [INFO] },
   { reportedBy: 'every node', labels: [], metrics: [...NODE_GAUGES, ...NODE_COUNTERS] },
+  { reportedBy: 'each node that runs rules', labels: ['rule'], metrics: [...RULE_GAUGES, ...RULE_COUNTERS] },
   { reportedBy: 'each member of a group', labels: ['group', 'role'], metrics: [GROUP_ROLE] },
   { reportedBy: 'each member of a group', labels: ['group'], metrics: [...GROUP_GAUGES, ...GROUP_COUNTERS] },
   { reportedBy: 'the leader of a group', labels: ['group', 'member'], metrics: MEMBER_GAUGES },

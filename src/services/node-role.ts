@@ -40,6 +40,7 @@ import type {
   GroupStatus,
   OutcomeCounts,
   PlacementStatus,
+  RuleCost,
   SpaceStatus,
   StoreStatus,
 } from '../wire/status/status.ts';
@@ -103,6 +104,8 @@ export interface NodePorts {
     readonly reachedLimits?: () => readonly ReachedLimit[];
     /** Returns the processor time of all threads so far. It's absent if several nodes share a process. */
     readonly processorMs?: () => number;
+    /** Returns what each rule has cost so far. It's absent if several nodes share a process. */
+    readonly ruleCosts?: () => readonly RuleCost[];
     /** Returns how long the process has worked. It's absent if several nodes share a process. */
     readonly workTimes?: () => WorkTimes;
     /** Returns the use of the JavaScript heap. It's absent if several nodes share a process. */

@@ -332,6 +332,7 @@ function statusOf(
     ready: role.isReady(),
     residentBytes: machine.residentBytes(),
     processorMs: machine.processorMs?.(),
+    ruleCosts: machine.ruleCosts?.(),
     heapBytes: heap?.liveBytes,
     heapBytesMax: heap?.limitBytes,
     auditLogBytes: o.audit?.room?.auditLogBytes,

@@ -171,3 +171,12 @@ test('every node of a running world is measured by the rules of the format', asy
     ['eu'],
   );
 });
+
+test('a node reports the cost of each rule, and which one is slow', () => {
+  const brood = { rule: 'inn.brood', runs: 3, totalMs: 360, slowMs: 120 };
+  const read = readOf(statusOf('eu', { ruleCosts: [brood, { rule: 'inn.nod', runs: 9, totalMs: 1 }] }));
+  const labels = { rule: 'inn.brood' };
+  assert.deepEqual(read('rule_slow_milliseconds'), [{ labels, value: 120 }]);
+  assert.deepEqual(read('rule_seconds_total')[0], { labels, value: 0.36 });
+  assert.deepEqual(read('rule_runs_total')[1], { labels: { rule: 'inn.nod' }, value: 9 });
+});

@@ -1,8 +1,8 @@
-// Warns of a studio's work that blocks a log and can't be split. That is a slow operator query, or a slow change of
+// Warns of a studio's work that blocks a log and can't be split. That is a slow rule or query, or a slow change of
 // rules.
 //
 // `view.ts` calls it for `status`, and `change-trial.ts` for `publish`. It's pure.
-import type { GroupAudit } from '../../wire/status/status.ts';
+import type { GroupAudit, NodeStatus } from '../../wire/status/status.ts';
 import type { TroubleView } from '../../wire/status/world-view.ts';
 import { grouped } from '../lines.ts';
 
@@ -18,6 +18,20 @@ export function slowQueries(audits: readonly GroupAudit[]): readonly TroubleView
       `the query ${call} stops a node for ${grouped(tookMs)} ms, so nodes run it less often. ` +
       'Keep its totals in a row, or give it an argument. Then run `bluemarble publish`';
     return { node: group, about: 'slow-query', text, times: 1, lastsMs: 0 };
+  });
+}
+
+/** Returns one trouble for each slow rule, at the node where it's slowest. */
+export function slowRules(statuses: ReadonlyMap<string, Pick<NodeStatus, 'ruleCosts'>>): readonly TroubleView[] {
+  const all = [...statuses].flatMap(([node, { ruleCosts = [] }]) =>
+    ruleCosts.flatMap(({ rule, slowMs }) => (slowMs === undefined ? [] : [{ node, rule, slowMs }])),
+  );
+  const slowest = new Map(all.toSorted((a, b) => a.slowMs - b.slowMs).map((each) => [each.rule, each]));
+  return [...slowest.values()].map(({ node, rule, slowMs }) => {
+    const text =
+      `${rule} takes ${grouped(slowMs)} ms, and other players wait meanwhile. ` +
+      'Let it read fewer rows, or split its work. Then run `bluemarble publish`';
+    return { node, about: 'slow-rule', text, times: 1, lastsMs: 0 };
   });
 }
 

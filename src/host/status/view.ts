@@ -30,7 +30,7 @@ import { waitingGifts } from './waiting-gifts.ts';
 import { pausedKeys } from './key-troubles.ts';
 import { lonePrimaries } from './lone-primaries.ts';
 import { loadView, overloadedRegions } from './overloaded-regions.ts';
-import { slowQueries } from './long-pauses.ts';
+import { slowQueries, slowRules } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
 import { keptEvents } from './skipped-events.ts';
 import { emptySites, mostlyBlankRegions } from './stuck-logs.ts';
@@ -100,6 +100,7 @@ export function viewOf(
       ...mostlyBlankRegions(regions, now.statuses),
       ...emptySites(topology, nodes),
       ...overloadedRegions(regions),
+      ...slowRules(now.statuses),
       ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
       ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>
         agedTroubles(audited, find),

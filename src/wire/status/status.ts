@@ -257,6 +257,16 @@ export interface ArchivedStatus {
   readonly lagMs: number;
 }
 
+/** What a rule or query has cost a node since its start. */
+export interface RuleCost {
+  readonly rule: string;
+  readonly runs: number;
+  /** The elapsed time of all runs. For a frequent rule, it's estimated from samples. */
+  readonly totalMs: number;
+  /** The processor time of its last slow run. It's absent unless the rule is slow now. */
+  readonly slowMs?: number | undefined;
+}
+
 /** An ongoing problem at a node. */
 export interface TroubleStatus {
   /** The subject of the problem. The same problem always has the same subject. */
@@ -290,6 +300,8 @@ export interface NodeStatus {
   readonly residentBytes: number;
   /** The processor time that the process has used. It's absent if several nodes share a process. */
   readonly processorMs?: number | undefined;
+  /** The rules and queries that have run. It's absent before 0.3.0, and if several nodes share a process. */
+  readonly ruleCosts?: readonly RuleCost[] | undefined;
   /** The size of the JavaScript heap without garbage. It's absent before 0.2.0. */
   readonly heapBytes?: number | undefined;
   /** The limit of the JavaScript heap. It's absent before 0.2.0. */

@@ -37,7 +37,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^lost$/, 'A group lost most of its members'],
   [/^blank copies$/, NO_PRIMARY],
   [/^machine$/, 'A certificate is damaged or ends soon'],
-  [/^log-ins$/, 'The world is slow'],
+  [/^(log-ins|slow-query|slow-rule)$/, 'The world is slow'],
   [/^load of /, 'A region is overloaded'],
   [/^(archive|streams|cache|log |log-in services$)/, 'An external service fails'],
   [/^(group |region |store)/, 'A folder went back in time'],
