@@ -72,6 +72,7 @@ const HOST_FOLDERS = [
   'staff/gift',
   'staff/undo',
   'page',
+  'load',
 ];
 
 /** Lists the folders of two rooms. Each may import only those before it, and its own subfolders. */

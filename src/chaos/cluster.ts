@@ -6,11 +6,11 @@
 // Invariant: after `stop` no process of it is left.
 import { type Child, type ChildListener, startChild } from '../adapters/node/processes/children.ts';
 import { copyFolder, removeFolder } from '../adapters/node/files/drill-files.ts';
-import { takenPort } from '../adapters/node/http/listen.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import type { NodeId } from '../base/id.ts';
 import { type Claim, claimWorld } from '../host/claim.ts';
 import { Network } from '../host/faults/network.ts';
+import { freeBasePort } from '../host/free-base-port.ts';
 import { answerChange, askOwnNode, type GrowingWorld, isChangeQuestion } from '../host/growth/change-desk.ts';
 import { LocalWorld } from '../host/growth/local-world.ts';
 import type { ProcessEvent } from '../host/node-process.ts';
@@ -29,13 +29,9 @@ import type { WorldFile } from '../host/code/world-file.ts';
 import { nodeCommand, openWorld, retiredFolder, type World } from '../host/world-folder.ts';
 import type { Operation } from '../services/calls/operation.ts';
 import { nextNodeId } from '../services/topology/growth.ts';
-import { nodeName, type NodePlan, seedTopology, type Topology } from '../services/topology/topology.ts';
+import { nodeName, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { apart, buildShims, KernelNetwork, ownHost, type Shims } from './native-faults.ts';
 import type { DrilledGroup, DrilledRegion } from './schedule.ts';
-
-const PORT_LOWEST = 20_000;
-const PORT_HIGHEST = 32_000;
-const PORT_TRIES_MAX = 50;
 
 export interface ClusterOptions {
   readonly folder: string;
@@ -390,15 +386,4 @@ export class Cluster {
     else this.kernel.notify(name, faults);
     return child;
   }
-}
-
-/** A stretch of ports that nobody uses, below those that systems hand out by themselves. */
-async function freeBasePort(): Promise<number> {
-  for (let tries = 0; tries < PORT_TRIES_MAX; tries++) {
-    const basePort = PORT_LOWEST + 100 * Math.floor((Math.random() * (PORT_HIGHEST - PORT_LOWEST)) / 100);
-    const { nodes } = seedTopology({ world: 'free', basePort });
-    const ports = nodes.flatMap(({ httpPort, peerPort }) => [httpPort, peerPort]);
-    if ((await takenPort('127.0.0.1', ports)) === undefined) return basePort;
-  }
-  throw new StartError('No hundred free ports were found: name the first of some with --port.');
 }

@@ -17,6 +17,7 @@ import { zoneCommands } from './zone-commands.ts';
 import { keysCommand } from './key-commands.ts';
 import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
+import { loadCommand } from './load.ts';
 import { withLocalPaths } from './local-paths.ts';
 import { newCommand } from './new.ts';
 import { backupCommand, certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
@@ -91,6 +92,7 @@ export function makeProgram(script: string, first?: string): Command {
   checkpointCommands(program);
   leakCommands(program);
   program.commandsGroup('To test a world:');
+  loadCommand(program, script);
   playersCommand(program);
   partitionCommands(program);
   chaosCommand(program, script);

@@ -1,0 +1,82 @@
+// Formats the report of a load test for people.
+//
+// `cli/load.ts` prints it. It's pure.
+import { byteCount, count, grouped, milliseconds } from '../lines.ts';
+import type { CallFigures, LoadReport, LoadStep } from './load-report.ts';
+
+/** `--json` has all rules and calls. */
+const ROWS_MAX = 8;
+/** Bots run in one thread. Above this share of a core, they delay their own calls. */
+const BOT_CORES_MAX = 0.7;
+/** With fewer calls, p99 is just the slowest call. */
+const CALLS_MIN = 100;
+
+type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
+
+const CALLS: Columns<CallFigures> = {
+  done: ({ done }) => grouped(done),
+  rejected: ({ rejected }) => grouped(rejected),
+  failed: ({ failed }) => grouped(failed),
+  'p50 ms': ({ p50Ms }) => milliseconds(p50Ms ?? 0),
+  'p99 ms': ({ p99Ms }) => milliseconds(p99Ms ?? 0),
+};
+const STEPS: Columns<LoadStep> = {
+  players: ({ players }) => grouped(players),
+  ...CALLS,
+  cores: ({ cores }) => cores.toFixed(2),
+  memory: ({ memoryBytes }) => byteCount(memoryBytes),
+  "bots' cores": ({ botCores }) => botCores.toFixed(2),
+};
+const COSTS: Columns<LoadStep> = {
+  players: ({ players }) => grouped(players),
+  processor: ({ perPlayerSecond }) => `${milliseconds(perPlayerSecond.processorMs)} ms/s`,
+  memory: ({ memoryBytesPerPlayer }) => byteCount(memoryBytesPerPlayer),
+  'disk writes': ({ perPlayerSecond }) => rate(perPlayerSecond.diskBytes),
+  'audit log': ({ perPlayerSecond }) => rate(perPlayerSecond.auditLogBytes),
+  receives: ({ perPlayerSecond }) => rate(perPlayerSecond.receivedBytes),
+  sends: ({ perPlayerSecond }) => rate(perPlayerSecond.sentBytes),
+};
+
+export function loadLines({ steps, checked, problems }: LoadReport): readonly string[] {
+  const last = steps.at(-1);
+  return [
+    ...table('STEPS', steps, STEPS),
+    ...table('FOR EACH PLAYER', steps, COSTS),
+    ...(last === undefined ? [] : detailsOf(last)),
+    ...(checked === null ? [] : [checked]),
+    ...(problems.length === 0 ? ['No problems found.'] : problems),
+  ];
+}
+
+function detailsOf({ players, rules, calls, botCores, done }: LoadStep): readonly string[] {
+  const at = `with ${count(players, 'player')}`;
+  return [
+    ...table(`COSTLIEST RULES AND QUERIES ${at}, on all nodes together`, rules.slice(0, ROWS_MAX), {
+      rule: ({ rule }) => rule,
+      'runs/s': ({ runsPerSecond }) => runsPerSecond.toFixed(1),
+      'ms/run': ({ msPerRun }) => msPerRun.toFixed(3),
+      'ms/s': ({ msPerSecond }) => msPerSecond.toFixed(1),
+    }),
+    ...table(`SLOWEST CALLS ${at}`, calls.slice(0, ROWS_MAX), { call: ({ call }) => call, ...CALLS }),
+    ...(botCores > BOT_CORES_MAX
+      ? ['The bots filled their core, which adds to the latency. Let them compute less.']
+      : []),
+    ...(done > 0 && done < CALLS_MIN ? [`p99 rests on only ${count(done, 'call')}. Raise --for to get more.`] : []),
+  ];
+}
+
+function rate(bytes: number | null): string {
+  if (bytes === null) return '-';
+  return bytes < 1_000 ? `${Math.round(bytes)} B/s` : `${(bytes / 1_000).toFixed(1)} kB/s`;
+}
+
+function table<Row>(title: string, rows: readonly Row[], columns: Columns<Row>): readonly string[] {
+  if (rows.length === 0) return [];
+  const padded = Object.entries(columns).map(([head, cellOf], at) => {
+    const cells = [head, ...rows.map(cellOf)];
+    const width = Math.max(...cells.map(({ length }) => length));
+    return cells.map((cell) => (at === 0 ? cell.padEnd(width) : cell.padStart(width)));
+  });
+  const lines = Array.from({ length: rows.length + 1 }, (_, line) => padded.map((cells) => cells[line]).join('  '));
+  return [title, ...lines, ''];
+}
