@@ -49,6 +49,7 @@ import { benchVerify } from './verify.ts';
 import { benchWalls } from './walls.ts';
 import { benchTilePause } from './tile-pause.ts';
 import { benchWatchers } from './watchers.ts';
+import { benchWholeGame } from './whole-game.ts';
 import { benchZones } from './zones.ts';
 
 export interface Benchmark {
@@ -64,6 +65,13 @@ export interface Benchmark {
 
 export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
   Object.entries<Benchmark>({
+    'whole-game': {
+      measures: 'what a player of examples/quest costs',
+      rounds: 3,
+      words:
+        'small, nine, colyseus, or the folder of another checkout; players=100,300 seconds=20 warm-up=20 port=8400',
+      run: benchWholeGame,
+    },
     transfers: {
       measures: "a studio's transfer, as players get it",
       rounds: 3,

@@ -1,20 +1,21 @@
 // `npm run bench -- [NAME] [ROUNDS] [WORDS]` runs one benchmark on this machine and prints the figures.
 //
-// Without a name it runs `transfers`, the headline. `--help` lists the names.
+// Without a name it runs `whole-game`, the headline. `--help` lists the names.
 import { chmodSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { StartError } from '../src/adapters/node/start-error.ts';
 import { endLeft, markStarted } from '../tools/end-left.ts';
 import { type Benchmark, BENCHMARKS } from './benchmarks.ts';
 
 const USAGE = `Usage: npm run bench -- [NAME] [NUMBER] [WORDS]
 
-Runs one benchmark and prints its figures. The default is transfers. Without words, a benchmark runs its usual cases.
+Runs one benchmark and prints its figures. The default is whole-game. Without words, a benchmark runs its usual cases.
 `;
 
 await main(process.argv.slice(2));
 
 async function main(given: readonly string[]): Promise<void> {
-  const [name = 'transfers', rounds, ...words] = given;
+  const [name = 'whole-game', rounds, ...words] = given;
   const benchmark = BENCHMARKS.get(name);
   if (given.includes('--help') || given.includes('-h')) {
     const shown = [...BENCHMARKS].filter(([each]) => benchmark === undefined || each === name);
@@ -51,5 +52,12 @@ async function run(benchmark: Benchmark, rounds: number, words: readonly string[
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, stop);
   // The reader of the output has closed the pipe.
   process.stdout.once('error', stop);
-  await benchmark.run(rounds, words).finally(clearAway);
+  try {
+    await benchmark.run(rounds, words);
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    refuse(cause.message);
+  } finally {
+    await clearAway();
+  }
 }

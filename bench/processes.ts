@@ -1,15 +1,13 @@
 // Reads from Linux's /proc what other processes have used.
 import { readFileSync } from 'node:fs';
-
-const TICK_MS = 10;
+import { usageOf } from '../src/adapters/node/processes/usage.ts';
 
 /** Adds up the processor time of these processes, in user and kernel mode. */
 export function processorMsOf(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => {
-    // The times are fields 14 and 15. We count from the end of the name, which may hold spaces.
-    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
-    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-    return sum + (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+    const usage = usageOf(pid);
+    if (usage === undefined) throw new Error(`The process ${pid} has ended, so its time can't be read.`);
+    return sum + usage.processorMs;
   }, 0);
 }
 

@@ -1,9 +1,9 @@
-// The headline: a studio's transfer as players get it, by turns with plain Node.js and PostgreSQL.
+// A studio's transfer as players get it, by turns with plain Node.js and PostgreSQL.
 //
 // Each round starts each side anew, alone on the machine. Only transfers that were done count, and the run fails unless
 // all 100,000 balances are right afterwards.
-import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { isCheckout } from './checkout.ts';
 import { peakMegabytesOf } from './processes.ts';
 import { type Row, spread, table } from './spread.ts';
 import { bluemarbleSide } from './transfers/bluemarble.ts';
@@ -55,7 +55,7 @@ function sideNamed(word: string): Side {
   if (word === 'bluemarble') return bluemarbleSide('BlueMarble', join(import.meta.dirname, '..'));
   if (word === 'floor') return floorSide;
   if (word === 'postgres') return postgresSide;
-  if (existsSync(join(word, 'tools/launch.cjs'))) return bluemarbleSide(basename(word), resolve(word));
+  if (isCheckout(word)) return bluemarbleSide(basename(word), resolve(word));
   throw new Error(`"${word}" can't be measured. Name bluemarble, floor, postgres, or the folder of another checkout.`);
 }
 

@@ -1,5 +1,4 @@
 // BlueMarble as players get it: the built program with its nine nodes, a studio's feature, and the typed client.
-import { execFileSync } from 'node:child_process';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -8,6 +7,7 @@ import { freeBasePort } from '../../test/support/free-base-port.ts';
 import { type Ending, urlOf } from '../../test/support/players.ts';
 import { allUp, end, pidsOf, until, upBy } from '../../test/support/real-world.ts';
 import { studioFolder } from '../../test/support/studio-folder.ts';
+import { buildCheckout } from '../checkout.ts';
 import { ACCOUNTS, type Bank, OPENING_BALANCE, type Side } from './side.ts';
 import type world from './world.ts';
 
@@ -17,11 +17,7 @@ const PAGE = 1_000;
 
 /** `root` is a checkout, whose program and client are measured. */
 export function bluemarbleSide(name: string, root: string): Side {
-  // The launcher builds the program unless it is up to date.
-  execFileSync(process.execPath, ['tools/launch.cjs', 'start', '--help'], {
-    cwd: root,
-    stdio: ['ignore', 'ignore', 2],
-  });
+  buildCheckout(root);
   return { name, start: (ending) => start(root, ending) };
 }
 

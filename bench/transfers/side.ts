@@ -1,4 +1,4 @@
-// Describes one contender of the headline benchmark: a bank with five copies, each of which has its own files.
+// Describes one contender of the benchmark of transfers: a bank with five copies, each of which has its own files.
 import type { Ending } from '../../test/support/players.ts';
 
 export const ACCOUNTS = 100_000;

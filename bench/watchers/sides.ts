@@ -1,24 +1,15 @@
 // The two servers that `watchers.ts` compares: how each is started, and how a player of it begins to watch.
 //
-// Colyseus (MIT) is fetched by npm when it's measured, into a folder that is removed afterwards. BlueMarble doesn't depend on it.
-// Its room has the same hundred lots in its state, as `@colyseus/schema` describes them. It sends each player what has changed 20
+// The room of Colyseus has the same hundred lots in its state, as `@colyseus/schema` describes them. It sends each player what has changed 20
 // times a second, in a binary form, and sends nothing while nothing changes.
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { edited } from '../../src/wire/clients/edits.ts';
 import type { WatchedFrame } from '../../src/wire/clients/live-queries.ts';
 import { parseServerFrame } from '../../src/wire/clients/player.ts';
 import { RawClient } from '../fan-out/raw-client.ts';
+import { COLYSEUS, fetchColyseus } from '../fetch-colyseus.ts';
 import { colyseusState } from './colyseus-state.ts';
 
-const COLYSEUS = [
-  '@colyseus/core@0.18.17',
-  '@colyseus/schema@5.0.34',
-  '@colyseus/ws-transport@0.18.4',
-  'express@5.2.1',
-];
 /** The first bytes of its frames: a room was joined, its whole state, what has changed in it. */
 const [JOIN_ROOM, ROOM_STATE, ROOM_STATE_PATCH] = [10, 14, 15];
 
@@ -83,14 +74,9 @@ function watchedLots(frames: readonly Buffer[]): unknown {
 }
 
 const colyseus: Side = {
-  name: 'Colyseus 0.18',
+  name: COLYSEUS,
   start() {
-    const folder = mkdtempSync(join(tmpdir(), 'colyseus-'));
-    writeFileSync(join(folder, 'package.json'), '{"private":true}');
-    execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=error', ...COLYSEUS], {
-      cwd: folder,
-      stdio: ['ignore', 'ignore', 'inherit'],
-    });
+    const folder = fetchColyseus();
     const { StateSchema, Decoder } = colyseusState(folder);
     return {
       command: [join(import.meta.dirname, 'colyseus-server.ts'), folder],

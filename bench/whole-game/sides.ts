@@ -1,0 +1,80 @@
+// The servers that `whole-game.ts` compares, each with its bots.
+import { basename, join, resolve } from 'node:path';
+import { systemClock } from '../../src/adapters/node/clock.ts';
+import { startSideProcess } from '../../src/adapters/node/processes/side-process.ts';
+import { usageOf } from '../../src/adapters/node/processes/usage.ts';
+import { StartError } from '../../src/adapters/node/start-error.ts';
+import { LoadError } from '../../src/host/load/load-report.ts';
+import type { LoadedServers } from '../../src/host/load/load-steps.ts';
+import { TemporaryWorld } from '../../src/host/load/temporary-world.ts';
+import { studioFolder } from '../../test/support/studio-folder.ts';
+import { buildCheckout, isCheckout } from '../checkout.ts';
+import { COLYSEUS, fetchColyseus } from '../fetch-colyseus.ts';
+import { FOLDER_VARIABLE } from './colyseus-game.ts';
+import { writeGame } from './towns.ts';
+
+export const ROOT = join(import.meta.dirname, '../..');
+
+export interface Side {
+  readonly name: string;
+  readonly bots: string;
+  start(players: number, port: number): LoadedServers;
+}
+
+export function programOf(root: string): readonly string[] {
+  return [join(root, 'dist/cli/main.js')];
+}
+
+/** Builds or fetches what the side needs. */
+export function sideNamed(word: string): Side {
+  if (word === 'small') return questSide('small world', ROOT, 'small');
+  if (word === 'nine') return questSide('nine nodes', ROOT);
+  if (word === 'colyseus') return colyseusSide();
+  if (isCheckout(word)) return questSide(basename(resolve(word)), resolve(word));
+  throw new StartError(`"${word}" can't be measured. Name small, nine, colyseus, or the folder of another checkout.`);
+}
+
+function questSide(name: string, root: string, topology?: string): Side {
+  buildCheckout(root);
+  return {
+    name,
+    bots: join(import.meta.dirname, 'quest-bots.ts'),
+    start(players, port) {
+      // `main.ts` removes all temporary folders.
+      const world = writeGame(root, studioFolder({ after: () => {} }, root), players);
+      return new TemporaryWorld({ program: programOf(root), world, port, topology }, systemClock);
+    },
+  };
+}
+
+function colyseusSide(): Side {
+  const folder = fetchColyseus();
+  process.env[FOLDER_VARIABLE] = folder;
+  const bots = join(import.meta.dirname, 'colyseus-bots.ts');
+  return { name: COLYSEUS, bots, start: (_, port) => startColyseus(folder, port) };
+}
+
+function startColyseus(folder: string, port: number): LoadedServers {
+  const ready = Promise.withResolvers<readonly string[]>();
+  const server = startSideProcess({
+    words: [join(import.meta.dirname, 'colyseus-server.ts'), folder, String(port)],
+    environment: { NODE_ENV: 'production' },
+    message: () => ready.resolve([`ws://127.0.0.1:${port}`]),
+  });
+  const failure = (): LoadError => new LoadError(`Colyseus has ended:\n${server.output.stderr}`);
+  void server.ended.then(() => ready.reject(failure()));
+  return {
+    ready: () => ready.promise,
+    async sample() {
+      const { pid = 0 } = server;
+      const usage = usageOf(pid);
+      if (usage === undefined) throw failure();
+      return { atMs: systemClock.monotonicMs(), processes: [{ name: 'server', pid, ...usage }], rules: [] };
+    },
+    async stop() {
+      server.signal('SIGKILL');
+      await server.ended;
+      return [];
+    },
+  };
+}
