@@ -22,14 +22,16 @@ export class Books {
   readonly #expected = new Map(NEW_PLAYER);
   readonly #drops = new Map<number, Amounts>();
   /** An outcome was `uncertain`, or a reconnect may have cost a push. */
-  isInDoubt = false;
+  #isInDoubt = false;
+  /** The last check found other amounts, which a lost answer or push may explain. */
+  isExcused = false;
   /** The bot's deadly blows, less the pushes about kills. It's 0 unless a push was lost, or a party shared a kill. */
   #unheardKills = 0;
 
   constructor(bot: LightBot) {
     this.#bot = bot;
     const { session, field, market, position } = bot.me;
-    session.on(() => (this.isInDoubt = true));
+    session.on(() => (this.#isInDoubt = true));
     position.onThing(({ thing: { of, key, row } }) => {
       if (of === 'field.drops' && row['owner'] === bot.player)
         this.#drops.set(Number(key), [[String(row['kind']), Number(row['count'])]]);
@@ -45,7 +47,7 @@ export class Books {
       const outcome = await ask(call, args, options);
       if (outcome.kind === 'done') add(this.#expected, change);
       if (outcome.kind === 'done' && call === 'field.attack' && (outcome.value as Blow).hp === 0) this.#unheardKills++;
-      if (outcome.kind === 'uncertain') this.isInDoubt = true;
+      if (outcome.kind === 'uncertain') this.#isInDoubt = true;
       return outcome;
     };
   }
@@ -66,7 +68,6 @@ export class Books {
     const stale = Object.entries({ goods, sheet, catalogue, party, lots, best, around })
       .filter(([name, value]) => !isDeepStrictEqual(Reflect.get(bot, name), value))
       .map(([name]) => `its live query of ${name} is out of date`);
-    if (this.isInDoubt) return stale;
     const found = new Map(Object.entries({ gold: goods.gold + goods.goldLocked, xp: sheet.xp }));
     for (const { kind } of goods.items) add(found, [[kind, 1]]);
     for (const { kind, count } of goods.stacks) add(found, [[kind, count]]);
@@ -75,7 +76,8 @@ export class Books {
       const isRight = kind === 'xp' && this.#unheardKills !== 0 ? has >= expected : has === expected;
       return isRight ? [] : [`it has ${has} ${kind} instead of ${expected}`];
     });
-    return [...wrong, ...stale];
+    this.isExcused = this.#isInDoubt && wrong.length > 0;
+    return this.isExcused ? stale : [...wrong, ...stale];
   }
 
   #changeBy(call: string, args: Args): Amounts {

@@ -55,9 +55,9 @@ export async function checkBots(): Promise<string> {
     }
   };
   await Promise.all(Array.from({ length: CHECKS_AT_ONCE }, checkInTurn));
-  const inDoubt = bots.filter(({ books }) => books.isInDoubt).length;
+  const inDoubt = bots.filter(({ books }) => books.isExcused).length;
   if (inDoubt > bots.length * IN_DOUBT_SHARE_MAX)
-    throw new Error(`${inDoubt} bots lost an answer or their connection, so their books can't be checked.`);
+    throw new Error(`${inDoubt} bots lost an answer or their connection, and their books differ.`);
   const played = `Bots shared in ${kills.meadow} kills in meadows, and ${kills.vault} in dungeons.`;
   if (kills.meadow === 0 || kills.vault === 0) throw new Error(`${played} Give the run more players or seconds.`);
   return `The books of ${bots.length - inDoubt} of ${bots.length} bots were checked, and are right. ${played}`;
