@@ -1,7 +1,7 @@
 // Runs a world of real processes in a temporary folder, and reads what it uses.
 //
 // A load test plays in it, so bots never reach a studio's data. It uses only released commands and routes, so the
-// benchmark can also run an earlier release.
+// benchmark can also run another checkout.
 import { auditLogBytes } from '../../adapters/node/audit/audit-log-file.ts';
 import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
 import { hasFile, readTopologyFile, removeFolder } from '../../adapters/node/files/process-files.ts';
