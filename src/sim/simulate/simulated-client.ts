@@ -163,8 +163,10 @@ export class SimulatedClient {
   }
 
   #runningGateway(): (GatewayEnd & { readonly node: number }) | undefined {
-    const { regions } = this.#o.cluster;
+    const { regions, world } = this.#o.cluster;
     for (const node of [this.#gateway, ...regions.keys()]) {
+      // A draining gateway turns every player away, and a real client then tries the next one.
+      if (world.topology.nodes.some(({ id, isDraining }) => id === node && isDraining === true)) continue;
       const { life, running } = regions.get(node) ?? {};
       if (life !== undefined && running?.players !== undefined) return { node, life, players: running.players };
     }
