@@ -8,6 +8,8 @@ import type { Feature } from '../world/feature.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { type ListedFeature, listedWith, type NewPlayers, setupFeature, withCharacters } from '../world/world-setup.ts';
 import type { MadeStock } from './made-stock.ts';
+import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
+import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 
 /** The options of `world()`. A world with options has only the system's features, the listed ones and your own. */
 export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedFeature> {
@@ -19,6 +21,8 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   readonly characters?: number;
   /** Opts into the stricter checks of an API level. The newest is 3, and the default is 2. */
   readonly apiLevel?: number;
+  /** A new world starts with three nodes (`small`) or nine (`standard`, the default). An existing world keeps its nodes. */
+  readonly topology?: 'small' | 'standard';
 }
 
 /** The gold of a full shard of such players still adds up to an exact integer. */
@@ -46,14 +50,17 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
       "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
     );
   }
-  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel'], 'world()');
+  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology'], 'world()');
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);
   const newPlayers = options['newPlayers'] === undefined ? undefined : readNewPlayers(options['newPlayers']);
   if (catalogue !== undefined) refuseUnlistedKinds(new CatalogueIndex(catalogue), newPlayers?.items ?? []);
-  const { characters } = options;
-  const setup = setupFeature(listed, newPlayers, catalogue);
+  const { characters, topology } = options;
+  const setup = {
+    ...setupFeature(listed, newPlayers, catalogue),
+    ...(topology !== undefined && { topology: readTopologyName(topology) }),
+  };
   return (characters === undefined ? setup : withCharacters(setup, readCharacters(characters))) as Feature;
 }
 
@@ -158,6 +165,14 @@ function readNewPlayers(given: unknown): NewPlayers {
 function readCharacters(given: unknown): number {
   if (typeof given === 'number' && Number.isInteger(given) && given >= 1 && given <= CHARACTERS_MAX) return given;
   throw new InvalidInputError(`characters must be a whole number from 1 to ${CHARACTERS_MAX}: write characters: 3`);
+}
+
+function readTopologyName(given: unknown): TopologyName {
+  needApiLevel(NAMED_API_LEVEL, 'the option topology');
+  if (isTopologyName(given)) return given;
+  throw new InvalidInputError(
+    "topology must be 'small' or 'standard'. Give a topology file to `up --topology` instead",
+  );
 }
 
 function isKind(kind: unknown): kind is string {

@@ -32,6 +32,8 @@ import { nextNodeId } from '../services/topology/growth.ts';
 import { nodeName, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { apart, buildShims, KernelNetwork, ownHost, type Shims } from './native-faults.ts';
 import type { DrilledGroup, DrilledRegion } from './schedule.ts';
+import { canHoldGroups } from '../wire/topology/node-kinds.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 export interface ClusterOptions {
   readonly folder: string;
@@ -43,6 +45,7 @@ export interface ClusterOptions {
   readonly shimsFolder: string;
   readonly basePort: number | undefined;
   readonly shards?: number | undefined;
+  readonly topologyName?: TopologyName | undefined;
   readonly isWan: boolean;
   /** Links are broken by the kernel, not by the gates of the nodes. */
   readonly isKernel: boolean;
@@ -73,8 +76,8 @@ export class Cluster {
   /** Makes the folder and starts nothing. Throws `StartError` for one that can't be used. */
   static async open(options: ClusterOptions): Promise<Cluster> {
     const basePort = options.basePort ?? (await freeBasePort());
-    const { folder, file, ports, shards } = options;
-    const world = openWorld({ folder, file, basePort, shards, entropy: ports.entropy });
+    const { folder, file, ports, shards, topologyName } = options;
+    const world = openWorld({ folder, file, basePort, shards, topologyName, entropy: ports.entropy });
     const topology = options.isKernel ? apart(world.topology) : world.topology;
     return new Cluster({ ...world, topology }, options);
   }
@@ -153,7 +156,7 @@ export class Cluster {
 
   /** The nodes that hold groups. */
   get globals(): readonly string[] {
-    return this.world.topology.nodes.filter(({ kind }) => kind === 'global').map(({ name }) => name);
+    return this.world.topology.nodes.filter(canHoldGroups).map(({ name }) => name);
   }
 
   /** The nodes that players connect to, which hold the copies of regions. */
@@ -215,7 +218,7 @@ export class Cluster {
    */
   change(operation: Operation['kind'], of: string, nodes: readonly string[]): boolean {
     const { groups, regions, nodes: all } = this.watch.view;
-    const witness = all.find(({ kind, condition }) => kind === 'global' && condition === 'up')?.name;
+    const witness = all.find((node) => canHoldGroups(node) && node.condition === 'up')?.name;
     const leader = groups.find(({ group }) => group === of)?.leader;
     const primary = regions.find(({ region }) => region === of)?.primary;
     const isSo = operation !== 'reconfigure' && nodes.some((node) => node === leader || node === primary);

@@ -19,6 +19,7 @@ import type { Feature } from '../world/feature.ts';
 import { zonedFeatures } from '../world/zones/zoned-features.ts';
 import { homesIn } from './residents.ts';
 import { shuffled } from './schedule.ts';
+import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 
 const SITE = 'north';
 const ZONE_METRES = 10_000;
@@ -123,7 +124,7 @@ function drain(name: string): GrowthStep {
 function addSite(now: Topology, region: RegionPlan): GrowthStep {
   const logs = now.regions.filter(({ number, zoneOf }) => (zoneOf ?? number) === region.number);
   const holds = (id: NodeId): boolean => logs.some(({ copies }) => copies.includes(id));
-  const nodes = now.nodes.filter(({ id, kind }) => kind === 'global' || holds(id)).map(({ name }) => name);
+  const nodes = now.nodes.filter((node) => canHoldGroups(node) || holds(node.id)).map(({ name }) => name);
   return {
     words: `site add ${SITE} ${nodes.join()}`,
     change: { kind: 'add-site', name: SITE, nodes },

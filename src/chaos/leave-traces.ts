@@ -19,6 +19,7 @@ import { openBroadcaster } from '../host/page/open-page.ts';
 import { StoryWriter } from '../host/page/story-writer.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { Cluster } from './cluster.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 export interface Traces {
   readonly schedule: readonly Strike[];
@@ -135,6 +136,8 @@ export interface Repeatable {
   readonly isKernel: boolean;
   /** Of the economy; `undefined`: one, or those that the world has. */
   readonly shards?: number | undefined;
+  /** The topology of a new world. By default, the world file chooses it. */
+  readonly topologyName?: TopologyName | undefined;
 }
 
 /** The command that gives the same schedule to a world of the same kind, for a shell. */
@@ -146,6 +149,7 @@ export function againLine(o: Repeatable): string {
   if (o.isWan) words.push('--wan');
   if (o.isKernel) words.push('--kernel');
   if (o.shards !== undefined) words.push('--shards', o.shards);
+  if (o.topologyName !== undefined) words.push('--topology', o.topologyName);
   if (o.world !== undefined) words.push('--world', shellWord(o.world.file));
   if (o.players !== undefined) words.push('--players', o.players);
   if (o.publish !== undefined) {

@@ -21,6 +21,7 @@ import {
   type Strike,
 } from './schedule.ts';
 import { isLevel } from './world-facts.ts';
+import { COPIES_MIN } from '../services/topology/topology-rules.ts';
 
 /** Who leads may be away: it is asked again until the fault is over. */
 const ASK_EVERY_MS = 500;
@@ -61,11 +62,16 @@ const SHIMMED: readonly NemesisName[] = [
   'clock',
 ];
 
-/** Nemeses that can't be had on this machine, and why. */
-function missingNemeses({ shims, kernel }: Cluster): ReadonlyMap<NemesisName, string> {
+/** Nemeses that can't be had on this machine or in this world, and why. */
+function missingNemeses({ globals, shims, kernel }: Cluster): ReadonlyMap<NemesisName, string> {
   const missing = (names: readonly NemesisName[], why: string | undefined): [NemesisName, string][] =>
     why === undefined ? [] : names.map((name) => [name, why]);
-  return new Map([...missing(SHIMMED, shims.absent), ...missing(['slow-links'], kernel?.delayAbsent)]);
+  const tooFew = globals.length > COPIES_MIN ? undefined : 'it needs more than three nodes with groups';
+  return new Map([
+    ...missing(SHIMMED, shims.absent),
+    ...missing(['slow-links'], kernel?.delayAbsent),
+    ...missing(['ring', 'fewer-voters'], tooFew),
+  ]);
 }
 
 /** Draws the schedule of the faults that this machine can have, and prints it. Throws `StartError` when none can come. */

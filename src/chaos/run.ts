@@ -207,9 +207,10 @@ class Drill {
   }
 
   #open(shimsFolder: string): Promise<Cluster> {
-    const { basePort, isWan, isKernel, shards, world, isFight } = this.#options;
+    const { basePort, isWan, isKernel, shards, topologyName, world, isFight } = this.#options;
     return Cluster.open({
       shards,
+      topologyName,
       folder: this.#folder,
       file: world,
       tapFolder: world === undefined && !isFight ? undefined : this.#tapFolder,

@@ -210,7 +210,8 @@ interface Sides {
 function between(cutsOf: (sides: Sides) => readonly string[], cut: LinkFault['cut'] = 'silent'): Draw {
   return (random, o) => {
     const nodes = shuffled(o.globals, random);
-    const gateways = o.gateways.filter(() => random.chance(1, 2));
+    // A combined node stands on the side that it has as a global node.
+    const gateways = o.gateways.filter((name) => !o.globals.includes(name) && random.chance(1, 2));
     return { kind: 'links', cuts: cutsOf({ random, o, nodes, gateways }), fault: { ...HEALTHY, cut } };
   };
 }
@@ -311,7 +312,11 @@ const REGION_FAULTS = {
     action: 'kill',
     nodes: shuffled(regionOf(random, o).copies, random).slice(1),
   }),
-  'from-witnesses': fromPrimary((_region, { globals }) => globals),
+  'from-witnesses': fromPrimary(({ name, copies }, { globals }) => {
+    // A primary on a combined node can't be cut off from its own witness.
+    const apart = globals.filter((node) => !copies.includes(node));
+    return apart.length === globals.length ? apart : [`replicas:${name}`, ...apart];
+  }),
   'from-copies': fromPrimary(({ name }) => [`replicas:${name}`]),
   'from-gateways': fromPrimary(({ name, copies }, { gateways }) => {
     return [`replicas:${name}`, ...gateways.filter((gateway) => !copies.includes(gateway))];

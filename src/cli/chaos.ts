@@ -6,8 +6,9 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { StartError } from '../adapters/node/start-error.ts';
 import { NEMESES, type NemesisName } from '../chaos/schedule.ts';
 import { spanOf } from '../host/duration.ts';
-import { duration, folder, SHARDS_MAX, wholeNumber } from './options.ts';
+import { duration, folder, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
 import { isClone } from './version.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 const SEED_MAX = 1_000_000_000;
 const BASE_PORT_MAX = 65_435;
@@ -40,6 +41,7 @@ interface ChaosOptions {
   readonly clients: number;
   readonly players?: number;
   readonly shards?: number;
+  readonly topology?: TopologyName;
   readonly data?: string;
   readonly world?: string;
   readonly publish?: readonly string[];
@@ -93,6 +95,7 @@ export function chaosCommand(program: Command, script: string): void {
     .option('--publish <files>', 'publish these changed world files during the test, separated by commas', files)
     .option('--times <n>', 'publish so many times, in turn (default: each file once)', wholeNumber(1, TIMES_MAX))
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
+    .addOption(topologyOption())
     .option('--data <folder>', 'keep the world in this folder (default: delete it)', folder)
     .option('--out <folder>', 'where to write the histories and the picture', folder, folder('bluemarble-chaos'))
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(1_024, BASE_PORT_MAX))
@@ -128,6 +131,7 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
       clients: options.clients,
       players: options.players,
       shards: options.shards,
+      topologyName: options.topology,
       folder: options.data,
       world: file === undefined ? undefined : await readDrawnWorldFile(file),
       publish: publish.length === 0 ? undefined : { files: await Promise.all(publish.map(readDrawnWorldFile)), times },

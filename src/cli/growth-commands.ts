@@ -9,6 +9,7 @@ import type { TopologyChange } from '../services/changes/changes.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../wire/clients/gateway-list.ts';
 import { type AskOptions, duration, host, names, wholeNumber, withData, withJson } from './options.ts';
 import { PORT_MAX } from './world-commands.ts';
+import { ADDED_KINDS } from '../wire/topology/node-kinds.ts';
 
 const WAIT_MS = 600_000;
 /** One change of the topology must fit into one entry of its log. */
@@ -97,13 +98,13 @@ function withGatewayOptions(command: Command): Command {
 }
 
 function addCommand(node: Command): void {
-  const kind = new Option('--kind <kind>', 'a gateway only serves players, the others can also hold logs');
+  const kind = new Option('--kind <kind>', 'a gateway only serves players; a combined node is both region and global');
   const add = node
     .command('add')
     .summary('add nodes while players play')
     .description("Adds a node to the running world. The supervisor of the node's machine starts it.")
     .argument('<name>', 'the name of the new node', plainName)
-    .addOption(kind.choices(['gateway', 'region', 'global']).makeOptionMandatory())
+    .addOption(kind.choices(ADDED_KINDS).makeOptionMandatory())
     .option('--host <address>', 'its machine, if the world has several', host)
     .option('--site <name>', "its site (default: that of the machine's other nodes)", plainName)
     .option('--join <logs>', 'groups or regions that get it as a further member: auth,guild', names)

@@ -177,7 +177,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     secrets: openSecrets(proofs.key),
     issuers: openIssuers({ clock: systemClock }),
     machine: machineOf(options, proofs),
-    ...foldersOf(options.data, topology.world, logger, history),
+    ...foldersOf({ folder: options.data, world: topology.world, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
@@ -342,14 +342,13 @@ async function enginesOf(
 
 /** What a node keeps in its data folder. */
 function foldersOf(
-  folder: string,
-  world: string,
-  logger: OwnedLogger,
+  { folder, world, logger }: DataFolder,
+  plan: NodePlan,
   history: AuditHistoryFiles,
 ): Pick<NodePorts, FolderPorts> {
   return {
     history,
-    openStorage: () => openStorage({ folder, world, logger }),
+    openStorage: () => openStorage({ folder, world, logger }, plan),
     openCopy: (region) => openCopy({ folder, world, logger }, region),
     openBooks: (group) =>
       history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
@@ -525,8 +524,10 @@ interface DataFolder {
   readonly logger: OwnedLogger;
 }
 
-function openStorage({ folder, world, logger }: DataFolder): Storage {
-  const disk = openDisk(folder, (sentence) => endBroken(logger, sentence));
+/** A node that serves players leaves its syncs to the thread pool, so that a slow disk doesn't stop their steps. */
+function openStorage({ folder, world, logger }: DataFolder, { kind }: NodePlan): Storage {
+  const open = kind === 'global' ? openDisk : openFolder;
+  const disk = open(folder, (sentence) => endBroken(logger, sentence));
   const { journal, recovered } = Journal.open(disk);
   const damaged = (cause: string): void => logger.log('error', 'checkpoint-damaged', { cause });
   return { journal, recovered, checkpoints: new Checkpoints(disk, { world, damaged }) };

@@ -12,11 +12,13 @@ import {
   type NodeAtHost,
   nodeAtHost,
   sizeOrAll,
+  topologyOption,
   wholeNumber,
   withData,
   withJson,
 } from './options.ts';
 import { BASE_PORT_MAX, withLinkOptions } from './world-commands.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 /** Browsers and operating systems distrust longer ones; ours are renewed by a command. */
 const CERTIFICATE_DAYS_MAX = 3_650;
@@ -25,6 +27,7 @@ const CERTIFICATE_DAYS_MAX = 3_650;
 const OPERATOR_ABOVE_WORLD = 50;
 
 interface TopologyOptions {
+  readonly topology?: TopologyName;
   readonly check?: string;
   readonly hosts?: readonly string[];
   readonly port?: number;
@@ -35,7 +38,7 @@ export function topologyCommand(program: Command): void {
   program
     .command('topology')
     .summary('print or check a topology file')
-    .description('Prints the topology of the default world, as a start for your own.')
+    .description('Prints the topology of a new world, as a start for your own.')
     .option('--check <file>', 'list every mistake in this file instead')
     .addOption(
       new Option('--hosts <addresses>', 'spread the nodes and copies over these machines')
@@ -44,6 +47,7 @@ export function topologyCommand(program: Command): void {
     )
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(1_024, BASE_PORT_MAX))
     .option('--world <file>', 'include your features', folder)
+    .addOption(topologyOption().conflicts('check'))
     .addHelpText(
       'after',
       `
@@ -54,10 +58,10 @@ Example:
   bluemarble up --topology my.json --data my-world
 ${EXIT_HELP}`,
     )
-    .action(async ({ world: file, port, check, hosts }: TopologyOptions) => {
+    .action(async ({ world: file, port, check, hosts, topology: chosen }: TopologyOptions) => {
       const { printTopology, readPlaces, topologyFaults } = await import('../host/topology-file.ts');
       const { readWorldFile } = await import('../host/code/world-file.ts');
-      const { seedTopology } = await import('../services/topology/topology.ts');
+      const { firstTopology } = await import('../presets/world-topology.ts');
       const { foundedOn } = await import('../services/topology/spread-copies.ts');
       const { plannedRisks } = await import('../host/status/machine-risks.ts');
       const { note, print } = openTerminal();
@@ -65,7 +69,8 @@ ${EXIT_HELP}`,
       if (check === undefined) {
         const ports = port === undefined ? {} : { basePort: port };
         const operator = port === undefined || hosts === undefined ? {} : { operatorPort: port + OPERATOR_ABOVE_WORLD };
-        const topology = { ...foundedOn(seedTopology({ world: 'my-world', ...ports }), hosts ?? []), ...operator };
+        const first = firstTopology({ world: 'my-world', ...ports }, own, chosen);
+        const topology = { ...foundedOn(first, hosts ?? []), ...operator };
         for (const at of hosts ?? []) {
           const here = topology.nodes.filter((node) => node.host === at).map(({ name }) => name);
           note(here.length === 0 ? `${at} gets no node.\n` : `Start ${at} with --only ${here.join()}\n`);

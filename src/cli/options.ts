@@ -2,12 +2,13 @@
 //
 // Each refusal says what would be right.
 import { resolve } from 'node:path';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
 import { parseDuration } from '../host/duration.ts';
 import type { Question } from '../host/operator.ts';
 import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
+import { TOPOLOGY_NAMES } from '../wire/topology/topology-names.ts';
 
 /** Of the page, and the first that a world uses. */
 export const PORT = 7_400;
@@ -110,4 +111,10 @@ export function size(text: string): number {
 /** Reads a size, or `all` as `Infinity`. */
 export function sizeOrAll(text: string): number {
   return text === 'all' ? Infinity : size(text);
+}
+
+/** Returns the option by which a command chooses the topology of a new world. */
+export function topologyOption(): Option {
+  const help = "three nodes or nine (default: the world file's choice, or standard)";
+  return new Option('--topology <name>', help).choices(TOPOLOGY_NAMES);
 }

@@ -1,7 +1,7 @@
 // Copies the files of a new project from one of the templates.
 //
 // `new.ts` calls it. Every project gets its settings from `bin/new-game`. The game is the one there, or `examples/quest`.
-import { cpSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -27,5 +27,8 @@ export function copyTemplate(template: Template, folder: string): Manifest {
   renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));
   const manifest = JSON.parse(readFileSync(join(WAVES, 'package.json'), 'utf8')) as Manifest;
   if (template === 'waves') return manifest;
+  // The example runs on the standard topology, and a project starts small.
+  const worldFile = join(folder, 'world.ts');
+  writeFileSync(worldFile, readFileSync(worldFile, 'utf8').replace('stock: [', "topology: 'small', stock: ["));
   return { ...manifest, scripts: { ...manifest.scripts, start: `${manifest.scripts.start} --bots ./bots/main.ts` } };
 }

@@ -123,8 +123,8 @@ async function runAll(options: SeedsOptions, terminal: Terminal, tally: Tally): 
     if (seed >= options.from + options.count) return undefined;
     tally.isStopped = isStopping;
     if (isStopping || performance.now() - beganMs > options.endsAfterMs) return undefined;
-    const { worldFile, beforeFile, shards, chaosMs } = options;
-    return { seed: seed++, worldFile, beforeFile, shards, chaosMs };
+    const { worldFile, beforeFile, shards, topologyName, chaosMs } = options;
+    return { seed: seed++, worldFile, beforeFile, shards, topologyName, chaosMs };
   }, take);
   unlisten();
   progress.finish();
@@ -239,12 +239,13 @@ async function notify(
 }
 
 /** The command that repeats the run, for a shell; `npm run` is there in a clone only. */
-function again(seed: number, { worldFile, beforeFile, shards, chaosMs }: SeedsOptions): string {
+function again(seed: number, { worldFile, beforeFile, shards, topologyName, chaosMs }: SeedsOptions): string {
   const own = worldFile === undefined ? '' : ` --world ${shellWord(worldFile)}`;
   const before = beforeFile === undefined ? '' : ` --before ${shellWord(beforeFile)}`;
   const split = shards === undefined ? '' : ` --shards ${shards}`;
+  const nodes = topologyName === undefined ? '' : ` --topology ${topologyName}`;
   const span = chaosMs === undefined ? '' : ` --chaos ${spanOf(chaosMs)}`;
-  return `${isClone() ? 'npm run sim --' : 'npx bluemarble sim'} --seed ${seed}${own}${before}${split}${span}`;
+  return `${isClone() ? 'npm run sim --' : 'npx bluemarble sim'} --seed ${seed}${own}${before}${split}${nodes}${span}`;
 }
 
 /** Marks that come nearer to each other share a look. */

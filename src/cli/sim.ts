@@ -4,7 +4,8 @@
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { Terminal } from '../adapters/node/terminal.ts';
 import { isClone } from './version.ts';
-import { duration, folder, SHARDS_MAX, wholeNumber } from './options.ts';
+import { duration, folder, SHARDS_MAX, topologyOption, wholeNumber } from './options.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 const SEED_MAX = 1_000_000_000;
 const SEEDS_MAX = 10_000_000;
@@ -30,6 +31,7 @@ interface SimOptions {
   readonly world?: string;
   readonly before?: string;
   readonly shards?: number;
+  readonly topology?: TopologyName;
   readonly minutes?: number;
   readonly chaos?: number;
   /** The names of some, or all. */
@@ -61,12 +63,13 @@ export function simCommand(program: Command): void {
     .option('--world <file>', 'your features: a module whose default export lists them', folder)
     .option('--before <file>', 'with --world: the earlier file; each run changes from it to the new one', folder)
     .option('--shards <n>', 'with --world: split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
+    .addOption(topologyOption())
     .option('--minutes <n>', 'start no new seed after this many minutes', wholeNumber(1, 100_000))
     .option('--chaos <span>', 'how long to inject faults in each run (default: chosen by the seed)', chaosSpan)
     .addOption(
       new Option('--planted [names...]', 'add known bugs to the code, and check that seeds find them')
         .default(false)
-        .conflicts(['seed', 'from', 'minutes', 'world', 'before', 'shards', 'chaos', 'out']),
+        .conflicts(['seed', 'from', 'minutes', 'world', 'before', 'shards', 'topology', 'chaos', 'out']),
     )
     .option('--record', 'with --planted: search again, and record the seeds that find them', false)
     .option('--out <folder>', 'where to write pictures of failing seeds', folder, folder('bluemarble-sim'))
@@ -127,6 +130,7 @@ async function act(options: SimOptions, command: Command): Promise<void> {
       worldFile: options.world,
       beforeFile: options.before,
       shards: options.shards,
+      topologyName: options.topology,
       endsAfterMs: options.minutes === undefined ? Infinity : options.minutes * 60_000,
       chaosMs: options.chaos,
       out: options.out,

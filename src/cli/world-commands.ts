@@ -1,5 +1,5 @@
 // `bluemarble up`, `status`, `dashboard`, `replay` and `down`: a world is started, shown and stopped.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import type { GamePage } from '../adapters/node/http/game-page.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -26,6 +26,7 @@ import {
   withData,
   withJson,
 } from './options.ts';
+import { isTopologyName, type TopologyName } from '../wire/topology/topology-names.ts';
 
 export const PLAYERS_MAX = 10_000;
 export const SEED_MAX = 1_000_000;
@@ -97,7 +98,7 @@ export function upCommand(program: Command, script: string): void {
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
     .option('--json', 'print the report as JSON in the last line, and everything else to stderr', false)
     .option('--port <n>', 'the first of the 100 ports that the world uses', wholeNumber(PORT_MIN, BASE_PORT_MAX))
-    .option('--topology <file>', 'create the world from your own file: see `bluemarble topology`')
+    .option('--topology <file>', 'create the world as `small` (3 nodes), `standard` (9), or from your own file')
     .option('--only <nodes>', 'the nodes that run on this machine, if there are several machines: global-1,eu', names);
   withLinkOptions(withJoinOptions(up), 'with --only: ')
     .option('--world <file>', 'your features: a module whose default export lists them', folder)
@@ -130,6 +131,7 @@ Examples:
   bluemarble up --players 200 --for 30s        200 players for half a minute, then a report
   bluemarble up --players 50 --for 10s --json  the same for scripts
   bluemarble up --data /tmp/other --port 8400  a second world beside the first
+  bluemarble up --topology small               a new world of three nodes
   bluemarble up --topology my.json --data mine a new world with your own nodes and regions
   bluemarble up --world my-world.ts --data mine  a new world with your own features: docs/build/features.md
   bluemarble up --topology my.json --only global-1,eu  this machine's nodes of a world on several machines
@@ -150,7 +152,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   const { dryRun: isDryRun, for: forMs, json: isJson, wan: isWan } = options;
   const settings = {
     folder: data,
-    topologyFile: options.topology,
+    ...topologyOf(options.topology),
     worldFile: options.world,
     defaultFile: options.defaultWorld,
     basePort: options.port,
@@ -189,6 +191,12 @@ async function start(options: UpOptions, script: string): Promise<void> {
     acceptsLossOf: options.acceptLoss,
   };
   process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, ports));
+}
+
+/** A file that is called `small` or `standard` counts more than the name. */
+function topologyOf(given: string | undefined): { topologyFile: string | undefined; topologyName?: TopologyName } {
+  const isName = isTopologyName(given) && statSync(given, { throwIfNoEntry: false })?.isFile() !== true;
+  return isName ? { topologyFile: undefined, topologyName: given } : { topologyFile: given };
 }
 
 function withJoinOptions(up: Command): Command {

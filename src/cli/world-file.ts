@@ -13,7 +13,8 @@ import { drawPlan } from '../sim/plan/faults.ts';
 import { withGrowth } from '../sim/plan/growth-plan.ts';
 import type { Plan } from '../sim/plan/plan.ts';
 import { stockDeedsIn } from '../sim/play/deeds.ts';
-import { changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
+import { asSmall, changingWorld, simulatedWith, stockWorld, worldOf, type WorldUnderTest } from '../sim/play/worlds.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 export interface WorldFiles {
   /** `undefined`: the stock world. */
@@ -22,15 +23,18 @@ export interface WorldFiles {
   readonly beforeFile: string | undefined;
   /** How many logs share the economy of `worldFile`. The default is one. */
   readonly shards?: number | undefined;
+  /** The topology of a new world. By default, the world file chooses it. */
+  readonly topologyName?: TopologyName | undefined;
 }
 
 /** Throws `StartError` with what to change in the files. */
-export async function loadWorld({ worldFile, beforeFile, shards = 1 }: WorldFiles): Promise<WorldUnderTest> {
-  if (worldFile === undefined) return stockWorld;
+export async function loadWorld(files: WorldFiles): Promise<WorldUnderTest> {
+  const { worldFile, beforeFile, topologyName } = files;
+  if (worldFile === undefined) return topologyName === 'small' ? asSmall(stockWorld) : stockWorld;
   const today = await readDrawnWorldFile(worldFile);
-  if (beforeFile === undefined) return worldIn(today, shards);
+  if (beforeFile === undefined) return worldIn(today, files);
   const before = await readDrawnWorldFile(beforeFile);
-  const begun = worldIn(before, shards);
+  const begun = worldIn(before, files);
   const former = {
     folder: beforeFile,
     topology: begun.topology,
@@ -43,7 +47,7 @@ export async function loadWorld({ worldFile, beforeFile, shards = 1 }: WorldFile
   }
   return changingWorld([
     { digest: before.digest, world: begun },
-    { digest: today.digest, world: worldIn(today, shards, topology) },
+    { digest: today.digest, world: worldIn(today, files, topology) },
   ]);
 }
 
@@ -63,10 +67,14 @@ export function planOf(
   return withGrowth(plan, { topology, hasMarkets, isPublishable });
 }
 
-function worldIn({ file, features, drawDeed }: DrawnWorldFile, shards: number, topology?: Topology): WorldUnderTest {
+function worldIn(
+  { file, features, drawDeed }: DrawnWorldFile,
+  { shards, topologyName }: WorldFiles,
+  topology?: Topology,
+): WorldUnderTest {
   const played = drawDeed === readHoldings ? stockDeedsIn(worldFeatures(features)) : drawDeed;
   return orRefuse(
-    () => worldOf(features, played, topology ?? (shards === 1 ? undefined : simulatedWith(features, shards))),
+    () => worldOf(features, played, topology ?? simulatedWith(features, shards, topologyName)),
     (why) => `${file} can't be simulated: ${why}`,
   );
 }

@@ -70,6 +70,7 @@ function NewNodeFields(): JSX.Element {
           <option>gateway</option>
           <option>region</option>
           <option>global</option>
+          <option>combined</option>
         </select>
       </label>
       <label>

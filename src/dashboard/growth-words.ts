@@ -4,6 +4,7 @@
 import type { LoadStage } from '../wire/status/status.ts';
 import type { NodeView, RegionView, WorldView } from '../wire/status/world-view.ts';
 import { conditionOf } from './words.ts';
+import { ADDED_KINDS, addedKindOf } from '../wire/topology/node-kinds.ts';
 
 export interface NodeRow {
   readonly name: string;
@@ -13,7 +14,6 @@ export interface NodeRow {
   readonly isDraining: boolean;
 }
 
-const ROLES = ['global', 'region', 'gateway'] as const;
 const STAGES = {
   normal: '',
   'slow-creatures': 'creatures are slower',
@@ -23,8 +23,10 @@ const STAGES = {
 
 /** Returns, for example, "5 global, 4 region, 191 gateway". */
 export function nodeCounts({ nodes }: WorldView): string {
-  const byRole = Map.groupBy(nodes, roleOf);
-  return ROLES.flatMap((role) => (byRole.has(role) ? [`${byRole.get(role)?.length} ${role}`] : [])).join(', ');
+  const byRole = Map.groupBy(nodes, addedKindOf);
+  return ADDED_KINDS.toReversed()
+    .flatMap((role) => (byRole.has(role) ? [`${byRole.get(role)?.length} ${role}`] : []))
+    .join(', ');
 }
 
 /** Returns the nodes with `search` in their name or text. Those that need attention come first. */
@@ -37,9 +39,9 @@ export function nodeRows({ nodes, groups, regions, gateways }: WorldView, search
   const players = new Map(gateways.map((each) => [each.gateway, each.players]));
   const workOf = (node: NodeView): string => {
     const logs = led.get(node.name)?.map(({ log }) => log);
-    if (logs !== undefined) return `${roleOf(node)}, leads ${logs.join(', ')}`;
+    if (logs !== undefined) return `${addedKindOf(node)}, leads ${logs.join(', ')}`;
     const count = players.get(node.name);
-    return count === undefined ? roleOf(node) : `${roleOf(node)}, ${counted(count, 'player')}`;
+    return count === undefined ? addedKindOf(node) : `${addedKindOf(node)}, ${counted(count, 'player')}`;
   };
   return nodes
     .map((node): NodeRow => {
@@ -60,8 +62,4 @@ export function loadWords({ zone, load, stage = 'normal' }: RegionView): string 
 
 export function counted(count: number, noun: string): string {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
-}
-
-function roleOf({ kind, isGateway }: NodeView): (typeof ROLES)[number] {
-  return isGateway === true ? 'gateway' : kind;
 }

@@ -36,6 +36,7 @@ import { type NodeId, nodeId } from '../base/id.ts';
 import { trackedLogIns } from '../adapters/node/processes/stray-faults.ts';
 import { keptSkips } from '../host/code/kept-skips.ts';
 import type { Skip } from '../wire/status/hangs.ts';
+import { firstTopology } from '../presets/world-topology.ts';
 
 const SEGMENT_BYTES = 256 * 1_024;
 const CHECKPOINTS_KEPT = 2;
@@ -202,13 +203,13 @@ export const GATEWAY: NodeId = nodeId(6);
 
 const REGIONS: readonly NodeId[] = [GATEWAY, nodeId(7), nodeId(8)];
 
-export function devTopology(basePort: number): Topology {
+export function devTopology(basePort: number, own: readonly Feature[] = []): Topology {
   const seed = seedTopology({ world: DEV_WORLD, basePort });
   const isHere = ({ id }: NodePlan): boolean => GLOBALS.includes(id) || REGIONS.includes(id);
   return {
     ...seed,
     nodes: seed.nodes.filter(isHere),
     groups: seed.groups.map((group) => ({ ...group, members: GLOBALS, founders: GLOBALS })),
-    regions: seed.regions.map((region) => ({ ...region, copies: REGIONS })),
+    regions: firstTopology({ world: DEV_WORLD }, own).regions.map((region) => ({ ...region, copies: REGIONS })),
   };
 }

@@ -134,7 +134,8 @@ export class DevWorld {
       folder: { world },
       basePort,
     } = this.#o;
-    if (world === undefined) return { file, topology: withAllFeatures(devTopology(basePort), file.features) };
+    if (world === undefined)
+      return { file, topology: withAllFeatures(devTopology(basePort, file.features), file.features) };
     // Another topology for each save: it shows pages that there are other calls.
     return { file, topology: { ...changeInPlace(world, file, wasInForce).topology } };
   }

@@ -565,7 +565,8 @@ export class Run {
 
   #startChild(name: string, args: readonly string[], listener: ChildListener): Child {
     const stderrFile = `${this.#world.folder}/${name}.stderr`;
-    return startChild({ script: this.#ports.script, args, stderrFile }, listener);
+    const hasSmallHeap = this.#world.topology.nodes.some((node) => node.name === name && node.isCombined === true);
+    return startChild({ script: this.#ports.script, args, stderrFile, hasSmallHeap }, listener);
   }
 
   #abort(): void {

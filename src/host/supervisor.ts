@@ -11,6 +11,7 @@ import { isDrained, isSpare } from '../services/changes/unfinished-changes.ts';
 import type { NodePlan, Topology } from '../services/topology/topology.ts';
 import { NodeProcess, type ProcessEvent } from './node-process.ts';
 import type { NodeFacts } from './status/view.ts';
+import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 
 /** A world that is not ready by then never will be. */
 const START_MS_MAX = 60_000;
@@ -202,7 +203,7 @@ export class Supervisor {
 
   #failedMembers(): readonly string[] {
     const { nodes } = this.#options.topology;
-    const members = nodes.filter(({ kind }) => kind === 'global').map(({ name }) => name);
+    const members = nodes.filter(canHoldGroups).map(({ name }) => name);
     return this.facts.flatMap(({ condition, name }) =>
       condition === 'failed' && members.includes(name) ? [name] : [],
     );

@@ -48,6 +48,7 @@ import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
 import { uncheckedRuleWarnings } from '../world/shards/missing-spends.ts';
 import { addsShards, findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 import { isLogHere } from './publish/fetched-logs.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 /**
  * Serves the game's page, and returns its address. `basePort` is the world's first port, or `undefined` for a world on
@@ -198,6 +199,8 @@ export interface UpPlanOptions extends DefaultWorldOptions {
   readonly folder: string;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
+  /** The topology of a new world. By default, the world file chooses it. */
+  readonly topologyName?: TopologyName | undefined;
   /** A studio's features, by an absolute path; `undefined`: those that the world in the folder remembers. */
   readonly worldFile: string | undefined;
   /** `undefined`: where the world was, or the default for a new one. */
@@ -261,6 +264,9 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
   const world = planWorld({ ...options, here, former, own: given, file, entropy });
   const ported = given && movedBy(given.topology, here === undefined ? world.basePort - given.basePort : 0);
   const notes = [
+    ...(former && options.topologyName
+      ? ['This world exists, so it keeps its nodes. `bluemarble node` changes them.']
+      : []),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
     ...(former && addsShards(former, world) ? uncheckedRuleWarnings(file?.features ?? []) : []),
   ];

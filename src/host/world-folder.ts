@@ -10,8 +10,8 @@ import { makeFolder, namesIn, publishJson, readJson, setAside } from '../adapter
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
-import { withAllFeatures } from '../presets/world-topology.ts';
-import { type NodePlan, parseTopology, seedTopology, type Topology } from '../services/topology/topology.ts';
+import { firstTopology, withAllFeatures } from '../presets/world-topology.ts';
+import { type NodePlan, parseTopology, type Topology } from '../services/topology/topology.ts';
 import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
@@ -32,6 +32,7 @@ import { orRefuse } from './refusals.ts';
 import { planChange, type OwnFeatures } from './code/world-change.ts';
 import type { WorldFile } from './code/world-file.ts';
 import { missingSpendsRefusal } from '../world/shards/missing-spends.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
@@ -90,6 +91,8 @@ export interface World {
 export interface WorldPlanOptions {
   readonly folder: string;
   readonly own?: OwnTopology | undefined;
+  /** The topology of a new world. By default, the world file chooses it. */
+  readonly topologyName?: TopologyName | undefined;
   readonly file?: WorldFile | undefined;
   readonly basePort: number | undefined;
   readonly engines?: Readonly<Record<string, string>> | undefined;
@@ -306,10 +309,14 @@ function ofFile(fault: string, file: WorldFile | undefined): string {
   return file === undefined ? fault : `${file.file} can't be run: ${fault}`;
 }
 
-function newWorld({ folder, own, file, entropy }: WorldPlanOptions): World {
+function newWorld({ folder, own, file, topologyName, entropy }: WorldPlanOptions): World {
   if (own !== undefined) return { folder, basePort: own.basePort, topology: asNew(own) };
   const id = Array.from(entropy.bytes(WORLD_ID_BYTES), (byte) => byte.toString(16).padStart(2, '0'));
-  const seed = seedTopology({ world: `world-${id.join('')}`, basePort: BASE_PORT });
+  const seed = firstTopology(
+    { world: `world-${id.join('')}`, basePort: BASE_PORT },
+    file?.features ?? [],
+    topologyName,
+  );
   const topology = withAllFeatures(seed, file?.features ?? []);
   return { folder, basePort: BASE_PORT, topology };
 }

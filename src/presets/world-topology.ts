@@ -1,12 +1,30 @@
-// Places all features of a new world in a topology.
+// Chooses the topology of a new world, and places all its features there.
 //
 // `up`, `dev` and the simulator call it with the default topology, or with an operator's file.
 import { mayBeLeftOut, withOwnFeatures } from '../services/topology/own-features.ts';
-import type { GroupPlan, RegionPlan, Topology } from '../services/topology/topology.ts';
+import {
+  type GroupPlan,
+  type RegionPlan,
+  type SeedOptions,
+  seedTopology,
+  type Topology,
+} from '../services/topology/topology.ts';
 import type { Feature } from '../world/feature.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
-import { SETUP, setupOf } from '../world/world-setup.ts';
+import { SETUP, setupOf, topologyNameOf } from '../world/world-setup.ts';
 import { findFeature, worldFeatures } from './registry.ts';
+import { onThreeNodes, withoutUnusedRegions } from '../services/topology/small-topology.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
+
+/** Returns the nodes and logs of a new world whose file exports `own`. `name` overrides the file's choice. */
+export function firstTopology(
+  options: SeedOptions,
+  own: readonly Feature[],
+  name: TopologyName = topologyNameOf(own),
+): Topology {
+  const standard = seedTopology(options);
+  return name === 'small' ? onThreeNodes(withoutUnusedRegions(standard, own)) : standard;
+}
 
 /**
  * Returns the topology with the features of a world whose file exports `own`. If that file has options, the topology

@@ -1,7 +1,7 @@
 // A global node: the groups it is a member of, in one loop over one journal, and the server for requests to them.
 //
-// `node.ts` starts it. Game state lives here and nowhere else; players never connect here, so that
-// their traffic and its garbage delay no consensus.
+// `node.ts` starts it. Unless the node is combined, players never connect here, so their traffic and its garbage
+// delay no consensus.
 import type { NodeId } from '../base/id.ts';
 import { Random } from '../base/random.ts';
 import type { OperatedGroup } from '../runtime/group.ts';

@@ -1,6 +1,6 @@
 // Defines what both kinds of node must provide, and the ports that they get.
 //
-// `node.ts` runs one of `global-node.ts` and `region-node.ts` behind it.
+// `node.ts` runs `global-node.ts`, `region-node.ts` or both (`combined-node.ts`) behind it.
 import type { NodeId } from '../base/id.ts';
 import type { ReachedLimit } from '../base/reached-limits.ts';
 import type { Recovered } from '../protocols/raft/messages.ts';
@@ -117,7 +117,7 @@ export interface NodePorts {
     /** Returns a problem with this node's setup on the machine, for its operator. */
     trouble?(): string | undefined;
   };
-  /** Opens the node's storage. Only global nodes call it, and only once. */
+  /** Opens the node's storage. Only global and combined nodes call it, and only once. */
   openStorage(): Storage;
   /**
    * Opens a region's copy in its own folder. Only region nodes call it. They call it again only after `setCopyAside`.

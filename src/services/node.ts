@@ -38,6 +38,8 @@ import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/top
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
 import { HistoryKeeper } from './history/history-keeper.ts';
+import { canHoldGroups } from '../wire/topology/node-kinds.ts';
+import { combineRoles } from './combined-node.ts';
 
 const READY_POLL_MS = 10;
 const LATENESS_PERIOD_MS = 100;
@@ -139,9 +141,8 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   const { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, links, reconciler } = parts;
   const { node, ports, troubles } = setting;
   const { clock } = ports;
-  const { name, kind } = nodePlan(known.now, node);
-  const role: NodeRole =
-    kind === 'global' ? openGlobalNode(setting, probe.global) : openRegionNode(setting, probe.region);
+  const { name } = nodePlan(known.now, node);
+  const role: NodeRole = openRole(setting, probe);
   const { share, maps, read, moveLog, call, logInPages, hold, become } = role;
   const startedAtMs = clock.monotonicMs();
   const lateness = watchLateness(setting);
@@ -188,6 +189,13 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
       await ports.peers.close();
     },
   };
+}
+
+function openRole(setting: NodeSetting, probe: NodeProbe): NodeRole {
+  const plan = nodePlan(setting.topology, setting.node);
+  if (!canHoldGroups(plan)) return openRegionNode(setting, probe.region);
+  const global = openGlobalNode(setting, probe.global);
+  return plan.kind === 'global' ? global : combineRoles(setting, global, openRegionNode(setting, probe.region));
 }
 
 function adoptGiven(parts: SharedParts, role: NodeRole, later: unknown): Topology | undefined {
@@ -264,8 +272,8 @@ function sharedParts(
   const releases = releasesFor(given, { peers, known, troubles, release: version });
   const preparations = preparationsFor(ports, { self: node, known, releases });
   const outcomeChecks = outcomeChecksFor(ports, { self: node, known, troubles });
-  // Only global nodes hold what every new player adds to.
-  const toGateways = nodePlan(known.now, node).kind === 'global' ? links.toGateways.bind(links) : undefined;
+  // Only groups hold what every new player adds to.
+  const toGateways = canHoldGroups(nodePlan(known.now, node)) ? links.toGateways.bind(links) : undefined;
   const playerRoom = new PlayerRoom({ ...ports, troubles, toGateways });
   const topologyLog = new TopologyLog({
     ...ports,

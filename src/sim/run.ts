@@ -16,7 +16,7 @@ import { areRegionsCommitted, type ClusterLook, isGroupLevel, lookAt } from './c
 import { topologyOfNodes } from './cluster/shipped-node.ts';
 import { VirtualSpace } from './cluster/virtual-space.ts';
 import { comeBack, deposePrimary } from './drills/leader-drills.ts';
-import { RunProgress } from './drills/run-progress.ts';
+import { REGIONS_SERVE_MS_MAX, RunProgress } from './drills/run-progress.ts';
 import { crossTheEdge } from './drills/crossing-drill.ts';
 import { deafenLeader, exchange, goHome, keepCalm, rejoin, transfer } from './drills/drills.ts';
 import { bearTheEdge } from './drills/edge-drill.ts';
@@ -35,6 +35,7 @@ import type { Subject } from './checks/unchecked.ts';
 import { type Invariant, isLiveness } from './checks/violation.ts';
 import { Walkers } from './drills/walkers.ts';
 import {
+  asSmall,
   heldEverywhere,
   readyForShards,
   shardedWorld,
@@ -54,11 +55,6 @@ const ELECTION_MS = 300;
 /** A group that spans oceans is so many times more patient (`protocols/raft/progress.ts`). */
 const WIDE_PATIENCE = 4;
 const SERVE_ELECTIONS_MAX = 27;
-/**
- * A region whose primary is gone, and whose copies were doubted, waits until they have beaten without a gap
- * for five seconds; then it is fenced, and perhaps a copy is brought level.
- */
-const REGIONS_SERVE_MS_MAX = 14_000;
 /** Regions serve again first. Then several changes may have to take their turns in one log. */
 const GROWTH_MS_MAX = 40_000;
 const CHANGE_ELECTIONS_MAX = 27;
@@ -95,7 +91,8 @@ export type Note = (atMs: number, lane: number, what: string, look: () => Cluste
 export async function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, untilMs?: number): Promise<Verdict> {
   // The space of players who stand still takes the place of the one that walkers need.
   const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
-  const chosen = peopled(plan, world);
+  const drawn = peopled(plan, world);
+  const chosen = drawn !== world && world.topology.nodes.some(({ isCombined }) => isCombined) ? asSmall(drawn) : drawn;
   const addsShard = plan.growth?.some(({ kind }) => kind === 'add-shard') === true;
   return new Run(played, addsShard ? readyForShards(chosen) : chosen, note).verdict(untilMs);
 }

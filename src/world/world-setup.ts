@@ -6,6 +6,7 @@ import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { Feature } from './feature.ts';
 import { isIdle, vouched } from './idle-promise.ts';
 import { UndoLog } from './tables/undo-log.ts';
+import type { TopologyName } from '../wire/topology/topology-names.ts';
 
 export const SETUP = '$setup';
 
@@ -43,6 +44,8 @@ interface SetupState {
 
 export interface SetupFeature extends Feature<SetupState> {
   readonly setup: WorldSetup;
+  /** The topology with which a new world starts. No log reads it. */
+  readonly topology?: TopologyName;
   readonly listed: readonly ListedFeature[];
   /** The stock features that the world lacks. `worldFeatures` fills this in, because old entries may need them. */
   readonly unlisted: readonly ListedFeature[];
@@ -90,6 +93,11 @@ export function withCharacters(feature: SetupFeature, characters: number): Setup
 /** Returns the options of a world, or `undefined` if its file has none. Pass the studio's features, or all of them. */
 export function setupOf(features: readonly Feature[]): WorldSetup | undefined {
   return features.find(isSetup)?.setup;
+}
+
+/** Returns the topology that a world file names for a new world. */
+export function topologyNameOf(features: readonly Feature[]): TopologyName {
+  return features.find(isSetup)?.topology ?? 'standard';
 }
 
 /** Returns a world's catalogue of items, if it has one. Pass the studio's features, or all of them. */

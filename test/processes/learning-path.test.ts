@@ -64,7 +64,7 @@ class Reader {
   }
 
   async #type(line: string): Promise<void> {
-    const command = line.replace(' ../', ` ${this.home}/`).replace('global-1', this.#killed);
+    const command = line.replace(' ../', ` ${this.home}/`).replace('node-1', this.#killed);
     if (command.startsWith('cd ')) return void (this.#folder = command.slice(3));
     const ready = SERVERS[command];
     if (ready !== undefined) return this.#serve(command, ready);

@@ -77,6 +77,7 @@ test('a project from the template quest passes its own types and tests', { skip:
   assert.equal(made.status, 0, made.stderr);
   const { scripts } = JSON.parse(readFileSync(join(folder, 'game/package.json'), 'utf8'));
   assert.match(scripts.start, /--bots \.\/bots\/main\.ts$/);
+  assert.match(readFileSync(join(folder, 'game/world.ts'), 'utf8'), /topology: 'small'/);
   // Inside another test run, Node would skip the project's tests.
   const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
   const tested = spawnSync('npm', ['test'], { cwd: join(folder, 'game'), encoding: 'utf8', env });

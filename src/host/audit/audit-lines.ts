@@ -10,6 +10,7 @@ import { PROPS_FACT } from '../../wire/economy/goods.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
+import { canHold } from '../../wire/topology/node-kinds.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
@@ -169,18 +170,22 @@ async function storyInCopy(
   return { lines, isCut, spans: read.all };
 }
 
-/** Lists the files of each log at each of this machine's nodes of one kind. */
+/** Lists the files of each group, or else of each region, at each of this machine's nodes. */
 export function auditCopiesIn(
   folder: string,
   of: 'global' | 'region',
   after: LogPositions = {},
 ): readonly (readonly [string, readonly AuditFile[]])[] {
   const world = findWorld(folder);
-  const nodes = world?.topology.nodes.filter(({ name, kind }) => kind === of && isHere(world, name)) ?? [];
-  // A node that is being replaced briefly has no folder.
-  const folders = nodes.map(({ name }) => `${folder}/${name}`).filter((each) => namesIn(each).length > 0);
-  const files = folders.map((each) => auditFilesBeyond(each, (log) => after[log]));
-  return files.flatMap((own) => [...Map.groupBy(own, ({ group }) => group)]);
+  const nodes = world?.topology.nodes.filter((node) => canHold(node, of) && isHere(world, node.name)) ?? [];
+  const groups = new Set(world?.topology.groups.map(({ name }) => name));
+  return nodes.flatMap(({ name, isCombined }) => {
+    // A node that is being replaced briefly has no folder.
+    if (namesIn(`${folder}/${name}`).length === 0) return [];
+    const files = auditFilesBeyond(`${folder}/${name}`, (log) => after[log]);
+    const wanted = isCombined === true ? files.filter(({ group }) => groups.has(group) === (of === 'global')) : files;
+    return [...Map.groupBy(wanted, ({ group }) => group)];
+  });
 }
 
 function isAbout({ kind, id }: Subject, move: Move): boolean {

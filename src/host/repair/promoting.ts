@@ -7,7 +7,7 @@ import { invariant } from '../../base/errors.ts';
 import { majority } from '../../base/quorum.ts';
 import { rewindByLoss } from '../../services/topology/rewind.ts';
 import { worldGroupOf, placementGroupOf } from '../../services/topology/sites.ts';
-import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { lostIn, type NodePlan, type Topology } from '../../services/topology/topology.ts';
 import { isStatusTooOld, TOO_OLD } from '../../wire/peers/oldest-release.ts';
 import { type StrandedGroup, groupsWithoutMajority, withoutLostIn } from '../status/awaited-members.ts';
 import { type ChangeableWorld, type ChangeResult, pollUntil } from './changeable-world.ts';
@@ -25,11 +25,14 @@ import {
 import { failedCopies } from '../status/lone-primaries.ts';
 import type { NodeView, RegionView, WorldView } from '../status/view.ts';
 import { pauseUntil } from '../waits.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 const PROMOTE_MS_MAX = 6_000;
 /** A busy primary may have entries that it hasn't sent when it's fenced. Placement then appoints it again. */
 const TRIES_MAX = 5;
 const NOT_NEWEST = 'Only a copy with all entries can take over. `bluemarble status` shows its lag.';
+/** Witnesses that were given up go on counting until their leases have ended. */
+const NOT_FAILED_YET = "The other copies don't count as failed yet. Repeat this command in 20 seconds.";
 
 /** Nobody can read the lost entries any more, so the warning can't name their calls as `restore` does. */
 const ONE_SIDED =
@@ -83,7 +86,9 @@ export async function promoteCopy(world: ChangeableWorld, promotion: Promotion):
     return { done: true, text: `${node} is primary of ${region}${loss}` };
   }
   const often = tries === 1 ? '' : ` in ${tries} tries`;
-  const why = hindranceOf(world.topology(), await world.view(), promotion)?.sentence ?? NOT_NEWEST;
+  const hasLostWitnesses = acceptLoss && lostIn(world.topology()).length > 0;
+  const usual = hasLostWitnesses ? NOT_FAILED_YET : NOT_NEWEST;
+  const why = hindranceOf(world.topology(), await world.view(), promotion)?.sentence ?? usual;
   return refused(`${node} didn't become primary of ${region}${often}. ${why}`);
 }
 
@@ -118,7 +123,7 @@ function standingOf({ nodes }: WorldView, name: string): NodeView['standing'] {
 /** Prefers a global node of the region's site, because the others may be cut off from it. */
 function witnessFor({ nodes, regions }: Topology, view: WorldView, region: string): NodeView | undefined {
   const site = regions.find(({ name }) => name === region)?.site;
-  const running = view.nodes.filter(({ kind, condition }) => kind === 'global' && condition === 'up');
+  const running = view.nodes.filter((node) => canHoldGroups(node) && node.condition === 'up');
   const isInSite = ({ name }: NodeView): boolean => nodes.some((node) => node.name === name && node.site === site);
   return (site === undefined ? undefined : running.find(isInSite)) ?? running[0];
 }

@@ -238,7 +238,7 @@ function copyHindrance(
   );
 }
 
-/** Returns the groups that must decide the replacement. For a region node, that's the group that appoints primaries. */
+/** Returns the groups that must decide the replacement. A region node also needs the one that appoints primaries. */
 function concerned(
   { groups, retired = [] }: Topology,
   { id, kind, site }: NodePlan,
@@ -247,7 +247,7 @@ function concerned(
   return groups
     .filter((group) => group.site === undefined || group.site === site)
     .filter((group) => !opensWithout(group, [...retired, id]) && !isSiteFounding(group, id, running))
-    .filter(({ members, features }) => (kind === 'region' ? features.includes(placement.name) : members.includes(id)))
+    .filter(({ members, features }) => members.includes(id) || (kind === 'region' && features.includes(placement.name)))
     .map(({ name }) => name);
 }
 

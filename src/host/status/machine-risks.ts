@@ -1,4 +1,4 @@
-// Says which machine a world can't lose, and what helps.
+// Says what a world survives, which machine it can't lose, and what helps.
 //
 // `status`, `up`, `topology --check` and the commands that choose nodes print these sentences.
 import { goalOf } from '../../services/changes/log-members.ts';
@@ -16,6 +16,16 @@ const SPREAD = 'run `bluemarble members all --spread`';
 export function presentRisks({ machines = [], nodes }: Pick<WorldView, 'machines' | 'nodes'>): readonly string[] {
   const isWhole = nodes.every(({ condition }) => condition === 'up');
   return sentencesOf(machines, isWhole ? SPREAD : 'first bring all nodes back');
+}
+
+/** Completes "The world survives". Returns `undefined` for the view of an older supervisor. */
+export function survivedLosses(view: Pick<WorldView, 'machines' | 'nodes' | 'spareNodes'>): string | undefined {
+  const { machines = [], spareNodes } = view;
+  if (spareNodes === undefined) return undefined;
+  if (spareNodes === 0) return 'no further loss for certain, until all nodes run and have caught up';
+  const nodes = spareNodes === 1 ? 'any one node' : `any ${spareNodes} nodes`;
+  if (machines.length === 1) return `the loss of ${nodes}, but not of its only machine`;
+  return `the loss of ${nodes}, ${presentRisks(view).length === 0 ? 'or of any one' : 'but not of every'} machine`;
 }
 
 /** Returns the risks that remain when all nodes run, and all changes are finished. */

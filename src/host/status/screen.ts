@@ -20,7 +20,7 @@ import {
   rowWidth,
   shortened,
 } from '../lines.ts';
-import { presentRisks } from './machine-risks.ts';
+import { presentRisks, survivedLosses } from './machine-risks.ts';
 import {
   busiestGateways,
   firstAddresses,
@@ -76,6 +76,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...otherGatewayLines(view.gateways),
     ...nodeLines(notableNodes(view.nodes), size.columns),
     ...otherNodeLines(view.nodes),
+    ...survivalLines(view, size),
     ...lossLines(view.regions),
     ...troubleLines(view, size),
     ...warningLines(CHANGE, view.unfinished ?? [], size),
@@ -92,6 +93,12 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
   const latest = events.slice(-2).map((event): Line => [piece(event, 'faint')]);
   const room = Math.max(1, size.rows - 1 - latest.length);
   return [...linesWithin(body, room), ...latest].map((line) => fit(line, size.columns));
+}
+
+/** Only `status` has room for this line. A live screen keeps its rows for problems. */
+function survivalLines(view: WorldView, { rows }: ScreenSize): readonly Line[] {
+  const losses = rows === Infinity ? survivedLosses(view) : undefined;
+  return losses === undefined ? [] : [[piece('SURVIVES  ', 'faint'), piece(losses)]];
 }
 
 /** The last line counts those that don't fit. The title always stays, because it counts the problems. */

@@ -8,7 +8,7 @@ import { isPlanned, lossesOf, lostEntries } from '../../services/placement/place
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
-import { machineLosses } from '../../services/topology/machine-losses.ts';
+import { machineLosses, spareNodes } from '../../services/topology/machine-losses.ts';
 import { nodeName, type RegionPlan, type Topology } from '../../services/topology/topology.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { GroupStatus, NodeAudit, NodeStatus, OutcomeCounts, SpaceStatus } from '../../wire/status/status.ts';
@@ -38,6 +38,7 @@ import { waitingErrands } from './waiting-errands.ts';
 import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
 import { hangingRules } from './hanging-rules.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -112,9 +113,19 @@ export function viewOf(
     inHand: around.inHand,
     ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),
     machines: machineLosses(topology, new Set(down)),
+    spareNodes: spareNodes(topology, unreliableNodes(topology, now)),
     crowd: around.crowd,
     holdings: holdingsTotals(now),
   };
+}
+
+/** A node that is still catching up or filling a copy can't make up for the loss of another. */
+function unreliableNodes({ nodes }: Topology, { statuses }: Sample): ReadonlySet<number> {
+  const isReliable = (status: NodeStatus | undefined): boolean =>
+    status?.ready === true &&
+    status.seesMajority &&
+    [...status.groups, ...status.copies].every(({ role }) => role !== 'learner' && role !== 'blank');
+  return new Set(nodes.filter(({ name }) => !isReliable(statuses.get(name))).map(({ id }) => id));
 }
 
 /** Returns the node that claims to lead the group in the highest term, with its status. */
@@ -151,6 +162,7 @@ function nodeView(topology: Topology, facts: NodeFacts, now: Sample): NodeView {
     standing: standingOf(topology, facts, now.statuses),
     seesMajority: status?.seesMajority ?? true,
     ...(plan?.isGateway === true && { isGateway: true }),
+    ...(plan?.isCombined === true && { isCombined: true }),
     ...(plan?.isDraining === true && { isDraining: true }),
   };
 }
@@ -307,7 +319,7 @@ function placedView(topology: Topology, plan: RegionPlan, statuses: Statuses): P
 /** Returns the worst standing that any node has read from placement. A verdict needs a majority of the witnesses. */
 function standingOf(topology: Topology, { name, condition }: NodeFacts, statuses: Statuses): TrustState | undefined {
   const { id, kind } = topology.nodes.find((node) => node.name === name) ?? {};
-  const globals = topology.nodes.filter((node) => node.kind === 'global' && !topology.lost?.includes(node.id)).length;
+  const globals = topology.nodes.filter((node) => canHoldGroups(node) && !topology.lost?.includes(node.id)).length;
   // No witness watches a gateway without copies, so its own answer counts.
   const isUnwatched = topology.regions.every((plan) => holdersOf(plan).every((node) => node !== id));
   const ifSilent = ['down', 'failed', 'away', 'paused'].includes(condition) ? 'failed' : undefined;

@@ -12,6 +12,7 @@ import { type NodePlan, OPERATOR_PORT, type Topology } from '../topology/topolog
 import { goalOf, logNamed, plainName, plainNames, withMembers } from './log-members.ts';
 import { changeOf, listed, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
+import { ADDED_KINDS, type AddedKind, addedKindOf } from '../../wire/topology/node-kinds.ts';
 
 /** `null` leaves a setting as it is. */
 interface GatewaySettings {
@@ -22,7 +23,7 @@ interface GatewaySettings {
 export interface AddNodes extends GatewaySettings {
   readonly kind: 'add-nodes';
   readonly nodes: readonly string[];
-  readonly role: 'gateway' | 'region' | 'global';
+  readonly role: AddedKind;
   /** `null` means the world's only host. */
   readonly host: string | null;
   /** `null` means the site of the host's other nodes. */
@@ -54,7 +55,7 @@ export const addNodes: ChangeKind<AddNodes> = {
   schema: object({
     kind: oneOf(['add-nodes']),
     nodes: plainNames,
-    role: oneOf(['gateway', 'region', 'global']),
+    role: oneOf(ADDED_KINDS),
     host: nullable(text(1, 255)),
     site: nullable(plainName),
     httpPort: port,
@@ -62,7 +63,9 @@ export const addNodes: ChangeKind<AddNodes> = {
     joins: plainNames,
     ...settings,
   }),
-  edit(now, change) {
+  edit(now, change, { isRevised }) {
+    if (change.role === 'combined' && isRevised === false)
+      return "Nothing was changed, because older nodes don't know combined nodes. Finish the upgrade first: see `bluemarble status`.";
     let next: Topology | string = now;
     for (const name of change.nodes) if (typeof next !== 'string') next = withNode(next, name, change);
     for (const log of change.joins) if (typeof next !== 'string') next = withJoined(next, log, change.nodes);
@@ -114,6 +117,7 @@ function withNode(now: Topology, name: string, change: AddNodes): Topology | str
     httpPort: change.httpPort ?? free.httpPort,
     ...stated({ site: site ?? null, url, playersMax }),
     ...(role === 'gateway' ? { isGateway: true } : {}),
+    ...(role === 'combined' ? { isCombined: true } : {}),
   };
   return { ...now, nodes: [...now.nodes, node] };
 }
@@ -141,7 +145,7 @@ function newNodeFault(
 function differenceOf(known: NodePlan, change: AddNodes): string | undefined {
   const { name, host, isDraining } = known;
   if (isDraining === true) return `${name} is draining. Add it again when it has left, or cancel the drain.`;
-  const role = known.isGateway === true ? 'gateway' : known.kind;
+  const role = addedKindOf(known);
   const fields = ['host', 'site', 'httpPort', 'peerPort', 'url', 'playersMax'] as const;
   const other =
     role === change.role ? fields.find((field) => (change[field] ?? known[field]) !== known[field]) : 'kind';

@@ -13,6 +13,7 @@ import { type GroupPlan, nodeName, type RegionPlan, type Topology } from '../top
 import { plainName, plainNames } from './log-members.ts';
 import { changeOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 /** The group's name has five characters more. */
 const SITE_NAME_MAX = 27;
@@ -59,7 +60,7 @@ function withSite(topology: Topology, site: AddSite, { running, code }: ChangeFa
   const nodes = topology.nodes.map((node) => (site.nodes.includes(node.name) ? { ...node, site: name } : node));
   const inSite = nodes.filter((node) => node.site === name && topology.lost?.includes(node.id) !== true);
   const globals = inSite
-    .filter((node) => node.kind === 'global' && node.isDraining !== true && running.includes(node.name))
+    .filter((node) => canHoldGroups(node) && node.isDraining !== true && running.includes(node.name))
     .map(({ id }) => id);
   const isNew = groupOfSite(topology, name) === undefined;
   if (isNew && globals.length < SITE_MEMBERS_MIN) {
@@ -75,7 +76,11 @@ function withSite(topology: Topology, site: AddSite, { running, code }: ChangeFa
   if (changing !== undefined) {
     return `Region ${changing.name} is changing its copies. Add the site when \`bluemarble status\` shows that this is finished.`;
   }
-  const members = spreadNodes({ ...topology, nodes }, globals.slice(0, SITE_MEMBERS_MAX), { site: name, running });
+  const members = spreadNodes({ ...topology, nodes }, globals.slice(0, SITE_MEMBERS_MAX), {
+    kind: 'global',
+    site: name,
+    running,
+  });
   return {
     ...topology,
     nodes,

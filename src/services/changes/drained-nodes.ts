@@ -24,6 +24,7 @@ import {
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { withRevoked } from '../topology/revocations.ts';
 import { afterLateRevocation, afterRemoval, endedBy, keyWarnings, withEndedKeys } from './ended-keys.ts';
+import { canHold } from '../../wire/topology/node-kinds.ts';
 
 export interface DrainNodes {
   readonly kind: 'drain-nodes';
@@ -177,7 +178,7 @@ function withStoreGoal(now: Topology, { running }: ChangeFacts): Topology {
     goal = heir === undefined ? others : [...others, heir];
   }
   if (goal === before) return now;
-  return { ...now, storeWanted: isSpread(now, before) ? spreadNodes(now, goal, { running }) : goal };
+  return { ...now, storeWanted: isSpread(now, before) ? spreadNodes(now, goal, { kind: 'region', running }) : goal };
 }
 
 function goalWithout(
@@ -198,7 +199,9 @@ function goalWithout(
     if (heir === undefined && goal.length <= COPIES_MIN) return noHeir(now, { log, goal, node }, facts);
     goal = goal.flatMap((id) => (id === node.id ? (heir?.id ?? []) : id));
   }
-  return isSpread(now, confirmed) ? spreadNodes(now, goal, { site: log.site, running: facts.running }) : goal;
+  return isSpread(now, confirmed)
+    ? spreadNodes(now, goal, { kind: nodeKindOf(log), site: log.site, running: facts.running })
+    : goal;
 }
 
 interface Vacancy {
@@ -230,8 +233,7 @@ function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: Change
   const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
   const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
   const isFree = (each: NodePlan): boolean =>
-    each.kind === node.kind &&
-    each.isGateway !== true &&
+    canHold(each, nodeKindOf(log)) &&
     each.isDraining !== true &&
     running.includes(each.name) &&
     !goal.includes(each.id) &&

@@ -10,6 +10,7 @@ import type { Topology } from '../topology/topology.ts';
 import { COPIES_MAX, COPIES_MIN } from '../topology/topology-rules.ts';
 import { changeOf, confirmedOf, listed, type LogPlan, logsOf, namesOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
+import { canHold, type NodeKind } from '../../wire/topology/node-kinds.ts';
 
 export interface SetMembers {
   readonly kind: 'set-members';
@@ -56,7 +57,7 @@ export function goalOf(log: LogPlan): readonly NodeId[] {
   return log.wanted ?? confirmedOf(log);
 }
 
-export function nodeKindOf(log: LogPlan): 'global' | 'region' {
+export function nodeKindOf(log: LogPlan): NodeKind {
   return 'members' in log ? 'global' : 'region';
 }
 
@@ -85,8 +86,9 @@ export function membersFault(now: Topology, log: LogPlan, wanted: readonly NodeI
   const lost = now.nodes.find(({ id }) => now.lost?.includes(id) === true && [...wanted, ...goalOf(log)].includes(id));
   if (lost !== undefined) return `${lost.name} was given up. First run \`bluemarble replace ${lost.name}\`.`;
   for (const node of now.nodes.filter(({ id }) => wanted.includes(id))) {
-    if (node.kind !== kind) return `${name} needs ${kind} nodes, but ${node.name} is a ${node.kind} node.`;
-    if (node.isGateway === true) return `${node.name} is a gateway, which stores nothing. Add a node of kind region.`;
+    if (kind === 'region' && node.isGateway === true)
+      return `${node.name} is a gateway, which stores nothing. Add a node of kind region.`;
+    if (!canHold(node, kind)) return `${name} needs ${kind} nodes, but ${node.name} is a ${node.kind} node.`;
     if (node.isDraining === true) return `${node.name} is draining. Name another node, or cancel the drain first.`;
   }
   return undefined;

@@ -18,11 +18,11 @@ export const spreadLogs: ChangeKind<SpreadLogs> = {
   edit(now, _change, { running }) {
     let next: Topology | string = now;
     for (const log of crowdedLogs(now)) {
-      next = withMembers(next, log, spreadNodes(next, goalOf(log), { site: log.site, running }));
+      next = withMembers(next, log, spreadNodes(next, goalOf(log), { kind: nodeKindOf(log), site: log.site, running }));
       if (typeof next === 'string') return next;
     }
     const store = now.storeWanted ?? storeCopies(now);
-    const storeWanted = spreadNodes(next, store, { running });
+    const storeWanted = spreadNodes(next, store, { kind: 'region', running });
     return storeWanted === store ? next : { ...next, storeWanted };
   },
   awaited(now) {

@@ -8,6 +8,7 @@ import { replaceNode } from './replacement.ts';
 import { withRevocationsOf } from './revocations.ts';
 import { withShardsOf } from './shards.ts';
 import { findNode, type GroupPlan, type NodePlan, type RegionPlan, type Topology } from './topology.ts';
+import { addedKindOf, canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 const ADDRESS = ['host', 'peerPort', 'httpPort'] as const;
 const OF_GATEWAY = ['url', 'playersMax'] as const;
@@ -121,7 +122,9 @@ export function withGatewaysOf(file: Topology, now: Topology): Topology {
   const { retired = [] } = now;
   const isUnused = (id: NodeId): boolean =>
     id > highestOf(now).node || (!wasChanged(now) && !retired.includes(id) && findNode(now, id) === undefined);
-  const added = unknownNodes(file, now).filter(({ id, kind }) => kind === 'region' && !holders.has(id) && isUnused(id));
+  const added = unknownNodes(file, now).filter(
+    (node) => !canHoldGroups(node) && !holders.has(node.id) && isUnused(node.id),
+  );
   return added.length === 0 ? now : { ...now, nodes: [...now.nodes, ...added] };
 }
 
@@ -162,8 +165,9 @@ export function contradictionsOf(name: string, file: Topology, world: Topology):
     ),
     ...say(
       unknownNodes(file, world).filter((node) => world.drained?.includes(node.name) !== true),
-      (node, { kind, host, site }) => {
-        const where = `${host}${flagsOf({ site })}`;
+      (node, plan) => {
+        const kind = addedKindOf(plan);
+        const where = `${plan.host}${flagsOf({ site: plan.site })}`;
         return (
           `${name} can add only gateways with new IDs, so ${node} isn't added. ` +
           `Run \`bluemarble node add ${node} --kind ${kind} --host ${where}\`.`

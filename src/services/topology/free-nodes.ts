@@ -2,6 +2,7 @@
 //
 // `zone split` chooses among them, and `status` suggests `node add` if there is none.
 import type { NodePlan, RegionPlan, Topology } from './topology.ts';
+import { canHold } from '../../wire/topology/node-kinds.ts';
 
 /** Returns the running nodes that may hold a copy of this region or zone. `running` has the names of nodes. */
 export function usableNodes(
@@ -11,8 +12,7 @@ export function usableNodes(
 ): readonly NodePlan[] {
   return nodes.filter(
     (node) =>
-      node.kind === 'region' &&
-      node.isGateway !== true &&
+      canHold(node, 'region') &&
       node.isDraining !== true &&
       (site === undefined || node.site === site) &&
       running.includes(node.name),

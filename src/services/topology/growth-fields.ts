@@ -59,6 +59,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     url,
     playersMax: integer(1, 1_000_000),
     isGateway: boolean(),
+    isCombined: boolean(),
     isDraining: boolean(),
     isGivenUp: boolean(),
     losesCertificate: boolean(),

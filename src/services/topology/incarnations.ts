@@ -26,6 +26,7 @@ import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import { holdersOf } from './growth.ts';
 import { worldGroupOf } from './sites.ts';
 import type { GroupPlan, Topology } from './topology.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 /** As whom a node without a group is known that comes with a folder of the time before: nobody is born so. */
 const NOBODY = '0'.repeat(2 * INCARNATION_BYTES);
@@ -94,7 +95,7 @@ export class Incarnations {
   adopt(topology: Topology): void {
     const { groups, nodes, lost = [] } = topology;
     const held = groups.filter((plan) => holdersOf(plan).includes(this.#self));
-    const globals = nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
+    const globals = nodes.filter(canHoldGroups).map(({ id }) => id);
     this.#lost = lost;
     this.#members = new Set(groups.flatMap(({ members }) => members));
     this.#remembered = new Set(globals);

@@ -1,12 +1,13 @@
-// Works out what the loss of each machine would stop. Nodes with the same `host` share a machine.
+// Works out what the loss of each machine would stop, and how many nodes a world can lose.
 //
+// Nodes with the same `host` share a machine.
 // `status`, `up`, `topology --check` and the commands that choose nodes report it.
 import type { NodeId } from '../../base/id.ts';
 import { majority } from '../../base/quorum.ts';
 import type { MachineView } from '../../wire/status/world-view.ts';
 import { storeCopies } from './store-plan.ts';
 import { placementGroupOf } from './sites.ts';
-import type { GroupPlan, Topology } from './topology.ts';
+import type { GroupPlan, RegionPlan, Topology } from './topology.ts';
 
 /** At least `needed` of these nodes must run. */
 interface Quorum {
@@ -16,14 +17,8 @@ interface Quorum {
 
 /** `down` has the nodes that don't run. A log that has stopped already isn't listed. */
 export function machineLosses(topology: Topology, down: ReadonlySet<NodeId> = new Set()): readonly MachineView[] {
-  const { nodes, groups, regions, lost = [] } = topology;
+  const { nodes, groups, regions } = topology;
   const hosts = new Map(nodes.map(({ id, host }) => [id, host]));
-  const mostOf = (all: readonly NodeId[]): Quorum => {
-    const counted = all.filter((id) => !lost.includes(id));
-    return { nodes: counted, needed: majority(counted.length) };
-  };
-  const quorumOf = ({ members, log }: GroupPlan): Quorum =>
-    log === 'etcd' ? { nodes: members, needed: 1 } : mostOf(members);
   const neededHosts = (...quorums: readonly Quorum[]): readonly (string | undefined)[] => {
     const running = quorums.map((each) => ({ ...each, nodes: each.nodes.filter((id) => !down.has(id)) }));
     if (running.some((each) => each.nodes.length < each.needed)) return [];
@@ -33,18 +28,41 @@ export function machineLosses(topology: Topology, down: ReadonlySet<NodeId> = ne
       ),
     );
   };
-  const ofGroups = namesByHost(groups, (plan) => neededHosts(quorumOf(plan)));
-  // A primary needs most of its witnesses for its lease, and their group for a successor.
-  const ofRegions = namesByHost(regions, (plan) => {
-    const group = placementGroupOf(topology, plan);
-    return neededHosts(mostOf(plan.copies), ...(group ? [quorumOf(group), mostOf(group.members)] : []));
-  });
-  const ofStore = neededHosts(mostOf(storeCopies(topology)));
+  const ofGroups = namesByHost(groups, (plan) => neededHosts(groupQuorum(topology, plan)));
+  const ofRegions = namesByHost(regions, (plan) => neededHosts(...regionQuorums(topology, plan)));
+  const ofStore = neededHosts(mostOf(topology, storeCopies(topology)));
   return [...Map.groupBy(nodes, ({ host }) => host)].map(([host, here]) => ({
     host,
     nodes: here.map(({ name }) => name),
     lossStops: { groups: ofGroups(host), regions: ofRegions(host), store: ofStore.includes(host) },
   }));
+}
+
+/** Returns how many further nodes may fail, whichever they are, before a log stops. */
+export function spareNodes(topology: Topology, down: ReadonlySet<number>): number {
+  const quorums = [
+    ...topology.groups.map((plan) => groupQuorum(topology, plan)),
+    ...topology.regions.flatMap((plan) => regionQuorums(topology, plan)),
+    mostOf(topology, storeCopies(topology)),
+  ];
+  const spares = quorums.map(({ nodes, needed }) => nodes.filter((id) => !down.has(id)).length - needed);
+  return Math.max(0, Math.min(...spares));
+}
+
+function mostOf({ lost = [] }: Topology, all: readonly NodeId[]): Quorum {
+  const counted = all.filter((id) => !lost.includes(id));
+  return { nodes: counted, needed: majority(counted.length) };
+}
+
+function groupQuorum(topology: Topology, { members, log }: GroupPlan): Quorum {
+  return log === 'etcd' ? { nodes: members, needed: 1 } : mostOf(topology, members);
+}
+
+/** A primary needs most of its witnesses for its lease, and their group for a successor. */
+function regionQuorums(topology: Topology, plan: RegionPlan): readonly Quorum[] {
+  const group = placementGroupOf(topology, plan);
+  const ofPlacement = group ? [groupQuorum(topology, group), mostOf(topology, group.members)] : [];
+  return [mostOf(topology, plan.copies), ...ofPlacement];
 }
 
 function namesByHost<Plan extends { readonly name: string }>(

@@ -8,8 +8,11 @@ import { storeCopies } from './store-plan.ts';
 import { holdersOf } from './growth.ts';
 import { type NodePlan, nodePlan, type Topology } from './topology.ts';
 import { COPIES_MIN } from './topology-rules.ts';
+import { canHold, type NodeKind } from '../../wire/topology/node-kinds.ts';
 
 export interface Candidates {
+  /** The kind of node that the log needs. */
+  readonly kind: NodeKind;
   /** Only nodes of this site may join. */
   readonly site?: string | undefined;
   /** Only nodes with these names may join. */
@@ -22,13 +25,13 @@ export function isSpread(topology: Topology, ids: readonly NodeId[]): boolean {
 }
 
 /** Swaps nodes of crowded machines for others, or else drops them. Returns `ids` itself if that isn't needed or can't help. */
-export function spreadNodes(topology: Topology, ids: readonly NodeId[], among: Candidates = {}): readonly NodeId[] {
+export function spreadNodes(topology: Topology, ids: readonly NodeId[], among: Candidates): readonly NodeId[] {
   if (isSpread(topology, ids)) return ids;
   let chosen = ids.map((id) => nodePlan(topology, id));
   const held = Map.groupBy([...topology.groups, ...topology.regions].flatMap(holdersOf), (id) => id);
   const sharing = ({ host }: NodePlan): number => chosen.filter((node) => node.host === host).length;
   const load = ({ id }: NodePlan): number => held.get(id)?.length ?? 0;
-  const usable = topology.nodes.filter((node) => node.kind === chosen[0]?.kind && mayJoin(topology, node, among));
+  const usable = topology.nodes.filter((node) => mayJoin(topology, node, among));
   for (let surplus = surplusOf(chosen); surplus !== undefined; surplus = surplusOf(chosen)) {
     const far = ({ site }: NodePlan): number => Number(site !== surplus?.site);
     const [heir] = usable
@@ -45,17 +48,20 @@ export function foundedOn(topology: Topology, hosts: readonly string[]): Topolog
   const nodes = topology.nodes.map((node, at) => ({ ...node, host: hosts[at % hosts.length] ?? node.host }));
   const dealt = { ...topology, nodes };
   const groups = dealt.groups.map((plan) => {
-    const members = spreadNodes(dealt, plan.members);
+    const members = spreadNodes(dealt, plan.members, { kind: 'global' });
     return { ...plan, members, founders: members };
   });
-  const regions = dealt.regions.map((plan) => ({ ...plan, copies: spreadNodes(dealt, plan.copies) }));
+  const regions = dealt.regions.map((plan) => ({
+    ...plan,
+    copies: spreadNodes(dealt, plan.copies, { kind: 'region' }),
+  }));
   const usual = storeCopies({ regions });
-  const store = spreadNodes(dealt, usual);
+  const store = spreadNodes(dealt, usual, { kind: 'region' });
   return { ...dealt, groups, regions, ...(store === usual ? {} : { store }) };
 }
 
-function mayJoin({ lost = [] }: Topology, node: NodePlan, { site, running }: Candidates): boolean {
-  if (node.isGateway === true || node.isDraining === true || lost.includes(node.id)) return false;
+function mayJoin({ lost = [] }: Topology, node: NodePlan, { kind, site, running }: Candidates): boolean {
+  if (!canHold(node, kind) || node.isDraining === true || lost.includes(node.id)) return false;
   return (site === undefined || node.site === site) && running?.includes(node.name) !== false;
 }
 

@@ -4,7 +4,6 @@
 // first fault: an operator mends a file once, not ten times.
 import { InvalidInputError } from '../../base/errors.ts';
 import { atHost, hasTemplate, hostFault } from '../../base/host.ts';
-import type { NodeId } from '../../base/id.ts';
 import { VOTERS_MAX } from '../../protocols/raft/messages.ts';
 import type { PromiseKind } from '../../wire/calls/feature-calls.ts';
 import { SHARDS_MAX } from '../../wire/economy/journeys.ts';
@@ -18,6 +17,7 @@ import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
 import { siteFaults } from './site-faults.ts';
 import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
+import { canHold, canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 /** Two copies can't outvote a dead third: fewer than three keep no `linearizable` promise. */
 const REPLICAS_MIN = 3;
@@ -42,6 +42,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     features.filter((feature) => feature.promise === promise);
   return [
     ...nameFaults(topology),
+    ...combinedFaults(topology),
     ...numberFaults(topology),
     ...portFaults(topology),
     ...topology.groups.flatMap((group) => memberFaults(topology, group)),
@@ -128,6 +129,21 @@ function nameFaults(topology: Topology): string[] {
   return faults;
 }
 
+/** A node keeps each audit log under its log's name, so the logs of a combined node need different names. */
+function combinedFaults({ nodes, groups, regions }: Topology): string[] {
+  const combined = nodes.filter(({ isCombined }) => isCombined === true);
+  if (combined.length === 0) return [];
+  const regionNames = new Set(regions.map(({ name }) => name));
+  return [
+    ...combined
+      .filter((node) => !canHold(node, 'region'))
+      .map(({ name }) => `Node ${name} is combined: give it the kind region, and leave isGateway out.`),
+    ...groups
+      .filter(({ name }) => regionNames.has(name))
+      .map(({ name }) => `A group and a region are both called "${name}", so this world can't have combined nodes.`),
+  ];
+}
+
 function numberFaults(topology: Topology): string[] {
   const ids = repeated(topology.nodes.map((node) => node.id));
   const numbers = repeated([...topology.groups, ...topology.regions].map(({ number }) => number));
@@ -175,9 +191,9 @@ function memberFaults(topology: Topology, group: GroupPlan): string[] {
     faults.push(`Group ${group.name} names node ${member} twice: each replica needs its own node.`);
   }
   for (const member of new Set(group.members)) {
-    const kind = kindOf(topology, member);
-    if (kind === 'global') continue;
-    const what = kind === undefined ? 'which is not in the topology' : 'which is not a global node';
+    const node = findNode(topology, member);
+    if (node !== undefined && canHoldGroups(node)) continue;
+    const what = node === undefined ? 'which is not in the topology' : 'which is not a global node';
     faults.push(`Group ${group.name} names node ${member}, ${what}: name a global node instead.`);
   }
   return faults;
@@ -291,7 +307,7 @@ function copyFaults(topology: Topology, region: RegionPlan): string[] {
     faults.push(`Region ${region.name} names node ${node} twice: each copy needs its own node.`);
   }
   for (const node of new Set(region.copies)) {
-    if (kindOf(topology, node) === 'region') continue;
+    if (findNode(topology, node)?.kind === 'region') continue;
     faults.push(`Region ${region.name} is on node ${node}: name a node of kind region.`);
   }
   return faults;
@@ -369,10 +385,6 @@ function eastward(from: number, to: number): number {
 
 function degrees(lon: number): string {
   return String(lon / DEGREE);
-}
-
-function kindOf(topology: Topology, id: NodeId): 'global' | 'region' | undefined {
-  return findNode(topology, id)?.kind;
 }
 
 function repeated<Value>(values: readonly Value[]): readonly Value[] {

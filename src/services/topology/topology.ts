@@ -18,9 +18,10 @@ import { type Rewind, rewind } from './rewind.ts';
 import { SIGHT_METRES_MAX, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
 import { DEFAULT_SIGHT_METRES, DEFAULT_TICK_MS } from '../../world/space/region.ts';
 import type { Forgeable, Salts } from './salts.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 const DEGREE = 10_000_000;
-const HALF_GLOBE: number = 180 * DEGREE;
+export const HALF_GLOBE: number = 180 * DEGREE;
 /** Of each list in a group or region. */
 const LIST_MAX = 64;
 const RETIRED_MAX = 10_000;
@@ -71,6 +72,8 @@ export interface NodePlan {
   readonly playersMax?: number;
   /** Whether the node was added as a gateway. It then never gets a copy of a region. */
   readonly isGateway?: boolean;
+  /** Whether this region node also holds groups, as a global node does. */
+  readonly isCombined?: boolean;
   /** Whether `node drain` is taking this node out of the world. */
   readonly isDraining?: boolean;
   /** Whether the topology's log, and so the audit log, has recorded that this node is in `lost`. */
@@ -485,7 +488,7 @@ export function foundationOf(topology: Topology): Foundation {
   const { lost = [], nodes, revision = 0 } = topology;
   return {
     version: ageOf(topology) + revision,
-    witnesses: nodes.filter(({ id, kind }) => kind === 'global' && !lost.includes(id)).map(({ id }) => id),
+    witnesses: nodes.filter((node) => canHoldGroups(node) && !lost.includes(node.id)).map(({ id }) => id),
     regions: topology.regions.map(({ number, copies }) => ({ number, copies })),
   };
 }

@@ -27,10 +27,12 @@ function unsettledNode(cluster: Cluster, topology: Topology): string | undefined
     const node = running.get(id);
     if (node?.isReady() !== true) return `${name} isn't ready`;
     if (node.topology().revision !== topology.revision) return `${name} has an old topology`;
-    const open = cluster.globals.get(id)?.groups ?? cluster.regions.get(id)?.sets;
-    const wrong = logsOf(topology).find((log) => confirmedOf(log).includes(id) !== open?.has(log.number));
-    if (wrong !== undefined)
-      return `${name} ${open?.has(wrong.number) === true ? 'still runs' : 'lacks'} ${wrong.name}`;
+    const open = new Set([
+      ...(cluster.globals.get(id)?.groups.keys() ?? []),
+      ...(cluster.regions.get(id)?.sets.keys() ?? []),
+    ]);
+    const wrong = logsOf(topology).find((log) => confirmedOf(log).includes(id) !== open.has(log.number));
+    if (wrong !== undefined) return `${name} ${open.has(wrong.number) ? 'still runs' : 'lacks'} ${wrong.name}`;
   }
   return undefined;
 }

@@ -23,6 +23,8 @@ import { Outside } from '../play/outside.ts';
 import { NodeFolders } from './node-folders.ts';
 import { RegionHost } from './region-host.ts';
 import type { ClusterSetting, World } from './setting.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import { startShippedNode } from './shipped-node.ts';
 
 /** For the digest. */
 const STEP_NUMBERS: Readonly<Record<StepKind, number>> = {
@@ -101,8 +103,13 @@ export class Cluster {
     return this.#steps;
   }
 
+  /** The IDs of all nodes. A combined node is in both `globals` and `regions`. */
+  get nodes(): readonly number[] {
+    return [...new Set([...this.globals.keys(), ...this.regions.keys()])];
+  }
+
   startAll(): void {
-    for (const node of [...this.globals.keys(), ...this.regions.keys()]) this.start(node);
+    for (const node of this.nodes) this.start(node);
   }
 
   /** Starts the node's process, unless one lives or its disk is beyond use. */
@@ -115,8 +122,13 @@ export class Cluster {
     }
     const life = this.#newProcess(node);
     this.world.note?.(node, 'starts');
-    host.life = life;
-    life.take('start', () => host.run(life));
+    const hosts = this.#hostsOf(node);
+    for (const each of hosts) each.life = life;
+    life.take('start', () => {
+      const parts = hosts.map((each) => each.partsFor(life));
+      const running = startShippedNode(this.world, life, parts);
+      if (life.alive) for (const each of hosts) each.running = running;
+    });
   }
 
   get isHeld(): boolean {
@@ -228,9 +240,8 @@ export class Cluster {
   /** All that a node keeps its files on. */
   drivesOf(node: number): readonly Drive[] {
     const global = this.globals.get(node);
-    if (global !== undefined) return [global.drive];
     const { drives, store } = this.regions.get(node) ?? {};
-    return [...(drives?.values() ?? []), ...(store === undefined ? [] : [store.drive])];
+    return [global?.drive, ...(drives?.values() ?? []), store?.drive].filter((drive) => drive !== undefined);
   }
 
   #adopted(node: number, later: Topology): void {
@@ -263,15 +274,21 @@ export class Cluster {
     for (const { id } of before.nodes) if (!staying.has(id)) soon(() => this.remove(id, false));
   }
 
-  #addHost({ id, kind }: Pick<NodePlan, 'id' | 'kind'>): void {
+  #addHost(plan: Pick<NodePlan, 'id' | 'kind' | 'isCombined'>): void {
+    const { id, kind } = plan;
     this.#newMachine(id);
-    if (kind === 'global') this.#globals.set(id, new GlobalHost(this.world, id));
-    else this.#regions.set(id, new RegionHost(this.world, id));
+    if (canHoldGroups(plan)) this.#globals.set(id, new GlobalHost(this.world, id));
+    if (kind === 'region') this.#regions.set(id, new RegionHost(this.world, id));
   }
 
   /** None for a node that has left the world. */
   #host(node: number): GlobalHost | RegionHost | undefined {
     return this.globals.get(node) ?? this.regions.get(node);
+  }
+
+  /** Returns a host for each role of the node. They share its process. */
+  #hostsOf(node: number): readonly (GlobalHost | RegionHost)[] {
+    return [this.globals.get(node), this.regions.get(node)].filter((host) => host !== undefined);
   }
 
   #newMachine(id: number): void {
@@ -334,10 +351,13 @@ export class Cluster {
     note?.(node, isKilled ? (host.losesPower ? 'loses power' : 'killed') : `ends: ${String(cause)}`);
     const power = host.losesPower && isKilled;
     host.losesPower = false;
-    host.life = undefined;
-    host.ended(power, cause);
+    const hosts = this.#hostsOf(node);
+    for (const each of hosts) {
+      each.life = undefined;
+      each.ended(power, cause);
+    }
     this.world.network.leave(nodeId(node), power);
-    if (!isKilled && !host.mayEndBy(cause)) {
+    if (!isKilled && !hosts.some((each) => each.mayEndBy(cause))) {
       verdicts.broken('DIE', `node ${node}: ${storyOf(cause)}`);
     }
     invariants.died(node);
@@ -346,7 +366,7 @@ export class Cluster {
     storeInvariants?.died(node);
     this.onEnded(node);
     if (isKilled) return;
-    if (cause instanceof CorruptionError) host.isRefused = true;
+    if (cause instanceof CorruptionError) for (const each of hosts) each.isRefused = true;
     else {
       const waitUs = this.world.random.integer(RESTART_US_MIN, RESTART_US_MAX);
       queue.after(waitUs, () => this.start(node));

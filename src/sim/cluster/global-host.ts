@@ -17,7 +17,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import { rottenMemory, SIM_HASH_EVERY } from '../machine/rotten-memory.ts';
 import { goingOn } from './copied-state.ts';
 import type { World } from './setting.ts';
-import { startShippedNode } from './shipped-node.ts';
+import type { HostedParts } from './shipped-node.ts';
 
 const SIM_HASHES = { stateHashEvery: SIM_HASH_EVERY, hashedBytesPerEntry: Number.MAX_SAFE_INTEGER };
 
@@ -48,12 +48,11 @@ export class GlobalHost {
     });
   }
 
-  run(life: VirtualProcess): void {
-    const running = startShippedNode(this.#world, life, {
+  partsFor(life: VirtualProcess): HostedParts {
+    return {
       disks: { openStorage: () => this.#openStorage(life) },
       probe: { global: this.#probe(life) },
-    });
-    if (life.alive) this.running = running;
+    };
   }
 
   /** Asks this copy itself for a linearizable read, as a caller beside it would. */

@@ -28,7 +28,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import { goingOn } from './copied-state.ts';
 import { looseSpaces } from './loose-spaces.ts';
 import type { World } from './setting.ts';
-import { startShippedNode, topologyOfNodes } from './shipped-node.ts';
+import { type HostedParts, topologyOfNodes } from './shipped-node.ts';
 import { StoreHost } from './store-host.ts';
 
 /** A call of a region, as the gateway takes it from a player. */
@@ -110,8 +110,8 @@ export class RegionHost {
     this.life?.take('order', () => void this.#parts?.appointments.leave());
   }
 
-  run(life: VirtualProcess): void {
-    const running = startShippedNode(this.#world, life, {
+  partsFor(life: VirtualProcess): HostedParts {
+    return {
       disks: {
         openCopy: (name) => this.#openCopy(life, name),
         setCopyAside: (name) => this.#setCopyAside(name),
@@ -121,8 +121,7 @@ export class RegionHost {
         region: this.#probe(life),
         received: (from, message) => this.#received(from, message),
       },
-    });
-    if (life.alive) this.running = running;
+    };
   }
 
   /** What a player's link brings about where he is; without a process, nothing ever happens. */

@@ -1,6 +1,6 @@
 // Starts the shipped node in a simulated process, with the ports that both kinds of node have.
 //
-// `global-host.ts` and `region-host.ts` call it. They add the disks, and the probe for their kind of node.
+// `cluster.ts` calls it. `global-host.ts` and `region-host.ts` add the disks and the probe for their role.
 import { InvariantError } from '../../base/errors.ts';
 import type { Entropy, Logger, Peers } from '../../runtime/ports.ts';
 import type { NodeProbe } from '../../services/node-probe.ts';
@@ -28,7 +28,7 @@ export type DiskPorts = Partial<
   Pick<NodePorts, 'openStorage' | 'openCopy' | 'setCopyAside' | 'openStore' | 'setStoreAside'>
 >;
 
-interface HostedParts {
+export interface HostedParts {
   readonly disks: DiskPorts;
   readonly probe: NodeProbe;
 }
@@ -40,7 +40,9 @@ export function topologyOfNodes({ plan, topology }: Pick<World, 'plan' | 'topolo
   return { ...topology, regions: [], ...(plan.growth && { store: storeCopies(topology) }) };
 }
 
-export function startShippedNode(world: World, life: VirtualProcess, { disks, probe }: HostedParts): WorldNode {
+export function startShippedNode(world: World, life: VirtualProcess, parts: readonly HostedParts[]): WorldNode {
+  const disks: DiskPorts = Object.assign({}, ...parts.map((part) => part.disks));
+  const probe: NodeProbe = Object.assign({}, ...parts.map((part) => part.probe));
   const { features, plan } = world;
   const studio = codeOf(world, life);
   const { node, clock } = life;

@@ -18,6 +18,7 @@ export const CALM_MS = 900;
 /** Who was doubted is trusted again after five seconds; then regions go one after the other. */
 const HOME_MS_MAX = 15_000;
 export const DEAF_LEADER_ELECTIONS_MAX = 20;
+const SILENT_LINK_MS_MAX = 1_000;
 const TRANSFER_ELECTIONS_MAX = 4;
 const CHANGE_ELECTIONS_MAX = 20;
 /** Learners take longer than this to be taken in. */
@@ -75,8 +76,9 @@ export async function deafenLeader(progress: RunProgress, nemesis: Nemesis, grou
   const leader = cluster.leaderOf(group);
   if (leader === undefined || !progress.isWhole) return;
   mark(`node ${leader}, leader of group ${group}, hears no other global node`);
-  const heal = nemesis.cut(leader, 'deaf-to-peers');
-  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'while a leader hears nobody');
+  // Witnesses trust a deaf primary until it gives its silent links up, as a real node does.
+  const heal = nemesis.cut(leader, 'deaf-to-peers', cluster.regions.has(leader) ? SILENT_LINK_MS_MAX : Infinity);
+  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'while a leader hears nobody', leader);
   heal();
   await progress.for(CALM_MS);
 }
@@ -94,7 +96,7 @@ export async function transfer(progress: RunProgress, { group, to }: TransferDri
   operator.transfer(group, target);
   const limitMs = TRANSFER_ELECTIONS_MAX * electionMs;
   if (to !== 'voter') {
-    await progress.serve(limitMs, `after a transfer to a ${to}`);
+    await progress.serve(limitMs, `after a transfer to a ${to}`, to === 'dead' ? target : undefined);
     if (cluster.leaderOf(group) !== leader && !progress.isOver) {
       progress.broken('CALM', `a transfer to a ${to} has cost node ${leader} its place`);
     }
@@ -152,7 +154,7 @@ export async function exchange(progress: RunProgress, drill: ExchangeDrill, rand
     progress.broken('CHANGE', `${what}: ${progress.picture()}`);
   }
   desist();
-  await progress.serve(CHANGE_ELECTIONS_MAX * electionMs, 'after a change of members');
+  await progress.serve(CHANGE_ELECTIONS_MAX * electionMs, 'after a change of members', leader);
   cluster.start(leader);
   await progress.for(CALM_MS);
 }

@@ -62,6 +62,9 @@ export async function deposePrimary(
     await progress.for(random.integer(0, UNANSWERED_MS_MAX));
     heals.push(nemesis.block(allButOf(cluster, primary, beside)));
   } else heals.push(nemesis.cut(primary, shape));
+  // A combined node is gateway, copy and witness over one link, so no cut can tell these apart.
+  if ([...cluster.regions.keys()].some((node) => cluster.globals.has(node)))
+    heals.push(nemesis.cut(primary, 'isolated'));
   const isReplaced = (): boolean => ![undefined, primary].includes(cluster.primaryOf(region));
   if (!(await progress.until(isReplaced, DEPOSE_MS_MAX))) {
     const what = `region ${region} has no other primary after ${DEPOSE_MS_MAX} ms: ${progress.picture()}`;

@@ -30,6 +30,8 @@ export async function rotMemory(
   const host = node === undefined ? undefined : cluster.globals.get(node);
   const copy = host?.groups.get(group);
   if (node === undefined || host === undefined || copy === undefined) return;
+  // A combined node would take its copy of the CRDT store along, and the run's last check needs all copies.
+  if (cluster.regions.get(node)?.store !== undefined) return;
   mark(`the memory of node ${node} rots`);
   const before = copy.applied;
   host.isRotten = true;
@@ -43,7 +45,7 @@ export async function rotMemory(
   else if (!(await hasStoppedInTime(progress, hasStopped))) {
     progress.broken('ROT', `node ${node} goes on with a state that no other member has: ${progress.picture()}`);
   }
-  await progress.serve(SERVE_ELECTIONS_MAX * electionMs, `after node ${node} had to stop`);
+  await progress.serve(SERVE_ELECTIONS_MAX * electionMs, `after node ${node} had to stop`, node);
 }
 
 async function hasStoppedInTime(progress: RunProgress, hasStopped: () => boolean): Promise<boolean> {

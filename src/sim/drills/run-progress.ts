@@ -39,6 +39,12 @@ interface RunParts extends Pick<JudgedWorld, Judged> {
   readonly mark: (what: string) => void;
 }
 
+/**
+ * A region whose primary is gone, and whose copies were doubted, waits until they have beaten without a gap
+ * for five seconds; then it is fenced, and perhaps a copy is brought level.
+ */
+export const REGIONS_SERVE_MS_MAX = 14_000;
+
 export class RunProgress {
   readonly parts: RunParts;
 
@@ -98,10 +104,11 @@ export class RunProgress {
     return this.isOver || condition();
   }
 
-  /** Demands fresh commands at every gateway. */
-  async serve(limitMs: number, when: string): Promise<void> {
+  /** Demands fresh commands at every gateway. If `struck` is a combined node, its gateway and regions fail with it. */
+  async serve(groupsMs: number, when: string, struck: number = 0): Promise<void> {
     const { cluster, workload } = this.parts;
-    const probes = workload.probe();
+    const limitMs = groupsMs + (cluster.regions.has(struck) ? REGIONS_SERVE_MS_MAX : 0);
+    const probes = workload.probe(struck);
     const isServed = (): boolean => probes.every(({ isDone }) => isDone);
     if (await this.until(isServed, limitMs)) return;
     const { groups } = cluster.world.topology;

@@ -11,12 +11,13 @@ export interface Sides {
 }
 
 /** `node` is whom it is about, where it is about one. */
-export function waysOf(
-  node: number,
-  shape: CutShape,
-  { globals, gateways }: Sides,
-): readonly Way[] {
-  const all = [...globals, ...gateways];
+export function waysOf(node: number, shape: CutShape, sides: Sides): readonly Way[] {
+  // A combined node is in both lists, and its link to itself never fails.
+  return waysInShape(node, shape, sides).filter(([from, to]) => from !== to);
+}
+
+function waysInShape(node: number, shape: CutShape, { globals, gateways }: Sides): readonly Way[] {
+  const all = [...new Set([...globals, ...gateways])];
   const others = globals.filter((other) => other !== node);
   const next = neighbourOf(node, globals);
   const inward = all.filter((from) => from !== node).map((from): Way => [from, node]);
@@ -29,14 +30,19 @@ export function waysOf(
     case 'mute':
       return outward;
     case 'old-regime': {
-      const loyal = gateways.filter((_, i) => i % 2 === node % 2);
+      const loyal = gateways.filter((gateway, i) => i % 2 === node % 2 && !globals.includes(gateway));
       const rest = [...others, ...gateways.filter((gateway) => !loyal.includes(gateway))];
       return both(pairsAcross([node, ...loyal], rest));
     }
     case 'deaf-to-peers':
       return others.map((from): Way => [from, node]);
     case 'couple':
-      return both(pairsAcross([node, next], all.filter((other) => other !== node && other !== next)));
+      return both(
+        pairsAcross(
+          [node, next],
+          all.filter((other) => other !== node && other !== next),
+        ),
+      );
     case 'pair':
       return both([[node, next]]);
     case 'one-way':
@@ -48,10 +54,12 @@ export function waysOf(
     case 'with-gateway':
       return waysOfRegionNode(node, shape, { globals, gateways });
     case 'halves':
-      return both(pairsAcross(others.filter((_, i) => i % 2 === 0), [
-        node,
-        ...others.filter((_, i) => i % 2 === 1),
-      ]));
+      return both(
+        pairsAcross(
+          others.filter((_, i) => i % 2 === 0),
+          [node, ...others.filter((_, i) => i % 2 === 1)],
+        ),
+      );
     case 'bridge':
       return both(
         pairsAcross(

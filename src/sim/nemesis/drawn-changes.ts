@@ -16,6 +16,7 @@ import { placeInside } from '../../world/checks/standing-players.ts';
 import type { MotionPlan } from '../plan/motion-plan.ts';
 import { pick } from '../plan/pick.ts';
 import type { GrowthKind } from '../plan/plan.ts';
+import { canHold } from '../../wire/topology/node-kinds.ts';
 
 export interface Draw {
   readonly topology: Topology;
@@ -67,7 +68,7 @@ export function drawChange(kind: GrowthKind, draw: Draw): TopologyChange {
     }
     case 'add-site': {
       const copies = confirmedOf(pick(random, topology.regions)).map((id) => nodeName(topology, id));
-      return { kind: 'add-site', name: SITE, nodes: [...drawMembers('global', draw), ...copies] };
+      return { kind: 'add-site', name: SITE, nodes: [...new Set([...drawMembers('global', draw), ...copies])] };
     }
     case 'split':
       return drawSplit(draw);
@@ -89,7 +90,7 @@ function added(role: AddNodes['role'], { number }: Draw): AddNodes {
 }
 
 function nodesOf({ nodes }: Topology, kind: NodePlan['kind']): readonly NodePlan[] {
-  return nodes.filter((node) => node.kind === kind && node.isGateway !== true && node.isDraining !== true);
+  return nodes.filter((node) => canHold(node, kind) && node.isDraining !== true);
 }
 
 function drawMembers(kind: NodePlan['kind'], { topology, random }: Draw): readonly string[] {

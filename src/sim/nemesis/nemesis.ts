@@ -17,6 +17,7 @@ import type { Operator } from './operator.ts';
 import { type CutShape, describeFault, type Fault, type Plan, type Target } from '../plan/plan.ts';
 import type { GlobalHost } from '../cluster/global-host.ts';
 import type { RegionHost } from '../cluster/region-host.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 /** A global node is killed after so long, handed over or not. */
 const GLOBAL_US = 450_000;
@@ -69,7 +70,7 @@ export class Nemesis {
       for (const undo of undos) undo();
     }
     this.#cluster.world.network.calm(CALM_US_MAX);
-    const nodes = [...this.#cluster.globals.keys(), ...this.#cluster.regions.keys()];
+    const { nodes } = this.#cluster;
     for (const drive of nodes.flatMap((node) => this.#cluster.drivesOf(node))) {
       drive.syncUsMax = Math.min(drive.syncUsMax, CALM_US_MAX);
     }
@@ -181,8 +182,9 @@ export class Nemesis {
 
   #beginOnDisk(fault: DriveFault | Extract<Fault, { kind: 'rot' }>): () => void {
     const node = 'node' in fault ? this.#cluster.today(fault.node) : this.#choose(fault.target);
-    // The drives of one machine stand or fall together.
-    const drives = this.#cluster.drivesOf(node);
+    // The drives of one machine stand or fall together. But `lost-disks.ts` decides when a region can spare a copy.
+    const ofGroups = 'node' in fault ? this.#cluster.globals.get(node)?.drive : undefined;
+    const drives = ofGroups === undefined ? this.#cluster.drivesOf(node) : [ofGroups];
     if (fault.kind === 'rot') {
       const restarts = drives.map((drive) => this.#rot(node, drive, fault.file));
       return () => restarts.forEach((restart) => restart());
@@ -277,7 +279,7 @@ export class Nemesis {
 
   /** So many nodes as are there today, by chance: mostly some that vote already are among them. */
   #reconfigure(group: number, count: number): () => void {
-    const line = this.#cluster.world.topology.nodes.filter(({ kind }) => kind === 'global');
+    const line = this.#cluster.world.topology.nodes.filter(canHoldGroups);
     const voters = Array.from({ length: Math.min(count, line.length) }, () => {
       const [drawn] = line.splice(this.#random.integer(0, line.length - 1), 1);
       return drawn?.id ?? nodeId(1);
@@ -386,7 +388,7 @@ function changeCode(
   later: readonly LaterCode[],
   { to, ends }: Extract<Fault, { kind: 'new-code' }>,
 ): () => void {
-  const nodes = [...cluster.globals.keys(), ...cluster.regions.keys()];
+  const { nodes } = cluster;
   const living = (): readonly number[] => nodes.filter((node) => cluster.life(node) !== undefined);
   const begun = living();
   cluster.hold();

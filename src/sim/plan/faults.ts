@@ -24,6 +24,7 @@ import { drawMotion } from './motion-plan.ts';
 import { type CodeChanges, drawNewCode } from './new-code.ts';
 import { drawRegions, drawStore, type StoreShare, type RegionDraw } from './region-faults.ts';
 import { inWilds } from '../wilds/wild-plan.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 
 /** `region-faults.ts`, `growth-plan.ts` and `new-code.ts` have the others. */
 type GroupKind = Exclude<
@@ -414,7 +415,7 @@ function drawEdge(random: Random, leaseDriftPerMille: number | undefined): EdgeD
 }
 
 function globals({ nodes }: Topology): readonly number[] {
-  return nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
+  return nodes.filter(canHoldGroups).map(({ id }) => id);
 }
 
 function regions({ nodes }: Topology): readonly number[] {

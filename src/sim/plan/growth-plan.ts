@@ -22,7 +22,9 @@ const OF_REGIONS: readonly GrowthKind[] = [
   'split',
   'split',
 ];
-const DISK_LOSSES: readonly Fault['kind'][] = ['rot', 'misdirected', 'wipe-copy', 'rot-copy', 'lose-store'];
+const GROUP_LOSSES: readonly Fault['kind'][] = ['rot', 'misdirected'];
+const COPY_LOSSES: readonly Fault['kind'][] = ['wipe-copy', 'rot-copy', 'lose-store'];
+const DISK_LOSSES: readonly Fault['kind'][] = [...GROUP_LOSSES, ...COPY_LOSSES];
 /** The world starts until then. */
 const QUIET_MS = 800;
 const STEPS_MAX = 4;
@@ -33,9 +35,10 @@ const SLOW_THINK_MS = 300;
 
 /** `hasMarkets` marks the stock world, which can get things and creatures for its zones. */
 export function withGrowth(
-  plan: Plan,
+  drawn: Plan,
   world: { readonly topology: Topology; readonly hasMarkets: boolean; readonly isPublishable: boolean },
 ): Plan {
+  const plan = world.topology.nodes.some(({ isCombined }) => isCombined) ? withOneLoss(drawn) : drawn;
   const random = new Random(`growth ${plan.seed}`);
   const growth = drawSteps(random, plan).toSorted((a, b) => a.atMs - b.atMs);
   const isLive = world.isPublishable && random.split('publish').chance(1, 2);
@@ -49,6 +52,12 @@ export function withGrowth(
   const isPlain =
     world.hasMarkets && !hasNewCode(plan) && (plan.hasStore ?? plan.hasMarket ?? plan.shards) === undefined;
   return isPlain && growth.some(({ kind }) => kind === 'split') ? inWilds(grown, world.topology) : grown;
+}
+
+/** A combined node whose journal is damaged stays down with all its copies. No fault or drill may then take another. */
+function withOneLoss(plan: Plan): Plan {
+  if (!plan.faults.some(({ kind }) => GROUP_LOSSES.includes(kind))) return plan;
+  return { ...plan, ...undrilled(plan), faults: plan.faults.filter(({ kind }) => !COPY_LOSSES.includes(kind)) };
 }
 
 function asPublish(fault: Fault): Fault {

@@ -56,6 +56,8 @@ export class Client {
       readonly random: Random;
       readonly gateway: number;
       readonly isProbe: boolean;
+      /** A node that is down or cut off while a probe plays. */
+      readonly struck?: number | undefined;
     },
   ) {
     this.#stage = stage;
@@ -67,13 +69,15 @@ export class Client {
     this.#script = [['holdings.open', null]];
     if (!o.isProbe) return;
     this.#script.push(['names.claim', { name: `Probe${o.id}` }], ['holdings.mine', null]);
-    // A probe writes in each region, to the disks of all its copies.
+    // A probe writes in each region, to the disks of all its copies, or of most if one is struck.
     const [write] = stage.hasStock('chat')
       ? [{ call: 'chat.say', args: { channel: 'region', text: 'Here I am' } }]
       : regionalWrites(stage, { player: stage.known.players[0] ?? 1, random: o.random.split('regions') });
     if (write === undefined) return;
-    for (const region of stage.regions)
-      this.#script.push([write.call, write.args, { region, ack: 'all', msOld: undefined }]);
+    for (const region of stage.regions) {
+      const ack = region.copies.some((node) => node === o.struck) ? 'quorum' : 'all';
+      this.#script.push([write.call, write.args, { region, ack, msOld: undefined }]);
+    }
   }
 
   begin(): void {

@@ -110,13 +110,15 @@ export class Workload implements Stage {
     keepMoving(this, this.#cluster, new Random(`movers ${this.#plan.seed}`));
   }
 
-  /** One more player at each gateway, who does each kind of thing once. */
-  probe(): readonly Client[] {
-    return this.#gateways.map((gateway) => {
-      const client = this.#newClient(gateway, true);
-      client.begin();
-      return client;
-    });
+  /** One more player at each gateway but `struck`, who does each kind of thing once. */
+  probe(struck?: number): readonly Client[] {
+    return this.#gateways
+      .filter((gateway) => gateway !== struck)
+      .map((gateway) => {
+        const client = this.#newClient(gateway, true, struck);
+        client.begin();
+        return client;
+      });
   }
 
   hasStock(name: string): boolean {
@@ -206,10 +208,10 @@ export class Workload implements Stage {
     this.#asks.atCopy(node, call, settle);
   }
 
-  #newClient(gateway: number, isProbe: boolean): Client {
+  #newClient(gateway: number, isProbe: boolean, struck?: number): Client {
     const id = ++this.#clients;
     const random = new Random(`client ${id} of ${this.#plan.seed}`);
-    return new Client(this, { id, random, gateway, isProbe });
+    return new Client(this, { id, random, gateway, isProbe, struck });
   }
 }
 

@@ -9,7 +9,7 @@ import { listedWilds } from '../../demo/wilds.ts';
 import { mapOf, type ORMap } from '../../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../../protocols/crdt/registers.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
-import { withAllFeatures } from '../../presets/world-topology.ts';
+import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import { groupCalls, misreadCalls } from '../../services/calls/group-calls.ts';
 import { featureVersionsOf, foundingOf, type StudioCode } from '../../services/topology/log-rules.ts';
 import { withShards } from '../../services/topology/shards.ts';
@@ -28,6 +28,9 @@ import { setupOf } from '../../world/world-setup.ts';
 import type { CodeChanges } from '../plan/new-code.ts';
 import type { StoreShare } from '../plan/region-faults.ts';
 import { drawStockDeed, quickened } from './deeds.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import type { TopologyName } from '../../wire/topology/topology-names.ts';
+import { onThreeNodes } from '../../services/topology/small-topology.ts';
 
 export interface WorldUnderTest {
   readonly topology: Topology;
@@ -114,6 +117,11 @@ export const wildWorld: WorldUnderTest = {
   hasOwnMint: true,
 };
 
+/** Returns the same world on three combined nodes. */
+export function asSmall(world: WorldUnderTest): WorldUnderTest {
+  return { ...world, topology: onThreeNodes(world.topology), later: world.later.map(asSmall) };
+}
+
 /** The stock world, whose players live in so many logs. */
 export function shardedWorld(shards: number): WorldUnderTest {
   return {
@@ -157,14 +165,15 @@ export function worldMadeOf(
 }
 
 /** Leaves out the stock features that `simulated` leaves out, but keeps a studio's features of the same names. */
-export function simulatedWith(own: readonly Feature[], shards: number = 1): Topology {
+export function simulatedWith(own: readonly Feature[], shards: number = 1, topologyName?: TopologyName): Topology {
   const isStock = (name: string): boolean => !own.some((feature) => feature.name === name);
   const leftOut = [...IN_SPACE, ...OF_STAFF].filter(isStock);
   // Characters need moderation, for example. The staff's features need each other and `shards`, so all of them stay.
   const needed = worldFeatures(own).flatMap(({ name, needs }) => (leftOut.includes(name) ? [] : needs));
   const needsStaff = needed.some((need) => OF_STAFF.includes(need) && isStock(need));
   const without = needsStaff ? IN_SPACE : [...(shards === 1 && !needed.includes(SHARDS) ? [SHARDS] : []), ...leftOut];
-  const topology = simulated(withAllFeatures(FIRST, own), without.filter(isStock), true);
+  const first = firstTopology({ world: FIRST.world }, own, topologyName);
+  const topology = simulated(withAllFeatures(first, own), without.filter(isStock), true);
   return shards === 1 ? topology : withShards(topology, shards);
 }
 
@@ -272,7 +281,7 @@ export function simulated(
 
 /** Every global node holds every group; who votes in it is who founded it, until that is changed. */
 export function heldEverywhere(topology: Topology): Topology {
-  const globals = topology.nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id);
+  const globals = topology.nodes.filter(canHoldGroups).map(({ id }) => id);
   const widened = (group: GroupPlan): GroupPlan => {
     return { ...group, founders: group.founders ?? group.members, members: globals };
   };

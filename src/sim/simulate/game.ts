@@ -22,7 +22,6 @@ import {
   type LogFeatures,
   logFeaturesOf,
   type RegionPlan,
-  seedTopology,
   type Topology,
   withLogFeatures,
 } from '../../services/topology/topology.ts';
@@ -30,7 +29,7 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { VISITS } from '../../wire/accounts/visit-calls.ts';
 import { worldFeatures } from '../../presets/registry.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
-import { withAllFeatures } from '../../presets/world-topology.ts';
+import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import type { Fault } from '../../world/entry-work.ts';
 import type { Feature } from '../../world/feature.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
@@ -544,7 +543,7 @@ export class SimulatedGame implements Growth {
 
   get #clocks(): readonly MachineClock[] {
     const { cluster } = this.#judged;
-    return [...cluster.globals.keys(), ...cluster.regions.keys()].map((node) => cluster.machine(node));
+    return cluster.nodes.map((node) => cluster.machine(node));
   }
 
   get #wallMs(): number {
@@ -573,6 +572,6 @@ function nobodyPlays(): never {
 function newTopology(features: readonly Feature[], shards: number): Topology {
   if (!Number.isSafeInteger(shards) || shards < 1)
     throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
-  const topology = withAllFeatures(seedTopology({ world: 'simulated' }), features);
+  const topology = withAllFeatures(firstTopology({ world: 'simulated' }, features), features);
   return shards === 1 ? topology : withShards(topology, shards);
 }

@@ -44,8 +44,8 @@ export interface SplitOptions {
 
 /** The options of `game.addNode`. */
 export interface NodeOptions {
-  /** A gateway only serves players. A region node can hold regions and zones, and a global node can hold groups. */
-  readonly kind: 'gateway' | 'region' | 'global';
+  /** A gateway only serves players. A region node holds regions and zones, a global node groups, and a combined node both. */
+  readonly kind: 'gateway' | 'region' | 'global' | 'combined';
   /** The node's site. */
   readonly site?: string;
   /** These groups or regions get the node as a further member. */

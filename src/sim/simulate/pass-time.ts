@@ -104,7 +104,7 @@ class Passage {
   constructor(world: PassingWorld, ms: number) {
     const { cluster } = world;
     this.#world = world;
-    this.#clocks = [...cluster.globals.keys(), ...cluster.regions.keys()].map((node) => cluster.machine(node));
+    this.#clocks = cluster.nodes.map((node) => cluster.machine(node));
     this.#beganMs = this.#nowMs;
     this.#endMs = this.#beganMs + ms;
   }

@@ -44,6 +44,8 @@ export interface NodeView extends NodeFacts {
   readonly seesMajority: boolean;
   /** These two are absent unless they're true. A gateway serves players, and never holds a copy. */
   readonly isGateway?: boolean;
+  /** Whether this region node also holds groups. */
+  readonly isCombined?: boolean;
   readonly isDraining?: boolean;
 }
 
@@ -147,6 +149,8 @@ export interface WorldView {
   readonly unfinished?: readonly string[];
   /** It's absent if the supervisor runs a release before 0.3.0. */
   readonly machines?: readonly MachineView[];
+  /** How many further nodes may fail, whichever they are, before a log stops. It's absent with `machines`. */
+  readonly spareNodes?: number;
   readonly crowd: CrowdStats | undefined;
   /** `undefined` while no copy could be counted. */
   readonly holdings: HoldingsTotals | undefined;

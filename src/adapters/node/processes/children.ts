@@ -33,6 +33,9 @@ export const HEAP_FLAGS: readonly string[] = [
   '--initial-old-space-size=128',
 ];
 
+/** A combined node is for a small server, so it collects its garbage earlier. Larger heaps grow as on other nodes. */
+const SMALL_HEAP_FLAGS: readonly string[] = [...HEAP_FLAGS, '--initial-old-space-size=48'];
+
 export type ChildSignal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 
 /** Without a code and a signal there never was a process. */
@@ -62,6 +65,8 @@ export interface ChildStart {
   readonly script: string;
   readonly args: readonly string[];
   readonly stderrFile: string;
+  /** Whether the process saves memory at some cost in processor time. */
+  readonly hasSmallHeap?: boolean;
   /** Set beside the environment of this process. */
   readonly environment?: Readonly<Record<string, string>>;
 }
@@ -104,7 +109,8 @@ function launch(start: ChildStart, listener: ChildListener): Child {
   let offset = sizeOf(start.stderrFile);
   let child: ChildProcess;
   try {
-    child = spawn(process.execPath, [...HEAP_FLAGS, ...process.execArgv, start.script, ...start.args], {
+    const flags = start.hasSmallHeap === true ? SMALL_HEAP_FLAGS : HEAP_FLAGS;
+    child = spawn(process.execPath, [...flags, ...process.execArgv, start.script, ...start.args], {
       stdio: ['ignore', 'ignore', fd, 'ipc'],
       env: { ...FRUGAL, ...process.env, ...start.environment },
       detached: true,

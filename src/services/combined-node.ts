@@ -1,0 +1,44 @@
+// A combined node: the roles of a global node and of a region node in one process, behind one set of links.
+//
+// `node.ts` starts it. The roles don't know of each other. They talk over the node's link to itself, as they would
+// with another node. So a primary's own witness is one vote among the others, and a lease still needs a majority.
+import type { PeerMessage } from '../wire/peers/peer.ts';
+import type { NodeRole, NodeSetting } from './node-role.ts';
+
+export function combineRoles(setting: Pick<NodeSetting, 'topology'>, global: NodeRole, region: NodeRole): NodeRole {
+  const both = [global, region];
+  const groupNumbers = (): ReadonlySet<number> => new Set(setting.topology.groups.map(({ number }) => number));
+  let groups = groupNumbers();
+  /** A role answers every ask, even for a log that it lacks. It ignores answers that it doesn't await. */
+  const rolesFor = (message: PeerMessage): readonly NodeRole[] => {
+    if (message.kind === 'ask') return [groups.has(message.group) ? global : region];
+    return message.kind === 'incarnations' ? [global] : both;
+  };
+  return {
+    // The rest is what only one role has. Where both have a value, such as the route, the region's knows more.
+    ...global,
+    ...region,
+    start: () => both.forEach((role) => role.start()),
+    received(from, message) {
+      for (const role of rolesFor(message)) role.received(from, message);
+    },
+    up: (node) => both.forEach((role) => role.up(node)),
+    lost: (node) => both.forEach((role) => role.lost(node)),
+    adopt() {
+      groups = groupNumbers();
+      for (const role of both) role.adopt();
+    },
+    operated: (message) => both.forEach((role) => role.operated(message)),
+    isReady: () => both.every((role) => role.isReady()),
+    groups: () => global.groups(),
+    audit: async (fresh) => (await Promise.all(both.map((role) => role.audit(fresh)))).flat(),
+    seesMajority: () => both.every((role) => role.seesMajority()),
+    worldEnds: () => both.forEach((role) => role.worldEnds?.()),
+    // Regions go first, because a group records their hand-over.
+    handOver: async () => [await region.handOver(), await global.handOver()].every(Boolean),
+    async stop() {
+      await region.stop();
+      await global.stop();
+    },
+  };
+}

@@ -1,0 +1,11 @@
+// Names the topologies with which a world can start without a topology file.
+//
+// A world file names one in its options, and commands take one with `--topology`.
+
+/** `small` has three combined nodes. `standard` has five global nodes and four region nodes. */
+export const TOPOLOGY_NAMES = ['small', 'standard'] as const;
+export type TopologyName = (typeof TOPOLOGY_NAMES)[number];
+
+export function isTopologyName(value: unknown): value is TopologyName {
+  return TOPOLOGY_NAMES.some((name) => name === value);
+}

@@ -1,0 +1,99 @@
+// A world of three combined nodes, as real processes: failover, and the operator's repairs.
+import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { auditCopiesIn } from '../../src/host/audit/audit-lines.ts';
+import { troublesOf } from '../../src/wire/status/troubles.ts';
+import { freeBasePort } from '../support/free-base-port.ts';
+import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
+import { untilNight } from '../support/nightly.ts';
+import { runCommand } from '../support/program.ts';
+import { allUp, end, folderOf, order, until, up, type Up } from '../support/real-world.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+
+const NODES = ['node-1', 'node-2', 'node-3'];
+
+async function begin(t: TestContext): Promise<{ world: Up; file: string; ann: Speaker }> {
+  const file = join(studioFolder(t), 'world.ts');
+  writeFileSync(file, hangingWorld(FAULTY));
+  const world = up(t, folderOf(t), '--topology', 'small', '--world', file, '--port', String(await freeBasePort()));
+  return { world, file, ann: await speaker(t, await untilWhole(world)) };
+}
+
+/** Returns the addresses of the gateways. */
+async function untilWhole(world: Up): Promise<readonly string[]> {
+  const { nodes } = await until(world, (view) => allUp(view) && view.spareNodes === 1 && view.inHand === undefined);
+  return nodes.flatMap(({ playersAt }) => playersAt ?? []);
+}
+
+async function run({ folder }: Up, ...words: string[]): Promise<string> {
+  const { code, out, err } = await runCommand([...words, '--data', folder]);
+  assert.equal(code, 0, `${words.join(' ')}: ${out}${err}`);
+  return out;
+}
+
+test('a small world survives the loss of any one node, and status says so', async (t) => {
+  const { world, ann } = await begin(t);
+  assert.match(await run(world, 'status'), /SURVIVES +the loss of any one node, but not of its only machine/);
+  assert.equal(await ann('shared.say'), 1);
+  for (const [at, node] of NODES.entries()) {
+    await order(world, { kind: 'kill', nodes: [node] });
+    assert.equal(await ann('shared.say'), at + 2);
+    await until(
+      world,
+      ({ regions, spareNodes }) =>
+        spareNodes === 0 && regions.every(({ primary, isSought }) => primary !== node && !isSought),
+    );
+    assert.equal(typeof (await ann('local.say')), 'number');
+    await order(world, { kind: 'restart', nodes: [node] });
+    await untilWhole(world);
+  }
+  assert.equal(await end(world, 'SIGTERM'), 0);
+  const logsOf = (kind: 'global' | 'region'): readonly string[] =>
+    auditCopiesIn(world.folder, kind).map(([log]) => log);
+  assert.ok(logsOf('global').includes('economy') && !logsOf('region').includes('economy'));
+});
+
+test(
+  'a small world skips a hanging rule, publishes, replaces a node and restores a backup',
+  { skip: untilNight },
+  async (t) => {
+    const { world, file, ann } = await begin(t);
+    for (const call of ['local.say', 'shared.say']) {
+      const poisoned = ann(call, POISON);
+      await until(world, (view) => troublesOf(view).some((text) => text.includes(`skip ${call}`)));
+      await run(world, 'skip', call);
+      assert.equal(await poisoned, 'faulty-call');
+      await untilWhole(world);
+    }
+    writeFileSync(file, hangingWorld(CORRECTED));
+    await run(world, 'publish', file, '--no-simulation');
+    await run(world, 'kill', 'node-2');
+    await run(world, 'replace', 'node-2');
+    await untilWhole(world);
+    assert.equal(await ann('shared.say', POISON), 1);
+    const backup = folderOf(t);
+    await run(world, 'backup', backup);
+    await end(world, 'SIGTERM');
+    const restored = up(t, folderOf(t), '--backup', backup);
+    const bob = await speaker(t, await untilWhole(restored));
+    assert.deepEqual([await bob('shared.say', POISON), await bob('local.say')], [1, 1]);
+    await end(restored, 'SIGTERM');
+  },
+);
+
+test('a small world that lost two nodes goes on with the data of the third', { skip: untilNight }, async (t) => {
+  const { world: first, ann } = await begin(t);
+  assert.equal(await ann('shared.say'), 1);
+  await end(first, 'SIGTERM');
+  const lost = NODES.slice(1);
+  for (const name of lost) rmSync(join(first.folder, name), { recursive: true });
+  const world = up(t, first.folder, '--accept-loss', lost.join());
+  const { regions } = await until(world, ({ groups }) => groups.every(({ leader }) => leader === 'node-1'));
+  for (const { region } of regions) await order(world, { kind: 'promote', region, node: 'node-1', acceptLoss: true });
+  for (const name of lost) await run(world, 'replace', name);
+  const bob = await speaker(t, await untilWhole(world));
+  assert.deepEqual([await bob('shared.say'), await bob('local.say')], [1, 1]);
+  await end(world, 'SIGTERM');
+});
