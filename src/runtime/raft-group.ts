@@ -20,6 +20,7 @@ import { Admission, type AdmissionLimits } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-state.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
+import { NextRound } from './next-round.ts';
 import type { Tap } from './ports.ts';
 import { wentBackText } from './troubles.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
@@ -52,6 +53,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #state: AppliedState;
   readonly #rulesBarrier: RulesBarrier;
   readonly #admission: Admission;
+  readonly #nextRound: NextRound;
   readonly #confirmedReads: ConfirmedReads;
   readonly #proposals: Map<number, Proposal> = new Map();
   readonly #reads: Map<number, { readonly request: Uint8Array; readonly answer: Answer }> = new Map();
@@ -71,6 +73,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#rulesBarrier = new RulesBarrier(options.machine);
     const { clock, guarded, limits } = options;
     this.#admission = new Admission({ clock, limits, applied: () => this.applied, applicable: () => this.node.commit });
+    this.#nextRound = new NextRound(clock, guarded);
     this.#confirmedReads = new ConfirmedReads({
       ...options,
       guarded,
@@ -94,9 +97,13 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   propose(command: Uint8Array, answer: Answer): void {
+    this.#nextRound.join(() => this.#propose(command, answer));
+  }
+
+  #propose(command: Uint8Array, answer: Answer): void {
     if (!this.isLeader) return answer(this.#moved());
     if (this.#rulesBarrier.holdsBack(command, 'command')) {
-      return this.#wait({ request: command, answer, askAgain: () => this.propose(command, answer) });
+      return this.#wait({ request: command, answer, askAgain: () => this.#propose(command, answer) });
     }
     const admitted = this.#admission.admit(command, answer);
     if (admitted !== undefined) this.#append(command, admitted.answer);
@@ -202,6 +209,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
 
   /** It is taken out of the loop: nobody is answered here any more. */
   closed(): void {
+    this.#nextRound.awaits(0);
     this.#abandonProposals();
     for (const ticket of [...this.#reads.keys()]) this.#refuseRead(ticket);
     this.#confirmed = [];
@@ -240,6 +248,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     if (effects.snapshotWanted) this.#state.provide();
     this.#state.checkpointIfDue();
     this.#rulesBarrier.askAgain();
+    this.#nextRound.awaits(this.isLeader ? this.node.last - this.node.commit : 0);
     return this.applied < this.node.commit;
   }
 

@@ -39,7 +39,7 @@ test('a run is the same on every machine, whoever lives in it', async () => {
     const lives = motion !== undefined ? 'walkers' : regions !== undefined ? 'regions' : 'groups';
     return `${lives} ${(await runPlan(plan(seed, 2_000), stockWorld)).digest}`;
   });
-  assert.deepEqual(await Promise.all(digests), ['groups 6176d959', 'regions 8e85cef3', 'walkers 6487a5e5']);
+  assert.deepEqual(await Promise.all(digests), ['groups 4d93567d', 'regions 45d60e6f', 'walkers d30a1d31']);
 });
 
 test('another seed gives another run', async () => {
