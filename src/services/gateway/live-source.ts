@@ -177,13 +177,13 @@ export class LiveSource implements SourceOptions {
     if (asked === undefined) return;
     asked.isOpen = false;
     if (!asked.isPromised || outcome.kind !== 'done') this.teller = undefined;
-    if (isUnknownCall(outcome) !== this.isOld) this.#outdateAll();
+    if (isUnknownCall(outcome) !== this.isOld) this.#discardAll();
     this.#answer = outcome.kind === 'done' ? 'news' : isUnknownCall(outcome) ? 'unknown-call' : 'none';
     this.#runsAtMs = 0;
     if (this.#answer !== 'none') this.answeredInMs = nowMs - asked.atMs;
     if (outcome.kind !== 'done') return;
     this.#epoch = epoch;
-    for (const { seen } of this.queries) if (seen !== undefined && seen.epoch !== epoch) seen.untilMs = OUTDATED;
+    for (const { seen } of this.queries) if (seen !== undefined && seen.epoch !== epoch) this.#discard(seen);
     this.#take(outcome.value, outcome.order ?? 0);
   }
 
@@ -203,7 +203,7 @@ export class LiveSource implements SourceOptions {
   }
 
   #promised(teller: NodeId): void {
-    if ((this.#lastTeller ?? teller) !== teller) this.#outdateAll();
+    if ((this.#lastTeller ?? teller) !== teller) this.#discardAll();
     this.#lastTeller = teller;
     this.teller = teller;
     if (this.#asked !== undefined) this.#asked.isPromised = true;
@@ -212,12 +212,13 @@ export class LiveSource implements SourceOptions {
   #take(news: News, order: number): void {
     const { after, beganAt } = news;
     const isRewound = order < after && after !== Number.MAX_SAFE_INTEGER;
-    if (isRewound || (this.#beganAt ?? beganAt) !== beganAt) this.#outdateAll();
+    if (isRewound || (this.#beganAt ?? beganAt) !== beganAt) this.#discardAll();
     this.#beganAt = beganAt;
     const coverage = coverageOf(news);
     for (const { seen } of this.queries) {
       if (!isCurrent(seen)) continue;
-      if (beganAt > seen.order || isTouched(seen, coverage)) this.#outdate(seen);
+      if (beganAt > seen.order) this.#discard(seen);
+      else if (isTouched(seen, coverage)) this.#outdate(seen);
       else if (this.#covers(coverage, seen)) seen.order = Math.max(seen.order, order);
       else this.askAgain();
       if (isCurrent(seen) && seen.order < this.#coming.after) this.askAgain();
@@ -228,8 +229,14 @@ export class LiveSource implements SourceOptions {
     return epoch === this.#epoch && order >= after && reads.every(({ topic }) => topics.has(topic));
   }
 
-  #outdateAll(): void {
-    for (const { seen } of this.queries) if (seen !== undefined) this.#outdate(seen);
+  #discardAll(): void {
+    for (const { seen } of this.queries) if (seen !== undefined) this.#discard(seen);
+  }
+
+  /** The result comes from other rules or another state, so its query doesn't rest. */
+  #discard(seen: Seen): void {
+    seen.restsUntilMs = 0;
+    this.#outdate(seen);
   }
 
   #outdate(seen: Seen): void {

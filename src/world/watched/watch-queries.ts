@@ -2,6 +2,7 @@
 //
 // `authoring/watched.ts` and `system/watched-holdings.ts` say how a player's query runs.
 import { type Decision, done } from '../../base/errors.ts';
+import { NOT_HERE } from '../../wire/accounts/region-visits.ts';
 import { NEWS, news, RUN, run, type RunResult } from '../../wire/clients/live-news.ts';
 import {
   CHANGES,
@@ -60,7 +61,9 @@ export function watchQueries<State extends object>(feature: WatchedFeature<State
       // The zone decides by the same reads whether another log must answer.
       readWith(set, () => feature.zonesOf?.(state, context)?.isLacking);
       const reads = parts.readsOf(set, looked.value.reads, context.order ?? 0);
-      return done({ ...looked.value, reads, maxAgeMs: feature.maxAgeMsOf?.(request.call) ?? 0 });
+      // A watch may reach a region before its player has joined.
+      const maxAgeMs = looked.value.refused?.reason === NOT_HERE ? 0 : (feature.maxAgeMsOf?.(request.call) ?? 0);
+      return done({ ...looked.value, reads, maxAgeMs });
     }) as Query<State>,
     [NEWS]: query('service', news, (state: State, question, context) => {
       const { parts, beganAt } = watchedNow(feature, state, context);

@@ -96,6 +96,20 @@ test('a busy log sends ten messages a second, a query with maxAgeMs rests, and n
   assert.throws(() => heroes.queries({}, { maxAgeMs: -1 }), /maxAgeMs is -1: give a whole number/);
 });
 
+test('a watch with maxAgeMs shows its result as soon as its player has joined the region', async () => {
+  const camp = feature('regional', { visits: own })
+    .joined(({ visits, player }) => void visits.add(player, { count: 1 }))
+    .queries({ mine: ({ visits, player }) => visits.get(player)?.count }, { maxAgeMs: 60_000 });
+  const game = await simulate(world({ camp }, { stock: [] }));
+  const ann = await game.player('ann');
+  const visits = watch(ann.camp.mine);
+  await game.pass('500 ms');
+  assert.equal(visits(), undefined);
+  ann.position.enter(PARIS);
+  await pass(game, 2_000);
+  assert.equal(visits(), 1);
+});
+
 test('a watch stays right if news is lost, and while its log runs the last release', async (context) => {
   const logs = overhear(context);
   const game = await simulate(small);

@@ -29,6 +29,7 @@ class Log {
   throws = false;
   /** The entry that has brought its rules. */
   rulesOrder = 0;
+  maxAgeMs = 0;
   reads: readonly string[] = ['pages'];
   readonly looks: string[] = [];
   args: Schema<unknown> = nothing as Schema<unknown>;
@@ -80,7 +81,7 @@ class Log {
         isOwn: call === 'mine',
         isTimed: false,
         reads: this.reads.map((topic) => ({ topic, digests: [], ranges: [] })),
-        maxAgeMs: 0,
+        maxAgeMs: this.maxAgeMs,
         refused: null,
         isList: true,
         rows: this.rows ?? [`"${order} ${this.epoch}"`],
@@ -447,6 +448,27 @@ test('a query that reads no table is asked again when its log has other rules, a
   log.rulesOrder = ++log.order;
   clock.advance(1_000);
   assert.equal(log.looks.length, 2);
+});
+
+test('maxAgeMs delays neither a publish that reaches the log after the gateway, nor a failover', () => {
+  const { clock, log, live, watch } = opened();
+  const ann = new Reader(1);
+  const shownAfter = (change: () => unknown): string => {
+    change();
+    clock.advance(500);
+    return /"(\d+ \d+)"/.exec(ann.frames.at(-1) ?? '')?.[1] ?? '';
+  };
+  log.maxAgeMs = 60_000;
+  log.epoch = 1;
+  watch(ann, 'notes.all');
+  const changes = [
+    () => live.codeChanged(),
+    () => log.order++,
+    () => (log.rulesOrder = ++log.order),
+    () => log.order++,
+    () => (log.epoch = 2),
+  ];
+  assert.deepEqual(changes.map(shownAfter), ['1 1', '1 1', '3 1', '3 1', '4 2']);
 });
 
 test('a watch of a long result that changes all the time gets 32,000 characters a second, and then the last state', () => {
