@@ -63,6 +63,8 @@ export class AskWindow<Ask extends WindowedAsk> {
     this.#underWay -= 1;
     if (answer.kind === 'unavailable' && answer.isOverloaded === true) return this.#refused(turn, answer.retryAfterMs);
     if (answer.kind === 'answered') this.#window += Math.min(1, (GROWTH * this.#line.length) / this.#window);
+    // After a stall, the log may be free long before the time that it named.
+    if (this.#underWay === 0) this.#pausedUntilMs = 0;
     turn.ask.answer(answer);
     this.#sendWaiting();
   }

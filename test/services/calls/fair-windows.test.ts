@@ -92,3 +92,14 @@ test('a burst of refusals halves a window once', () => {
   clock.advance(30);
   assert.equal(sent.length, CALLERS / 2);
 });
+
+test('a pause ends when the log has answered all that it took', () => {
+  const sent: Turn<WindowedAsk>[] = [];
+  const window = new AskWindow(new VirtualClock(), (turn) => sent.push(turn));
+  for (let asked = 0; asked < 2; asked++) window.ask({ answer() {} });
+  const [taken, refused] = sent.splice(0);
+  assert.ok(taken && refused);
+  window.ended(refused, overloaded(1_000));
+  window.ended(taken, ANSWERED);
+  assert.equal(sent.length, 1);
+});
