@@ -48,6 +48,7 @@ export class Journal {
   #isRenewed = false;
   /** What was written last is not yet durable. */
   #syncing = false;
+  #isClosed = false;
   #pumping = false;
 
   /**
@@ -141,9 +142,16 @@ export class Journal {
     return this.#syncing || this.#following === 'preparing';
   }
 
-  /** Closes the current segment's file. It doesn't flush. */
+  /** Closes the current segment's file. It doesn't flush, and writes nothing afterwards. */
   close(): void {
-    this.#file.close();
+    this.#isClosed = true;
+    // A sync in the thread pool still needs the file.
+    if (!this.#syncing) this.#file.close();
+  }
+
+  #endSync(): void {
+    this.#syncing = false;
+    if (this.#isClosed) this.#file.close();
   }
 
   /** Cuts the old journal off behind its last record, on the disk itself. */
@@ -159,7 +167,7 @@ export class Journal {
     this.#syncing = true;
     file.sync(() => {
       file.close();
-      this.#syncing = false;
+      this.#endSync();
       this.#pump();
     });
   }
@@ -167,7 +175,7 @@ export class Journal {
   #pump(): void {
     if (this.#pumping) return;
     this.#pumping = true;
-    while (!this.#syncing && this.#waiting.length > 0) {
+    while (!this.#syncing && !this.#isClosed && this.#waiting.length > 0) {
       const written = this.#staged.length > 0;
       if (written && !this.#write()) break;
       const callbacks = this.#waiting;
@@ -178,7 +186,7 @@ export class Journal {
       }
       this.#syncing = true;
       this.#file.sync(() => {
-        this.#syncing = false;
+        this.#endSync();
         this.#answer(callbacks);
         this.#removeUnneeded();
         this.#pump();

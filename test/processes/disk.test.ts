@@ -4,11 +4,12 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { after } from 'node:test';
-import { DISK_FAILURE_EXIT, openDisk } from '../../src/adapters/node/files/disk.ts';
+import { DISK_FAILURE_EXIT, openDisk, openFolder } from '../../src/adapters/node/files/disk.ts';
 import { openUnsynced } from '../../src/adapters/node/files/unsynced-disk.ts';
 import { Journal } from '../../src/runtime/journal.ts';
 import { testDiskContract } from '../support/disk-contract.ts';
 import { entryOf, SEGMENT_BYTES } from '../support/journal-entries.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 const WRITER: string = join(import.meta.dirname, '../support/journal-writer.ts');
 const folders: string[] = [];
@@ -104,4 +105,22 @@ test('a process killed in the middle of writing finds everything it called durab
   }
   const names = fs.readdirSync(folder).filter((name) => name.startsWith('journal-'));
   assert.ok(!names.includes('journal-0000000000000001.log'), 'old segments were removed');
+});
+
+test('a journal that closes during a sync finishes that sync, and writes nothing more', async () => {
+  const folder = newFolder();
+  const options = { segmentBytes: SEGMENT_BYTES };
+  const { journal } = Journal.open(openFolder(folder, assert.fail), options);
+  const write = (index: number): Promise<void> => {
+    journal.stage(1, { hardState: { term: 1, votedFor: undefined }, entries: [entryOf(index)] });
+    return new Promise((resolve) => journal.flush(resolve));
+  };
+  const syncing = write(1);
+  void write(2);
+  journal.close();
+  await syncing;
+  await waitUntil('the disk rests', () => !journal.isBusy);
+  const reopened = Journal.open(openDisk(folder), options);
+  reopened.journal.close();
+  assert.deepEqual(reopened.recovered.get(1)?.entries, [entryOf(1)]);
 });

@@ -12,14 +12,14 @@ export const inJournal: readonly PlantedFault[] = [
         file: 'runtime/journal.ts',
         from: `      this.#syncing = true;
       this.#file.sync(() => {
-        this.#syncing = false;
+        this.#endSync();
         this.#answer(callbacks);
         this.#removeUnneeded();
         this.#pump();
       });`,
         to: `      this.#syncing = true;
       const synced = (): void => {
-        this.#syncing = false;
+        this.#endSync();
         this.#answer(callbacks);
         this.#removeUnneeded();
         this.#pump();
@@ -41,12 +41,12 @@ export const inJournal: readonly PlantedFault[] = [
         file: 'runtime/journal.ts',
         from: `      this.#syncing = true;
       this.#file.sync(() => {
-        this.#syncing = false;
+        this.#endSync();
         this.#answer(callbacks);`,
         to: `      this.#syncing = true;
       this.#answer(callbacks);
       this.#file.sync(() => {
-        this.#syncing = false;`,
+        this.#endSync();`,
       },
     ],
   },
