@@ -7,6 +7,7 @@ import { auditPages, newestFiles } from '../../adapters/node/audit/audit-log-pag
 import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
 import { PROPS_FACT } from '../../wire/economy/goods.ts';
+import { isRegionOrZone } from './region-history.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
@@ -177,13 +178,15 @@ export function auditCopiesIn(
   after: LogPositions = {},
 ): readonly (readonly [string, readonly AuditFile[]])[] {
   const world = findWorld(folder);
-  const nodes = world?.topology.nodes.filter((node) => canHold(node, of) && isHere(world, node.name)) ?? [];
-  const groups = new Set(world?.topology.groups.map(({ name }) => name));
+  if (world === undefined) return [];
+  const nodes = world.topology.nodes.filter((node) => canHold(node, of) && isHere(world, node.name));
+  // The nodes may know a new shard before `world.json` does.
+  const isWanted = ({ group }: AuditFile): boolean => isRegionOrZone(group, world.topology) === (of === 'region');
   return nodes.flatMap(({ name, isCombined }) => {
     // A node that is being replaced briefly has no folder.
     if (namesIn(`${folder}/${name}`).length === 0) return [];
     const files = auditFilesBeyond(`${folder}/${name}`, (log) => after[log]);
-    const wanted = isCombined === true ? files.filter(({ group }) => groups.has(group) === (of === 'global')) : files;
+    const wanted = isCombined === true ? files.filter(isWanted) : files;
     return [...Map.groupBy(wanted, ({ group }) => group)];
   });
 }

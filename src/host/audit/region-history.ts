@@ -43,7 +43,7 @@ export function surplusFiles(history: RegionHistory, nowMs: number): readonly Fu
 }
 
 /** The topology forgets a merged zone, so only the name shows what that log was. */
-function isRegionOrZone(log: string, { groups, regions }: Pick<Topology, 'groups' | 'regions'>): boolean {
+export function isRegionOrZone(log: string, { groups, regions }: Pick<Topology, 'groups' | 'regions'>): boolean {
   if (groups.some(({ name }) => name === log)) return false;
   const number = Number(log.split('-').at(-1));
   return regions.some(({ name }) => log === name || log === zoneName(name, number));

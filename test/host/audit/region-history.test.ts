@@ -14,11 +14,13 @@ import { auditPages } from '../../../src/adapters/node/audit/audit-log-pages.ts'
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { fillArchive } from '../../../src/host/archive/command.ts';
+import { auditCopiesIn } from '../../../src/host/audit/audit-lines.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { type RegionHistory, surplusFiles } from '../../../src/host/audit/region-history.ts';
 import { saidBefore } from '../../../src/host/audit/said-before.ts';
 import { storyAbout } from '../../../src/host/staff/audit.ts';
 import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/world-folder.ts';
+import { zoneName } from '../../../src/services/topology/growth.ts';
 import { encodeLine, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
 
@@ -131,4 +133,15 @@ test('nodes that ran without a supervisor get no limit when one takes them over'
   const { home, start } = emptyFolder(t);
   mkdirSync(join(home, 'eu'));
   assert.equal(start({ here: ['eu'] }).regionHistoryBytes, undefined);
+});
+
+test("a combined node's history of goods includes a shard that the world's folder doesn't list yet", (t) => {
+  const { home, start } = emptyFolder(t);
+  start({ topologyName: 'small' });
+  const folder = join(home, 'node-1');
+  mkdirSync(folder);
+  for (const log of ['economy', 'economy-2', 'eu', zoneName('eu', 120)]) writeFileSync(auditFileOf(folder, log, 1), '');
+  const logsOf = (kind: 'global' | 'region'): readonly string[] => auditCopiesIn(home, kind).map(([log]) => log);
+  assert.deepEqual(logsOf('global'), ['economy', 'economy-2']);
+  assert.deepEqual(logsOf('region'), ['eu', zoneName('eu', 120)]);
 });
