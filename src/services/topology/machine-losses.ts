@@ -30,7 +30,7 @@ export function machineLosses(topology: Topology, down: ReadonlySet<NodeId> = ne
   };
   const ofGroups = namesByHost(groups, (plan) => neededHosts(groupQuorum(topology, plan)));
   const ofRegions = namesByHost(regions, (plan) => neededHosts(...regionQuorums(topology, plan)));
-  const ofStore = neededHosts(mostOf(topology, storeCopies(topology)));
+  const ofStore = neededHosts(mostCopies(topology, storeCopies(topology)));
   return [...Map.groupBy(nodes, ({ host }) => host)].map(([host, here]) => ({
     host,
     nodes: here.map(({ name }) => name),
@@ -43,7 +43,7 @@ export function spareNodes(topology: Topology, down: ReadonlySet<number>): numbe
   const quorums = [
     ...topology.groups.map((plan) => groupQuorum(topology, plan)),
     ...topology.regions.flatMap((plan) => regionQuorums(topology, plan)),
-    mostOf(topology, storeCopies(topology)),
+    mostCopies(topology, storeCopies(topology)),
   ];
   const spares = quorums.map(({ nodes, needed }) => nodes.filter((id) => !down.has(id)).length - needed);
   return Math.max(0, Math.min(...spares));
@@ -54,6 +54,11 @@ function mostOf({ lost = [] }: Topology, all: readonly NodeId[]): Quorum {
   return { nodes: counted, needed: majority(counted.length) };
 }
 
+/** Only groups go on without a node that was given up. Its copies count until it's replaced. */
+function mostCopies(topology: Topology, all: readonly NodeId[]): Quorum {
+  return { ...mostOf(topology, all), needed: majority(all.length) };
+}
+
 function groupQuorum(topology: Topology, { members, log }: GroupPlan): Quorum {
   return log === 'etcd' ? { nodes: members, needed: 1 } : mostOf(topology, members);
 }
@@ -62,7 +67,7 @@ function groupQuorum(topology: Topology, { members, log }: GroupPlan): Quorum {
 function regionQuorums(topology: Topology, plan: RegionPlan): readonly Quorum[] {
   const group = placementGroupOf(topology, plan);
   const ofPlacement = group ? [groupQuorum(topology, group), mostOf(topology, group.members)] : [];
-  return [mostOf(topology, plan.copies), ...ofPlacement];
+  return [mostCopies(topology, plan.copies), ...ofPlacement];
 }
 
 function namesByHost<Plan extends { readonly name: string }>(

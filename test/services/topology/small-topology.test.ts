@@ -1,6 +1,7 @@
 // The small topology: who gets it, what it survives, and which combined nodes are refused.
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { nodeId } from '../../../src/base/id.ts';
 import { worldAddresses } from '../../../src/client/world-addresses.ts';
 import { devTopology } from '../../../src/dev/dev-folder.ts';
 import { survivedLosses } from '../../../src/host/status/machine-risks.ts';
@@ -63,4 +64,15 @@ test('only a combined region node holds both kinds of log, and their names must 
 test('no combined node is added while nodes of an older release run', () => {
   const change = addNodes.schema.parse({ kind: 'add-nodes', nodes: ['both'], role: 'combined', joins: [] }, 'change');
   assert.match(String(addNodes.edit(seedTopology(NAMED), change, { running: [], isRevised: false })), /upgrade first/);
+});
+
+test('the copies of combined nodes that were given up still count as missing', () => {
+  const ids = [1, 2, 3, 4, 5].map(nodeId);
+  const five: Topology = {
+    ...SMALL,
+    groups: SMALL.groups.map((group) => ({ ...group, members: ids })),
+    regions: SMALL.regions.map((region) => ({ ...region, copies: ids })),
+  };
+  const lost = ids.slice(3);
+  assert.equal(spareNodes({ ...five, lost }, new Set(lost)), 0);
 });
