@@ -4,9 +4,11 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { auditCopiesIn } from '../../src/host/audit/audit-lines.ts';
+import { onThreeNodes } from '../../src/services/topology/small-topology.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
+import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, order, until, up, type Up } from '../support/real-world.ts';
@@ -97,3 +99,29 @@ test('a small world that lost two nodes goes on with the data of the third', { s
   assert.deepEqual([await bob('shared.say'), await bob('local.say')], [1, 1]);
   await end(world, 'SIGTERM');
 });
+
+test(
+  'a region of a small world on three machines goes back, although all witnesses restart',
+  { skip: whyNoLoopbackMachines || untilNight },
+  async (t) => {
+    const source = hangingWorld(CORRECTED).replace(', { stock: [] }', '');
+    const { machines, start } = await loopbackWorld(t, source, TODAY, onThreeNodes);
+    machines.forEach(start);
+    const [first] = machines;
+    const urls = await untilWhole(first.world);
+    // Each region has another primary, so the restored copy is the primary's at most once.
+    for (const region of ['west', 'east']) {
+      const say = await speaker(t, urls, { region });
+      assert.equal(await say('local.say'), 1);
+      await run(first.world, 'checkpoint', region);
+      const { regions } = await until(first.world, allUp);
+      const place = String(regions.find((each) => each.region === region)?.heard);
+      assert.deepEqual([await say('local.say'), await say('shared.say')], [2, 1]);
+      assert.match((await first.run('restore', region, '--to', place)).err, /the whole world may stop/);
+      await run(first.world, 'restore', region, '--to', place, '--force');
+      await untilWhole(first.world);
+      assert.deepEqual([await say('local.count'), await say('shared.count')], [1, 1]);
+    }
+    await Promise.all(machines.map((machine) => machine.stop()));
+  },
+);

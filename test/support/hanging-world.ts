@@ -1,5 +1,5 @@
 // A studio's world whose rules hang in a regular expression, which no count of steps can stop.
-import { CallError, connect } from '../../src/client/index.ts';
+import { CallError, type CallOptions, connect } from '../../src/client/index.ts';
 import type { Outcome } from '../../src/base/errors.ts';
 import type { Ending } from './players.ts';
 import { PATIENCE_MS, waitUntil } from './wait-until.ts';
@@ -41,19 +41,24 @@ const shared = words('linearizable').on(local, 'shouted', ({ counts }, { player,
 export default world({ shared, local }, { stock: [] });`;
 }
 
-type Calls = Record<string, Record<string, (args: { word: string }) => Promise<Outcome<unknown>>>>;
+type Calls = Record<
+  string,
+  Record<string, (args: { word: string }, options: CallOptions) => Promise<Outcome<unknown>>>
+>;
 
 /** Makes a call such as `shared.say`, and returns its value or the reason of its rejection. */
 export type Speaker = (call: string, word?: string) => Promise<unknown>;
 
-/** The player's client repeats each call until it's decided. */
-export async function speaker(t: Ending, url: string | readonly string[]): Promise<Speaker> {
+/** The player's client repeats each call until it's decided. Regional calls get `options`. */
+export async function speaker(t: Ending, url: string | readonly string[], options: CallOptions = {}): Promise<Speaker> {
   const me = await connect(url, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS }).enter();
   t.after(() => me.session.close());
   return async (call, word = 'a') => {
     const [feature = '', name = ''] = call.split('.');
     const outcome = await waitUntil(`${call} is decided`, async () => {
-      const found = await (me as unknown as Calls)[feature]?.[name]?.({ word }).catch(asRejection);
+      const found = await (me as unknown as Calls)[feature]
+        ?.[name]?.({ word }, feature === 'local' ? options : {})
+        .catch(asRejection);
       return (found?.kind === 'done' || found?.kind === 'rejected') && found;
     });
     return outcome.kind === 'done' ? outcome.value : outcome.reason;

@@ -9,6 +9,7 @@ import { cpSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type Client, connect, type OwnCalls } from '../../src/client/index.ts';
+import type { Topology } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from './free-base-port.ts';
 import type { Said } from './machines.ts';
 import { type Ending, valueOf } from './players.ts';
@@ -104,9 +105,14 @@ export interface LoopbackWorld {
 }
 
 /** The small world with the features of `source`, on three machines that have their keys. Nothing runs yet. */
-export async function loopbackWorld(t: Ending, source: string, release: string = TODAY): Promise<LoopbackWorld> {
+export async function loopbackWorld(
+  t: Ending,
+  source: string,
+  release: string = TODAY,
+  reshape: (topology: Topology) => Topology = (same) => same,
+): Promise<LoopbackWorld> {
   const basePort = await freeBasePort();
-  const small = smallTopology({ basePort, gateways: 0 });
+  const small = reshape(smallTopology({ basePort, gateways: 0 }));
   const nodes = small.nodes.map((node, place) => ({ ...node, host: `127.0.0.${1 + (place % 3)}` }));
   const operatorPort = basePort + 49;
   const files = { 'world.ts': source, 'my.json': JSON.stringify({ ...small, nodes, operatorPort }) };
@@ -123,14 +129,15 @@ export async function loopbackWorld(t: Ending, source: string, release: string =
     cpSync(join(operator.project, 'keys', `127.0.0.${place + 1}`), data, { recursive: true });
   }
   const urls = nodes.flatMap(({ kind, host, httpPort }) => (kind === 'region' ? `ws://${host}:${httpPort}/v1/ws` : []));
+  const namesOn = (machine: Computer): string =>
+    nodes.flatMap(({ name }, place) => (machines[place % 3] === machine ? name : [])).join();
   return {
     operator,
     machines,
     another,
     urls,
     operatorPort,
-    start: (machine) =>
-      machine.up('--world', 'world.ts', '--topology', 'my.json', '--only', NODES[machines.indexOf(machine)] ?? ''),
+    start: (machine) => machine.up('--world', 'world.ts', '--topology', 'my.json', '--only', namesOn(machine)),
     async player(name, calls) {
       const client = connect({ urls, calls, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
       t.after(() => client.close());

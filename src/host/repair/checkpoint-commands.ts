@@ -6,7 +6,8 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { RestoreTarget } from '../../runtime/copy-restore.ts';
-import { nodePlan } from '../../services/topology/topology.ts';
+import { nodePlan, type Topology } from '../../services/topology/topology.ts';
+import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE, refuse } from '../ask.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers, type Others, reportSilentMachines } from '../machines/far-world.ts';
 import { printResult } from '../lines.ts';
@@ -73,9 +74,7 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
   if (isRunning && !isForced) {
     terminal.note(
       `The world in ${folder} is running. Stop it first with ${toType('down', folder)}, or add --force. With --force, ` +
-        `${holders.join(', ')} ` +
-        'restart: their players are disconnected, and other regions ' +
-        `pause for a few seconds. ${POINTS_END}\n`,
+        `${holders.join(', ')} restart: ${restartCost(findWorld(folder)?.topology, holders)}. ${POINTS_END}\n`,
     );
     return 1;
   }
@@ -94,6 +93,13 @@ export async function restore(request: RestoreRequest, terminal: Terminal): Prom
   } finally {
     if (isRunning) await ask(request, { kind: 'restart', nodes: holders }, terminal);
   }
+}
+
+function restartCost(topology: Topology | undefined, holders: readonly string[]): string {
+  const hasGroups = topology?.nodes.some((node) => holders.includes(node.name) && canHoldGroups(node)) === true;
+  return hasGroups
+    ? 'their players are disconnected. They also hold groups, so the whole world may stop until the restore ends'
+    : 'their players are disconnected, and other regions pause for a few seconds';
 }
 
 /** With `--json`, a refusal because of risks also prints them. Returns the exit code. */
@@ -227,7 +233,7 @@ async function restoreApart(
   const hosts = addressesOf(topology).filter(({ names }) => names.some((name) => holders.includes(name)));
   if (!request.isForced) {
     return untouched(
-      `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: their players are disconnected, and other regions pause for a few seconds. ${POINTS_END}`,
+      `Add --force. It restarts ${holders.join(', ')} on ${hosts.length} machines: ${restartCost(topology, holders)}. ${POINTS_END}`,
     );
   }
   const choose = () => askCopies(request, others, new Set(hosts.map(({ host }) => host)));
@@ -291,7 +297,10 @@ async function settle(
   await pauseUntil(clock, PRIMARY_MS_MAX, async () => {
     const answer = await ask(request, { kind: 'status' }, terminal);
     const placed = answer?.kind === 'status' ? answer.view.regions.find((each) => each.region === region) : undefined;
-    if (placed === undefined || (!placed.isSought && placed.primary !== undefined)) return placed !== undefined;
+    if (placed === undefined) return false;
+    // Witnesses that have restarted too still name the former primary, until it reports its empty copy.
+    if (!placed.isSought && placed.primary !== undefined)
+      return placed.copies.some(({ name, last }) => name === placed.primary && last !== undefined);
     await ask(request, { kind: 'promote', region, node, acceptLoss: true }, terminal);
     return false;
   });
