@@ -197,6 +197,7 @@ class Run {
     await this.#recover();
     if (this.#plan.homeCalmMs !== undefined) await goHome(progress, this.#plan.homeCalmMs);
     await keepCalm(progress);
+    this.#unwatchIfCombined();
     await rejoin(progress, this.#nemesis, this.#plan.drill);
     this.#walkers.unwatch();
     if (drill.transfer !== undefined) await transfer(progress, drill.transfer);
@@ -220,6 +221,7 @@ class Run {
     this.#workload.isOver = true;
     await this.#foragers?.bearPromotion(progress);
     await this.#cross();
+    if (drill.putsBack || drill.rotsMemory) this.#unwatchIfCombined();
     if (drill.putsBack) await this.#putBack();
     if (drill.rotsMemory) await this.#rot();
     this.#workload.isOver = true;
@@ -227,6 +229,11 @@ class Run {
     this.#answerChecker.finish();
     await this.#spreadAll();
     return await this.#conclude();
+  }
+
+  /** A drill that strikes a combined member of a group also strikes its gateway and regions. */
+  #unwatchIfCombined(): void {
+    if (this.#cluster.world.topology.nodes.some(({ isCombined }) => isCombined)) this.#walkers.unwatch();
   }
 
   async #conclude(): Promise<Verdict> {

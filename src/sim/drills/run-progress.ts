@@ -107,10 +107,13 @@ export class RunProgress {
   /** Demands fresh commands at every gateway. If `struck` is a combined node, its gateway and regions fail with it. */
   async serve(groupsMs: number, when: string, struck: number = 0): Promise<void> {
     const { cluster, workload } = this.parts;
-    const limitMs = groupsMs + (cluster.regions.has(struck) ? REGIONS_SERVE_MS_MAX : 0);
     const probes = workload.probe(struck);
     const isServed = (): boolean => probes.every(({ isDone }) => isDone);
-    if (await this.until(isServed, limitMs)) return;
+    if (await this.until(isServed, groupsMs)) return;
+    // Only regions get more time.
+    const awaitsRegions = cluster.regions.has(struck) && probes.every(({ isAtRegions }) => isAtRegions);
+    if (awaitsRegions && (await this.until(isServed, REGIONS_SERVE_MS_MAX))) return;
+    const limitMs = groupsMs + (awaitsRegions ? REGIONS_SERVE_MS_MAX : 0);
     const { groups } = cluster.world.topology;
     const first = groups.find(({ number }) => cluster.leaderOf(number) === undefined);
     const within = `within ${limitMs} ms ${when}: ${this.picture()}`;

@@ -48,6 +48,8 @@ export class Client {
   readonly #isProbe: boolean;
   /** A probe has done all it has to do. */
   isDone = false;
+  /** The groups have served a probe, and only its regional calls are left. */
+  isAtRegions = false;
 
   constructor(
     stage: Stage,
@@ -124,6 +126,7 @@ export class Client {
     if (stage.isOver && !this.#isProbe) return;
     const next = script.shift();
     const [name, args, where] = next ?? this.#drawn();
+    this.isAtRegions = where !== undefined;
     const plan = stage.calls.get(name);
     // Of what a probe does not every world has all, and not in every run are there regions.
     const isAway = plan?.group === STORE && !stage.hasStore;

@@ -3,12 +3,12 @@ import test from 'node:test';
 import { drawPlan } from '../../../src/sim/plan/faults.ts';
 import type { Drill, Fault, Plan } from '../../../src/sim/plan/plan.ts';
 import { runPlan } from '../../../src/sim/run.ts';
-import { stockWorld } from '../../../src/sim/play/worlds.ts';
+import { asSmall, stockWorld } from '../../../src/sim/play/worlds.ts';
 import { sampleOf } from '../../support/sample.ts';
 
 /** A world whose members may change, with these faults and drills and no others. */
-function quiet(seed: number, o: { faults?: readonly Fault[]; drill?: Partial<Drill> }): Plan {
-  const drawn = drawPlan({ seed, topology: stockWorld.topology, chaosMs: 1_500 });
+function quiet(seed: number, o: { faults?: readonly Fault[]; drill?: Partial<Drill> }, world = stockWorld): Plan {
+  const drawn = drawPlan({ seed, topology: world.topology, chaosMs: 1_500 });
   const { rejoin, rejoinMs } = drawn.drill;
   const noLoss = { losesCopyOf: undefined, comesBack: false, putsBack: false, rotsMemory: false };
   const calm = { edge: undefined, depose: undefined, ...noLoss };
@@ -23,9 +23,9 @@ function quiet(seed: number, o: { faults?: readonly Fault[]; drill?: Partial<Dri
 }
 
 /** What the timeline says of a run in which every guarantee was kept. */
-async function reported(plan: Plan): Promise<string> {
+async function reported(plan: Plan, world = stockWorld): Promise<string> {
   const lines: string[] = [];
-  const verdict = await runPlan(plan, stockWorld, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
+  const verdict = await runPlan(plan, world, (_atMs, lane, what) => lines.push(`${lane} ${what}`));
   assert.equal(verdict.result, 'ok', verdict.what);
   return lines.join('\n');
 }
@@ -118,4 +118,19 @@ test('a member whose memory rots stops by itself, and the others go on', async (
   assert.ok(rotten !== undefined, text);
   const [, node] = /^(\d) ends: CorruptionError: group \w+ has become something else/m.exec(after) ?? [];
   assert.equal(node, rotten, text);
+});
+
+test('a small world serves while a leader is deaf, or the heir of a transfer is dead', async () => {
+  const small = asSmall(stockWorld);
+  const drill = { deafLeaderOf: 2, transfer: { group: 1, to: 'dead' } } as const;
+  const text = await reported(quiet(15, { drill }, small), small);
+  assert.match(text, /hears no other global node/);
+  assert.match(text, /leadership is to go/);
+});
+
+test('walkers may lose their places while a drill of the groups strikes a combined node', async () => {
+  const small = asSmall(stockWorld);
+  const plan = { ...drawPlan({ seed: 3, topology: small.topology, chaosMs: 1_500 }), faults: [], clients: 3 };
+  assert.ok(plan.motion !== undefined);
+  assert.match(await reported(plan, small), /which led, dies/);
 });

@@ -1,8 +1,13 @@
-// How many files a simulated machine may keep, by what its plan makes small.
+// How many files a simulated machine may keep, by what its plan makes small, and how long a drill waits for service.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { drawPlan } from '../../../src/sim/plan/faults.ts';
-import { copyFilesMax, groupFilesMax } from '../../../src/sim/drills/run-progress.ts';
+import {
+  copyFilesMax,
+  groupFilesMax,
+  REGIONS_SERVE_MS_MAX,
+  RunProgress,
+} from '../../../src/sim/drills/run-progress.ts';
 import type { Plan } from '../../../src/sim/plan/plan.ts';
 import { stockWorld } from '../../../src/sim/play/worlds.ts';
 
@@ -30,4 +35,27 @@ test('a copy may keep the log of two checkpoints, each as heavy as its state or 
   assert.ok(heavier > most);
   const limits = { checkpointBytesMin: stateBytes };
   assert.equal(copyFilesMax(withSegments(4), { ...copy, limits }), heavier);
+});
+
+test('after a combined node has failed, only regions may take longer to serve', async (t) => {
+  const brokenBy = async (groupsMs: number, regionsMs: number): Promise<readonly string[]> => {
+    const [probe, broken] = [{ isAtRegions: false, isDone: false }, [] as string[]];
+    const progress = new RunProgress({
+      cluster: { regions: new Set([1]), world: { topology: { groups: [] } } },
+      workload: { probe: () => [probe] },
+      verdicts: { broken: (invariant: string) => broken.push(invariant) },
+    } as unknown as RunProgress['parts']);
+    let nowMs = 0;
+    t.mock.method(progress, 'picture', () => '');
+    t.mock.method(progress, 'until', async (condition: () => boolean, limitMs: number) => {
+      nowMs += limitMs;
+      Object.assign(probe, { isAtRegions: nowMs >= groupsMs, isDone: nowMs >= regionsMs });
+      return condition();
+    });
+    await progress.serve(1_000, 'after a failure', 1);
+    return broken;
+  };
+  assert.deepEqual(await brokenBy(500, 9_000), []);
+  assert.deepEqual(await brokenBy(2_000, 9_000), ['SERVE']);
+  assert.deepEqual(await brokenBy(500, 2_000 + REGIONS_SERVE_MS_MAX), ['SERVE']);
 });
