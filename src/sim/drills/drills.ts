@@ -61,13 +61,19 @@ export async function rejoin(
 ): Promise<void> {
   const idle = idleNode(progress);
   if (idle === undefined || !progress.isWhole) return;
-  const before = progress.elections;
-  progress.parts.mark(`node ${idle} is ${shape} for ${rejoinMs} ms`);
+  const { cluster, mark, regionInvariants } = progress.parts;
+  const [before, appointed] = [progress.elections, regionInvariants.appointments];
+  // A combined node may be a primary, and a site replaces a silent one within this drill.
+  const mayFailOver = cluster.world.topology.regions.some(
+    ({ number, site }) => site !== undefined && cluster.primaryOf(number) === idle,
+  );
+  mark(`node ${idle} is ${shape} for ${rejoinMs} ms`);
   const heal = nemesis.cut(idle, shape);
   await progress.for(rejoinMs);
   heal();
   await progress.for(CALM_MS);
-  progress.sameLeaders(before, `while node ${idle}, which leads nothing, was ${shape} and came back`);
+  const failovers = mayFailOver ? regionInvariants.appointments - appointed : 0;
+  progress.sameLeaders(before + failovers, `while node ${idle}, which leads nothing, was ${shape} and came back`);
 }
 
 /** A leader that hears no other node can't serve: it is replaced while that lasts. */
