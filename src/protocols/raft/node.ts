@@ -149,8 +149,9 @@ export class RaftNode {
   /** Returns the time that a new entry would get. `wallMs` is in Unix milliseconds. */
   timeMs(wallMs: number, nowMs: number): number {
     const s = this.#at(nowMs);
-    s.wallMs = wallMs;
-    return s.timeMs;
+    // A lone follower's clock may be wrong and not corrected yet. It must not stamp the first entry of a later term.
+    if (s.role === 'leader') s.wallMs = wallMs;
+    return s.timeAt(wallMs);
   }
 
   /** The current members. It's a new object after each change. */

@@ -338,8 +338,8 @@ export class RaftState {
   }
 
   /** The log's time of this moment: what an entry would bear. */
-  get timeMs(): number {
-    return this.#time.stamp(this.wallMs, this.nowMs, this.log.lastTimeMs);
+  timeAt(wallMs: number): number {
+    return this.#time.stamp(wallMs, this.nowMs, this.log.lastTimeMs);
   }
 
   /** What the disk has lost, of this term at the latest, is there again once it holds all up to `until`. */
@@ -354,7 +354,7 @@ export class RaftState {
       index: this.log.lastIndex + 1,
       term: this.term,
       kind,
-      timeMs: this.timeMs,
+      timeMs: this.timeAt(this.wallMs),
       data,
     };
     this.log.append(entry);

@@ -12,8 +12,7 @@ import { Cluster, type Member } from '../../support/raft-cluster.ts';
 const texts = (member: Member): string[] =>
   member.applied.filter((e) => e.kind === 'command').map((e) => new TextDecoder().decode(e.data));
 
-const others = (cluster: Cluster, leader: Member): Member[] =>
-  cluster.live.filter((member) => member.id !== leader.id);
+const others = (cluster: Cluster, leader: Member): Member[] => cluster.live.filter((member) => member.id !== leader.id);
 
 test('3.5: a proposal reaches every member, in order, once', () => {
   const cluster = new Cluster({ size: 5, seed: 1, doubled: 200 });
@@ -94,11 +93,7 @@ test('3.5: a follower with a divergent tail takes the leader’s log instead', (
   cluster.run(100);
   cluster.cut = (from, to) => from === old.id || to === old.id;
   for (let i = 0; i < 20; i++) cluster.propose(old, `lost ${i}`);
-  cluster.until(
-    () => cluster.leader !== undefined && cluster.leader.id !== old.id,
-    3_000,
-    'another leader',
-  );
+  cluster.until(() => cluster.leader !== undefined && cluster.leader.id !== old.id, 3_000, 'another leader');
   const leader = cluster.leader as Member;
   cluster.propose(leader, 'kept');
   cluster.run(100);
@@ -162,8 +157,7 @@ test('a pipeline that lost every answer goes on after the link heals, without ne
   cluster.run(100);
   const [deaf] = others(cluster, leader);
   assert.ok(deaf);
-  cluster.cut = (from, to, message) =>
-    from === deaf.id && to === leader.id && message.kind === 'append-reply';
+  cluster.cut = (from, to, message) => from === deaf.id && to === leader.id && message.kind === 'append-reply';
   for (let i = 0; i < 200; i++) {
     cluster.propose(leader, `${i}`);
     cluster.run(2);
@@ -185,10 +179,15 @@ test('an append that was answered makes room for the next one, however small the
 test('row 25: where two logs part is found with one question for each term in them', () => {
   const cluster = new Cluster({ size: 3, seed: 18 });
   const log = (terms: readonly number[]): Entry[] =>
-    terms.flatMap((term) => Array.from({ length: 40 }, () => term)).map((term, i) => {
-      return { index: i + 1, term, kind: 'command', timeMs: 1, data: Uint8Array.of(term) };
-    });
-  const [odd, even] = [[1, 3, 5, 7, 9, 11], [1, 2, 4, 6, 8, 10]];
+    terms
+      .flatMap((term) => Array.from({ length: 40 }, () => term))
+      .map((term, i) => {
+        return { index: i + 1, term, kind: 'command', timeMs: 1, data: Uint8Array.of(term) };
+      });
+  const [odd, even] = [
+    [1, 3, 5, 7, 9, 11],
+    [1, 2, 4, 6, 8, 10],
+  ];
   for (const member of [...cluster.live]) {
     cluster.crash(member);
     const entries = log(member.id === 3 ? even : odd);
@@ -270,7 +269,10 @@ test('6.4: an answer to what a leader sent in an earlier term of its own confirm
   cluster.cut = () => true;
   assert.ok(cluster.read(leader, 99));
   cluster.run(20);
-  assert.deepEqual(leader.readsServed.filter(({ ticket }) => ticket === 99), []);
+  assert.deepEqual(
+    leader.readsServed.filter(({ ticket }) => ticket === 99),
+    [],
+  );
 });
 
 test('6.4: a new leader serves no read before an entry of its own term is committed', () => {
@@ -378,11 +380,7 @@ test('3.10: leadership is handed over without an election timeout and without lo
   cluster.run(50);
   cluster.act(old, (node) => assert.ok(node.transferAway(cluster.nowMs)));
   assert.equal(cluster.propose(old, 'too late'), undefined);
-  cluster.until(
-    () => cluster.leader !== undefined && cluster.leader.id !== old.id,
-    100,
-    'the successor leads at once',
-  );
+  cluster.until(() => cluster.leader !== undefined && cluster.leader.id !== old.id, 100, 'the successor leads at once');
   cluster.run(500);
   for (const member of cluster.live) assert.equal(texts(member).length, 10);
 });
@@ -441,4 +439,12 @@ test('3.10: a leader that has handed over takes commands, and hands over again, 
   handOver(target, leader);
   assert.notEqual(cluster.propose(leader, 'the flag died with the term'), undefined);
   handOver(leader, target);
+});
+
+test("a follower's look at a wrong clock doesn't stamp the first entry of its term", () => {
+  const cluster = new Cluster({ size: 3, seed: 1 });
+  const wrongMs = 9e12;
+  for (const { node } of cluster.live) assert.equal(node.timeMs(wrongMs, 0), wrongMs);
+  const { node } = cluster.elect();
+  assert.ok((node.entryAt(node.status.last)?.timeMs ?? wrongMs) < wrongMs);
 });
