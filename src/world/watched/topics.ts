@@ -27,8 +27,17 @@ export function topicName(topic: Topic): string {
   return JSON.stringify(topic);
 }
 
-export function topicNamed(name: string): Topic {
-  return JSON.parse(name) as Topic;
+/** Returns `undefined` for a text that names no topic. */
+export function topicNamed(name: string): Topic | undefined {
+  try {
+    const words: unknown = JSON.parse(name);
+    const isTopic =
+      Array.isArray(words) && [1, 4].includes(words.length) && words.every((word) => typeof word === 'string');
+    return isTopic ? (words as unknown as Topic) : undefined;
+  } catch (cause) {
+    if (cause instanceof SyntaxError) return undefined;
+    throw cause;
+  }
 }
 
 /** Source: FNV-1a. A rule may pass any value, and all that no row can have share one digest. */

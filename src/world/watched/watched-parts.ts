@@ -79,7 +79,9 @@ export class WatchedParts {
 
   #newsIn(topic: string, after: number, order: number): TopicNews {
     if (topic === ANY_TOPIC) return allChanged(topic, Math.max(0, ...this.upTo(order).map((each) => each.order)));
-    const [part, ...ofTable] = topicNamed(topic);
+    const named = topicNamed(topic);
+    if (named === undefined) return allChanged(topic, order);
+    const [part, ...ofTable] = named;
     const undoLog = this.#parts.get(part)?.undoLog;
     if (ofTable.length === 0 || undoLog === undefined) return allChanged(topic, this.#changedAt(part, order));
     return { topic, ...changesIn(undoLog, ofTable, after, order) };
