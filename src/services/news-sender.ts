@@ -20,7 +20,7 @@ import { outcomeOf } from './calls/group-calls.ts';
 
 /** A question ends when its gateway has missed two renewals. */
 const KEPT_MS: number = 3 * RENEW_MS;
-/** Of one log, for all gateways and features. Further questions get no promise, so their gateways poll. */
+/** A log keeps at most this many questions. Further ones get no promise, so their gateways poll. */
 const QUESTIONS_MAX = 16_384;
 
 type Copy = Pick<Group, 'read' | 'onAdvance'>;

@@ -23,13 +23,13 @@ export interface TimedCalls extends CallFigures {
   readonly calls: readonly (CallFigures & { readonly call: string })[];
 }
 
-/** What the bots did during one measurement. */
+/** Records what the bots did during one measurement. */
 export interface BotsSample extends TimedCalls, OwnUsage {
   readonly online: number;
   readonly seconds: number;
 }
 
-/** What the servers have used since their start. */
+/** Records what the servers have used since their start. */
 export interface ServersSample {
   readonly atMs: number;
   readonly processes: readonly (ProcessUsage & { readonly name: string; readonly pid: number })[];

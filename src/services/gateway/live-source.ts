@@ -29,7 +29,7 @@ const OUTDATED = -1;
 /** While a query waits for its time, the gateway looks this often whether the wall clock has jumped. */
 const CLOCK_CHECK_MS = 500;
 
-/** What a result was read from. */
+/** Records the state from which a result was read. */
 export interface Seen {
   /** The result holds up to this entry of its log. */
   order: number;
@@ -77,7 +77,7 @@ export class LiveSource implements SourceOptions {
   #answer: 'news' | 'unknown-call' | 'none' = 'news';
   #asked: { readonly atMs: number; isOpen: boolean; isPromised: boolean } | undefined;
   #mustAsk = false;
-  /** What the teller's next news will cover. */
+  /** The teller's next news will cover this. */
   #coming: Coverage = { after: 0, topics: new Map() };
   #lastTeller: NodeId | undefined;
   #epoch: number | undefined;

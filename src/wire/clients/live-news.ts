@@ -8,9 +8,9 @@ import { shape } from '../calls/call-shape.ts';
 import { integer, type Infer, list, object, type Schema, text } from '../schema.ts';
 import { look, lookedFields } from './live-queries.ts';
 
-/** Of each feature: runs one of its players' queries, and returns the result with its reads. */
+/** Each feature has this query. It runs a player's query, and returns the result with its reads. */
 export const RUN = '$run';
-/** Of each feature: returns the changes in some topics. The node that answers goes on to send later changes. */
+/** This query returns the changes in some topics. The node that answers goes on to send later changes. */
 export const NEWS = '$news';
 /** A node sends a gateway the news of a feature at most once in this time. */
 export const NEWS_EVERY_MS = 100;
@@ -19,13 +19,13 @@ export const RENEW_MS = 3_000;
 
 /** This topic changes with every part of the feature. */
 export const ANY_TOPIC = '*';
-/** Of one feature. Further queries depend on `ANY_TOPIC`. */
+/** A feature has at most this many topics. Further queries depend on `ANY_TOPIC`. */
 export const TOPICS_MAX = 256;
-/** Of one query. Beyond it, the table with the most reads counts as read whole. */
+/** If a query reads more values, the table with the most reads counts as read whole. */
 export const READ_VALUES_MAX = 4_096;
-/** Of one query in one index. Beyond it, the table counts as read whole. */
+/** If a query reads more ranges of one index, the table counts as read whole. */
 export const READ_RANGES_MAX = 64;
-/** Of one answer, and of a log's memory of one topic. Beyond it, the whole topic counts as changed. */
+/** This limits an answer, and a log's memory of one topic. Beyond it, the whole topic counts as changed. */
 export const CHANGED_VALUES_MAX = 4_096;
 export const MARK_MAX = 96;
 /** Digests stay small integers, which cost no allocation. */

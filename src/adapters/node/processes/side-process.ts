@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 
-/** Of each stream, only so many last characters are kept. */
+/** Each stream keeps this many of its last characters. */
 const KEPT_CHARS_MAX = 64_000;
 
 export interface SideStart {

@@ -9,7 +9,7 @@ const TICK_MS = 10;
 const SECTOR_BYTES = 512;
 
 export interface ProcessUsage {
-  /** Of all threads, in user and kernel mode. */
+  /** This counts all threads, in user and kernel mode. */
   readonly processorMs: number;
   readonly residentBytes: number;
 }
