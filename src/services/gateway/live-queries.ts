@@ -288,7 +288,7 @@ export class LiveQueries {
     this.#behind.delete(query);
     this.#isDone(query);
     this.#kept -= query.kept;
-    if ('source' in query.asked) query.asked.source.queries.delete(query);
+    if ('source' in query.asked) query.asked.source.remove(query);
   }
 
   /** Has `#look` run at the first tick from that time on, or earlier. */
@@ -393,7 +393,7 @@ export class LiveQueries {
       const holdsMs = outcome.kind === 'done' ? (isTimed ? TIMED_MS : Infinity) : THROWN_MS;
       shown.workedMs = workedMs;
       source.readClocks(nowMs, this.#o.clock.wallMs());
-      shown.seen = { order, epoch, reads, untilMs: nowMs + holdsMs, restsUntilMs };
+      source.record(shown, { order, epoch, reads, untilMs: nowMs + holdsMs, restsUntilMs });
       this.#isDone(shown);
       this.#send(shown, shown.show(looked));
     });
@@ -401,7 +401,7 @@ export class LiveQueries {
 
   /** The query runs again once its log has answered a question, so a log that is away gets no flood of runs. */
   #retry(query: LiveQuery, source: LiveSource, player: PlayerId, outcome: Outcome<unknown>): void {
-    query.seen = undefined;
+    source.record(query, undefined);
     source.askAgain();
     this.#lookAt(0);
     if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE) return this.#follow(query, Number(outcome.detail));

@@ -17,13 +17,13 @@ import {
   NEWS_EVERY_MS,
   type NewsQuestion,
   RENEW_MS,
-  type TopicNews,
   type TopicRead,
   TOPICS_MAX,
 } from '../../wire/clients/live-news.ts';
 import type { NewsMessage } from '../../wire/peers/peer.ts';
 import { type GroupCall, outcomeOf } from '../calls/group-calls.ts';
 import { overlaps } from './live-overlap.ts';
+import { type Coverage, QuietResults } from './quiet-results.ts';
 
 const OUTDATED = -1;
 /** While a query waits for its time, the gateway looks this often whether the wall clock has jumped. */
@@ -45,7 +45,7 @@ export interface Seen {
 /** A watched query, as far as its source needs it. */
 export interface SeenQuery {
   readonly key: string;
-  /** `undefined`: it has to be asked. */
+  /** Without it, the query has to run. Only `LiveSource.record` sets it. */
   seen: Seen | undefined;
 }
 
@@ -56,17 +56,14 @@ export interface SourceOptions {
   readonly news: GroupCall;
 }
 
-/** News covers these topics in the entries after `after`. */
-interface Coverage {
-  readonly after: number;
-  readonly topics: ReadonlyMap<string, TopicNews>;
-}
-
 export class LiveSource implements SourceOptions {
   readonly log: number | undefined;
   readonly run: GroupCall;
   readonly news: GroupCall;
   readonly queries: Set<SeenQuery> = new Set();
+  /** Each current result is in one of these two. Each news checks all of `#unchecked`. */
+  readonly #quiet = new QuietResults<Seen>();
+  readonly #unchecked = new Set<Seen>();
   /** This node has promised to send news. */
   teller: NodeId | undefined;
   /** When the gateway last asked, or got news. */
@@ -115,14 +112,28 @@ export class LiveSource implements SourceOptions {
 
   /** Has all queries run again without their rest. */
   forget(): void {
-    for (const query of this.queries) query.seen = undefined;
+    for (const query of this.queries) this.record(query, undefined);
     this.askAgain();
+  }
+
+  /** Notes what the query's newest result was read from, or that it has none. */
+  record(query: SeenQuery, seen: Seen | undefined): void {
+    if (query.seen !== undefined) this.#stopChecking(query.seen);
+    query.seen = seen;
+    if (seen !== undefined && this.queries.has(query)) this.#unchecked.add(seen);
+  }
+
+  remove(query: SeenQuery): void {
+    this.record(query, undefined);
+    this.queries.delete(query);
   }
 
   /** Call it when a query's result has been sent. */
   follow({ seen }: SeenQuery): void {
     this.#runsAtMs = Math.min(this.#runsAtMs, runsAtMs(seen));
-    if (isCurrent(seen) && !this.isOld && !this.#covers(this.#coming, seen)) this.askAgain();
+    if (!isCurrent(seen) || this.isOld) return;
+    this.#checkAlone(seen);
+    if (!this.#covers(this.#coming, seen)) this.askAgain();
   }
 
   /** Results also age while only the wall clock runs: on a suspended machine, or when a test lets an hour pass. */
@@ -159,13 +170,14 @@ export class LiveSource implements SourceOptions {
     this.checkedAtMs = nowMs;
     this.#mustAsk = false;
     const topics = new Set<string>();
-    let after = Number.MAX_SAFE_INTEGER;
+    let after = this.#quiet.order;
+    for (const { order } of this.#unchecked) after = Math.min(after, order);
     for (const { seen } of this.queries) {
       if (seen === undefined) continue;
-      if (isCurrent(seen)) after = Math.min(after, seen.order);
       // The last place stays free for the topic that covers all others.
       for (const { topic } of seen.reads) if (topics.size < TOPICS_MAX - 1) topics.add(topic);
       if (seen.reads.every(({ topic }) => topics.has(topic))) continue;
+      this.#checkAlone(seen);
       seen.reads = [ANY_READ];
       topics.add(ANY_TOPIC);
     }
@@ -215,14 +227,31 @@ export class LiveSource implements SourceOptions {
     if (isRewound || (this.#beganAt ?? beganAt) !== beganAt) this.#discardAll();
     this.#beganAt = beganAt;
     const coverage = coverageOf(news);
-    for (const { seen } of this.queries) {
-      if (!isCurrent(seen)) continue;
+    for (const seen of this.#quiet.pass(coverage, order)) this.#unchecked.add(seen);
+    for (const seen of this.#unchecked) {
       if (beganAt > seen.order) this.#discard(seen);
       else if (isTouched(seen, coverage)) this.#outdate(seen);
-      else if (this.#covers(coverage, seen)) seen.order = Math.max(seen.order, order);
+      else if (this.#covers(coverage, seen)) this.#passed(seen, order);
       else this.askAgain();
       if (isCurrent(seen) && seen.order < this.#coming.after) this.askAgain();
     }
+    if (this.#quiet.order < this.#coming.after) this.askAgain();
+  }
+
+  #passed(seen: Seen, order: number): void {
+    seen.order = Math.max(seen.order, order);
+    if (this.#quiet.add(seen)) this.#unchecked.delete(seen);
+  }
+
+  /** Brings the result's own position up to date, and lets its reads change. */
+  #checkAlone(seen: Seen): void {
+    this.#quiet.delete(seen);
+    if (isCurrent(seen)) this.#unchecked.add(seen);
+  }
+
+  #stopChecking(seen: Seen): void {
+    this.#quiet.delete(seen);
+    this.#unchecked.delete(seen);
   }
 
   #covers({ after, topics }: Coverage, { order, epoch, reads }: Seen): boolean {
@@ -240,6 +269,7 @@ export class LiveSource implements SourceOptions {
   }
 
   #outdate(seen: Seen): void {
+    this.#stopChecking(seen);
     seen.untilMs = OUTDATED;
     this.#runsAtMs = Math.min(this.#runsAtMs, seen.restsUntilMs);
   }
