@@ -26,6 +26,8 @@ import { WakeLoop } from './wake-loop.ts';
 
 /** A wake-up that comes so late means that this process stood still: it listens before it acts. */
 const STALL_MS = 40;
+/** Every second batch for a spare follower takes the place of a heartbeat. */
+const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: 25 };
 /** How long a leaving process waits for its successors. */
 const LEAVE_MS_MAX = 400;
 const LEAVE_POLL_MS = 10;
@@ -116,7 +118,7 @@ export class GroupLoop {
     // Whoever came later learns from a leader who votes; by itself it is nobody.
     const voters = group.members.includes(self) ? group.members : [];
     const node = new RaftNode(
-      { ...RAFT_DEFAULTS, ...raft, ...group.raft, self, voters, random: random.split(group.name) },
+      { ...TUNING, ...raft, ...group.raft, self, voters, random: random.split(group.name) },
       start.recovered,
       clock.monotonicMs(),
     );
@@ -360,7 +362,8 @@ export class GroupLoop {
     const nowMs = clock.monotonicMs();
     for (const number of journal.holdingBack) this.#groups.get(number)?.relieveJournal();
     for (const group of this.#groups.values()) {
-      if (group.node.wakeAtMs > nowMs) continue;
+      // A query may have moved the leader's clock past a batch that is due.
+      if (group.node.wakeAtMs > nowMs && !(group.isLeader && group.node.hasEffects)) continue;
       this.#loop.guarded(() => group.tick(nowMs));
       this.#wake(group);
     }

@@ -14,6 +14,7 @@ import type { Message } from './messages.ts';
 import { smoothed } from './progress.ts';
 import { awaitsBetterLog, requestsPeerRecordsAgain } from './rollback-detection.ts';
 import { becomeLeader } from './replication.ts';
+import { successorsOf } from './spare-followers.ts';
 import type { RaftState } from './state.ts';
 
 type Of<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
@@ -213,10 +214,7 @@ function againLater(s: RaftState): void {
 
 /** Our place in line, in time: the voter whose id follows the lost leader's goes first. */
 function rankDelay(s: RaftState, lost: NodeId): number {
-  const line = [...voters(s), s.self].filter((node) => node !== lost).sort((a, b) => a - b);
-  const next = line.findIndex((node) => node > lost);
-  const first = next === -1 ? 0 : next;
-  const rank = (line.indexOf(s.self) - first + line.length) % line.length;
+  const rank = successorsOf(lost, [...voters(s), s.self]).indexOf(s.self);
   return rank * Math.max(s.options.rankDelayMs, s.roundTripMs);
 }
 

@@ -29,6 +29,9 @@ export function onRead(s: RaftState, from: NodeId, message: Extract<Message, { k
   const ticket = s.followerReads.takeTicket();
   if (s.role === 'leader' && message.term === s.term && s.reads.ask(ticket)) {
     s.followerReads.served.set(ticket, { from, number });
+    // The member can't answer before it has all committed entries.
+    const progress = s.progress.get(from);
+    if (progress !== undefined) progress.isSpare = false;
   } else {
     s.sendNow(from, { kind: 'read-reply', term: s.term, number, index: 0 });
   }

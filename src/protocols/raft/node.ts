@@ -55,6 +55,7 @@ import {
   sendHeartbeats,
 } from './replication.ts';
 import { neededBySnapshots, onInstalled, onSnapshot } from './snapshots.ts';
+import { sparesDueMs } from './spare-followers.ts';
 import { type RaftOptions, RaftState, type Role } from './state.ts';
 import {
   beginTransfer,
@@ -177,7 +178,7 @@ export class RaftNode {
   /** The monotonic time at which you must call `tick` next. */
   get wakeAtMs(): number {
     const s = this.#s;
-    if (s.role === 'leader') return s.heartbeatDueMs;
+    if (s.role === 'leader') return Math.min(s.heartbeatDueMs, sparesDueMs(s));
     return Math.min(s.electionDueMs, s.followerReads.dueMs);
   }
 

@@ -28,6 +28,10 @@ export class Progress {
   /** Since when a learner has been near the end of the log; `undefined` while it is not. */
   nearSinceMs: number | undefined;
   sentMs: number;
+  /** The member last got entries at this time. */
+  appendedMs: number = Number.NEGATIVE_INFINITY;
+  /** The last commit didn't need this member (`spare-followers.ts`). */
+  isSpare = false;
   /** Where the snapshot transfer stands. */
   snapshotWindow: SnapshotWindow = new SnapshotWindow();
   /** The round trip to the member and back, as far as it is known. */

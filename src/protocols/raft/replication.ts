@@ -13,6 +13,7 @@ import type { Digest, Digests } from './digests.ts';
 import { APPEND_BYTES_MAX, type Entry, type Message } from './messages.ts';
 import { Progress } from './progress.ts';
 import { sendSnapshot } from './snapshots.ts';
+import { appendDueMs, findSpares } from './spare-followers.ts';
 import type { RaftState } from './state.ts';
 
 const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -37,14 +38,13 @@ export function becomeLeader(s: RaftState): void {
 /** Sends every member what it can take now. Called once per turn, so that entries travel together. */
 export function sendAppends(s: RaftState): void {
   for (const [node, progress] of s.progress) {
+    if (appendDueMs(s, progress) > s.nowMs) continue;
     while (progress.canSend && progress.next <= s.log.lastIndex) sendEntries(s, node, progress);
   }
 }
 
-export function isSendDue({ log, progress }: RaftState): boolean {
-  for (const member of progress.values()) {
-    if (member.canSend && member.next <= log.lastIndex) return true;
-  }
+export function isSendDue(s: RaftState): boolean {
+  for (const progress of s.progress.values()) if (appendDueMs(s, progress) <= s.nowMs) return true;
   return false;
 }
 
@@ -52,6 +52,7 @@ export function isSendDue({ log, progress }: RaftState): boolean {
 export function sendHeartbeats(s: RaftState): void {
   s.heartbeatDueMs = nextHeartbeatMs(s.nowMs, s.options.heartbeatMs);
   s.roundTripMs = longestRoundTrip(s);
+  if (s.reads.isConfirming) useSpares(s);
   for (const [node, progress] of s.progress) {
     const silentMs = s.nowMs - progress.heardMs - s.roundTripMs;
     const silent = silentMs > SILENT_HEARTBEATS_MAX * s.options.heartbeatMs;
@@ -65,13 +66,22 @@ export function sendHeartbeats(s: RaftState): void {
 export function onMemberLost(s: RaftState, node: NodeId): void {
   const progress = s.progress.get(node);
   if (progress?.state === 'replicate') progress.probe();
+  if (progress !== undefined) useSpares(s);
+}
+
+/** A needed follower may have failed, so the spare ones get everything at once until the next commit. */
+function useSpares(s: RaftState): void {
+  for (const [node, progress] of s.progress) {
+    if (progress.isSpare && s.reads.isConfirming) sendEmpty(s, node, progress);
+    progress.isSpare = false;
+  }
 }
 
 /** Begins a confirmation round for the reads that wait, if this term has committed anything yet. */
 export function beginReads(s: RaftState): void {
   if (!s.reads.hasUnsent || s.log.termAt(s.commit) !== s.term) return;
   s.reads.begin(s.commit);
-  for (const [node, progress] of s.progress) sendEmpty(s, node, progress);
+  for (const [node, progress] of s.progress) if (!progress.isSpare) sendEmpty(s, node, progress);
   resolveReads(s);
 }
 
@@ -123,6 +133,7 @@ export function advanceCommit(s: RaftState): void {
   }
   s.uncommittedBytes = Math.max(0, s.uncommittedBytes);
   s.commit = index;
+  findSpares(s);
 }
 
 /** Whether a majority was heard within the longest election timeout (CheckQuorum). */
@@ -206,6 +217,7 @@ function sendEntries(s: RaftState, node: NodeId, progress: Progress): void {
   }
   const entries = s.log.read(progress.next, s.options.appendEntriesMax, APPEND_BYTES_MAX);
   progress.sent(prevIndex + entries.length, bytesOf(entries));
+  progress.appendedMs = s.nowMs;
   progress.sentMs = s.nowMs;
   const { term, nowMs: sentMs, roundTripMs } = s;
   const commit = commitToSend(s);

@@ -58,6 +58,11 @@ export interface RaftOptions {
    * thousandths. Set it on all members or on none.
    */
   readonly leaseDriftPerMille?: number;
+  /**
+   * Lets a leader batch the entries for followers that its last commit didn't need. They get one batch in this time.
+   * By default, all followers get each entry at once.
+   */
+  readonly spareEveryMs?: number;
   // Sizes of what travels, at most as in `messages.ts`; simulated worlds make them small.
   /** The most entries in one append message. The default and the maximum are 4,096. */
   readonly appendEntriesMax: number;
