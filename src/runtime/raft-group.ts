@@ -18,6 +18,7 @@ import type { GroupAnswer } from '../wire/peers/peer.ts';
 import type { GroupStatus, MemberStatus } from '../wire/status/status.ts';
 import { Admission, type AdmissionLimits } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-state.ts';
+import { ApplyBursts } from './apply-bursts.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { NextRound } from './next-round.ts';
@@ -56,6 +57,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #nextRound: NextRound;
   readonly #confirmedReads: ConfirmedReads;
   readonly #proposals: Map<number, Proposal> = new Map();
+  readonly #bursts: ApplyBursts;
   readonly #reads: Map<number, { readonly request: Uint8Array; readonly answer: Answer }> = new Map();
   /** Confirmed reads, by the index that must be applied first, in rising order. */
   #confirmed: { readonly ticket: number; readonly index: number }[] = [];
@@ -70,6 +72,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.node = options.node;
     const wake = (): void => options.wake(this);
     this.#state = new AppliedState({ ...options, log: options.node, wake }, restored);
+    this.#bursts = new ApplyBursts(options.clock, wake);
     this.#rulesBarrier = new RulesBarrier(options.machine);
     const { clock, guarded, limits } = options;
     this.#admission = new Admission({ clock, limits, applied: () => this.applied, applicable: () => this.node.commit });
@@ -240,7 +243,9 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     }
     // What an earlier leader committed it may have told already: players are told at most once.
     const term = this.isLeader ? this.node.term : undefined;
-    if (this.applied < this.node.commit) {
+    const isAwaited = this.isLeader || this.#reads.size + this.#proposals.size > 0;
+    const mayApply = isAwaited || !this.#bursts.holdsBack(this.applied, this.node.commit);
+    if (mayApply && this.applied < this.node.commit) {
       this.#admission.measure(() => this.#apply(term));
       this.node.noteApplied(this.applied);
     }
@@ -249,7 +254,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#state.checkpointIfDue();
     this.#rulesBarrier.askAgain();
     this.#nextRound.awaits(this.isLeader ? this.node.last - this.node.commit : 0);
-    return this.applied < this.node.commit;
+    return mayApply && this.applied < this.node.commit;
   }
 
   status(): GroupStatus {

@@ -19,6 +19,7 @@ import type { CopyStatus } from '../wire/status/status.ts';
 import { Admission, type AdmissionLimits } from './admission.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, type AppliedStateOptions, COPY_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
+import { ApplyBursts } from './apply-bursts.ts';
 import {
   closeStorage,
   type CopyStorage,
@@ -105,6 +106,7 @@ export class ReplicaSet implements Group, RuledLog {
   readonly #lostTails: LostTails;
   readonly #afterFlush: AfterFlush<Written>;
   readonly #admission: Admission;
+  readonly #bursts: ApplyBursts;
   readonly #playerReads: WorkLine;
   readonly #proposals = new Proposals();
   readonly #reads = new Map<
@@ -167,6 +169,7 @@ export class ReplicaSet implements Group, RuledLog {
       applied: () => this.#state.applied,
       applicable: () => this.#copy.applicable,
     });
+    this.#bursts = new ApplyBursts(clock, () => this.#loop.wake());
     this.#playerReads = new WorkLine(clock, guarded);
     this.#afterFlush = new AfterFlush({
       journal: storage.journal,
@@ -344,7 +347,13 @@ export class ReplicaSet implements Group, RuledLog {
     while (this.#doEffects(this.#copy.collect())) {
       if (clock.monotonicMs() >= untilMs) return true;
     }
-    return this.#state.applied < this.#copy.applicable;
+    return this.#mustApply();
+  }
+
+  #mustApply(): boolean {
+    const { applicable, isPrimary } = this.#copy;
+    const { applied } = this.#state;
+    return applied < applicable && (isPrimary || this.#reads.size > 0 || !this.#bursts.holdsBack(applied, applicable));
   }
 
   /** True when something was done that may have further effects. */
@@ -372,7 +381,7 @@ export class ReplicaSet implements Group, RuledLog {
     if (effects.install !== undefined) this.#install(effects.install);
     if (effects.stateWanted) this.#state.provide();
     this.#showAll();
-    const applied = this.#admission.measure(() => this.#apply());
+    const applied = this.#mustApply() && this.#admission.measure(() => this.#apply());
     if (applied) this.#copy.noteApplied(this.#state.applied);
     this.#proposals.settle((level) => this.#copy.reached(level));
     this.#notices.notify(this.#copy.reached('quorum'), this.#options.onNotices);

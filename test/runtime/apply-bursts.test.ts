@@ -1,0 +1,63 @@
+// A busy copy applies its entries together, in virtual time.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { nodeId } from '../../src/base/id.ts';
+import { BURST_ENTRIES_MAX, BURST_MS, BUSY_TICKS } from '../../src/runtime/apply-bursts.ts';
+import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
+import { Copies, sumIn } from '../support/copies.ts';
+
+const PRIMARY = nodeId(6);
+const REPLICA = nodeId(7);
+const STEP_MS = 10;
+
+function region() {
+  const copies = new Copies();
+  const behind = () => copies.set(PRIMARY).status().applied - copies.set(REPLICA).status().applied;
+  const add = (commands = 1) => {
+    const answers = Array.from({ length: commands }, () => copies.propose(PRIMARY, 1, 'all'));
+    copies.clock.advance(STEP_MS);
+    return sumIn(answers.at(-1) ?? []);
+  };
+  const fallBehind = () => {
+    for (let ms = 0; ms < (BUSY_TICKS + 2) * BURST_MS; ms += STEP_MS) {
+      const sum = add();
+      if (behind() >= 3) return sum;
+    }
+    return assert.fail('the replica applied each entry at once');
+  };
+  return { copies, behind, add, fallBehind };
+}
+
+test('a quiet replica applies each entry at once', () => {
+  const { copies, behind, add } = region();
+  for (let count = 0; count < 10; count++) {
+    copies.clock.advance(2 * BURST_MS);
+    add();
+    assert.equal(behind(), 0);
+  }
+});
+
+test('a busy replica acknowledges each entry at once, and applies it by the next tick', () => {
+  const { copies, behind, fallBehind } = region();
+  fallBehind();
+  copies.clock.advance(BURST_MS);
+  assert.equal(behind(), 0);
+  assert.deepEqual(copies.set(REPLICA).inspect(), copies.set(PRIMARY).inspect());
+});
+
+test('a full burst waits for no tick', () => {
+  const { behind, add, fallBehind } = region();
+  fallBehind();
+  add(BURST_ENTRIES_MAX);
+  assert.equal(behind(), 0);
+});
+
+test('a read of the newest entry waits for no tick', () => {
+  const { copies, fallBehind } = region();
+  const sum = fallBehind();
+  const answers: GroupAnswer[] = [];
+  const bound = { kind: 'atLeast', epoch: 1, sequence: copies.set(PRIMARY).status().applied } as const;
+  copies.set(REPLICA).query(new Uint8Array(), (answer) => answers.push(answer), bound);
+  copies.clock.settle();
+  assert.equal(sumIn(answers), sum);
+});
