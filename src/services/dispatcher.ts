@@ -14,6 +14,7 @@ import type { Clock } from '../runtime/ports.ts';
 import { decodeReply } from '../wire/calls/command.ts';
 import type { AckLevel } from '../wire/calls/levels.ts';
 import type { GroupAnswer } from '../wire/peers/peer.ts';
+import type { GroupMachine } from '../world/group-machine.ts';
 import { Timers } from './timers.ts';
 
 /** An election or a promotion is over by then, and players wait for it. */
@@ -32,6 +33,8 @@ export interface LedLog {
   /** `undefined` while another node leads it. `committed`: nobody can undo entries up to there. */
   leadership(): { readonly term: number; readonly committed: number } | undefined;
   read(request: Uint8Array): Uint8Array;
+  /** Lets an outbox see without a query that it has nothing to send. */
+  readonly parts?: GroupMachine['parts'];
   propose(command: Uint8Array, answer: (answer: GroupAnswer) => void, level?: AckLevel): void;
 }
 
@@ -64,7 +67,7 @@ export interface Pace {
   readonly everyMs: number;
   /** From a change until the outbox is read, so that tasks leave together. 0: once all is done that arrived with the change. */
   readonly readMs: number;
-  /** From an answer until it is recorded, so that one entry records several. */
+  /** Answers are recorded at the next tick of this length, so that they share an entry and a sync. 0: at once. */
   readonly recordMs: number;
 }
 
@@ -210,6 +213,7 @@ export class Dispatcher {
 
   #readSoon(watched: WatchedOutbox): void {
     if (watched.isDue || watched.outbox.isIdle === true) return;
+    if (watched.term === undefined && watched.outbox.log.leadership() === undefined) return;
     watched.isDue = true;
     this.#after(watched.outbox.pace.readMs, () => this.#readIfDue(watched));
   }
@@ -250,7 +254,10 @@ export class Dispatcher {
   #answered(watched: WatchedOutbox, term: LeaderTerm, answers: readonly unknown[]): void {
     const isDue = term.answers.length > 0;
     term.answers.push(...answers);
-    if (!isDue) this.#after(watched.outbox.pace.recordMs, () => this.#record(watched, term));
+    if (isDue) return;
+    const [{ recordMs }, record] = [watched.outbox.pace, (): void => this.#record(watched, term)];
+    if (recordMs > 0) this.#timers.atNextTick(recordMs, record);
+    else this.#clock.defer(record);
   }
 
   #record(watched: WatchedOutbox, term: LeaderTerm): void {

@@ -115,7 +115,7 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const { groups } = held;
   const sender = new BatchedSender(clock, peers, setting.links?.pushes);
   const route = openRoute(setting, sender);
-  const outboxes = new GroupOutboxes(setting, { groups, route, outside: probe.outside });
+  const outboxes = new GroupOutboxes(setting, { groups, partsOf: held.partsOf, route, outside: probe.outside });
   const { dispatcher } = outboxes;
   const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
   const clusterJoin = new ClusterJoin(setting, sender, held);

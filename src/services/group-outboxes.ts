@@ -23,6 +23,7 @@ import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
 export interface GroupOutboxesOptions {
   /** The groups that the node has open, by number. */
   readonly groups: ReadonlyMap<number, OperatedGroup>;
+  readonly partsOf: (group: number) => ReturnType<NonNullable<LedLog['parts']>>;
   readonly route: Route;
   /** Answers in the place of a studio's functions. */
   readonly outside?: AskOutside | undefined;
@@ -61,7 +62,7 @@ export class GroupOutboxes {
 
   /** The topology has changed, or the node has opened or closed a group. */
   adopt(): void {
-    const { groups, route } = this.#o;
+    const { groups, route, partsOf } = this.#o;
     this.#to = destinationsIn(this.#setting.topology);
     for (const number of this.#served) {
       if (groups.has(number)) continue;
@@ -70,7 +71,7 @@ export class GroupOutboxes {
       this.#shards.delete(number);
     }
     for (const number of groups.keys()) {
-      const log = ledGroup(number, groups);
+      const log = { ...ledGroup(number, groups), parts: () => partsOf(number) };
       if (!this.#served.has(number)) this.#open(log);
       if (this.#shards.has(number) || !this.#to.shards.includes(number)) continue;
       this.#shards.add(number);

@@ -254,7 +254,8 @@ export class RegionCopies {
     const set = openWhole({ logger: ports.logger, name, setAside }, () => this.#openFolder(this.#setting, plan));
     this.#sets.set(number, set);
     if (holdersOf(plan) !== plan.copies) this.#adoptCopies(plan);
-    this.#dispatcher.add([new EventOutbox(ledRegion(set), this.#way)]);
+    const log = { ...ledRegion(set), parts: () => this.#machines.get(number)?.parts() ?? [] };
+    this.#dispatcher.add([new EventOutbox(log, this.#way)]);
     if (this.#stage !== 'started') return;
     ports.logger.log('info', 'copy-opened', { region: name });
     set.start();

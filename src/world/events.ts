@@ -56,6 +56,13 @@ export interface EventState {
   readonly cursors: Table<{ readonly origin: number; readonly upTo: number }, number>;
 }
 
+/** Finds the state of a log's events among its running features. */
+export function eventStateIn(
+  parts: readonly { readonly feature: { readonly name: string }; readonly state: unknown }[],
+): EventState | undefined {
+  return parts.findLast(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;
+}
+
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const cursorsPlan = {
   name: 'cursors',

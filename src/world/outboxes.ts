@@ -119,6 +119,13 @@ export class Outboxes {
     this.#boxes.set(to, { lastNumber, always: rest(always), latest: rest(latest) });
   }
 
+  /** Returns whether an event waits behind those that were sent to its log. It may be wrong only by saying yes. */
+  hasUnsent(sentTo: (to: number) => number): boolean {
+    for (const [to, { always, latest, lastNumber }] of this.#boxes)
+      if (always.size + latest.size > 0 && lastNumber > sentTo(to)) return true;
+    return false;
+  }
+
   /** The next batch for each destination that has any waiting and is not busy. */
   batches({ committed, busy, taken }: EventsRequest): { to: number; events: readonly NumberedEvent[] }[] {
     const batches = [];

@@ -10,7 +10,7 @@ import { visitsChanged, zoneVisitsChanged } from '../../wire/accounts/region-vis
 import { REPLIES } from '../../wire/events/requests.ts';
 import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import { deliveryIn } from '../../world/early-events.ts';
-import { EVENTS, type EventState } from '../../world/events.ts';
+import { EVENTS, type EventState, eventStateIn } from '../../world/events.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { readable } from '../../world/replies.ts';
@@ -146,8 +146,4 @@ class EventWatch {
   get #state(): EventState | undefined {
     return eventStateIn(this.#log.parts());
   }
-}
-
-export function eventStateIn(parts: readonly RunningFeature[]): EventState | undefined {
-  return parts.find(({ feature }) => feature.name === EVENTS)?.state as EventState | undefined;
 }

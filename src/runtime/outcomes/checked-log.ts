@@ -4,6 +4,7 @@
 // and items, or other rows. `services/outcome-checks.ts` has one for each log, and compares it with the other copies.
 // Invariant: an entry whose outcome contradicts the record is never answered, and no later entry is applied.
 import { CorruptionError, InvalidInputError } from '../../base/errors.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import type { Applied, AppliedEntry, StateMachine } from '../../protocols/state-machine.ts';
 import { type AuditLine, COVERED, RESUMED } from '../../wire/staff/audit-log.ts';
 import { decodeCommand } from '../../wire/calls/command.ts';
@@ -14,8 +15,8 @@ import { changesChecksum, entryChecksum, outcomeChecksum } from './checksum.ts';
 import { OutcomeFiles } from './outcome-files.ts';
 import { RecentCommands } from './recent-commands.ts';
 
-/** Checksums are written together after this time. A write for each command would cost more than the checksum. */
-export const RECORD_AFTER_MS = 25;
+/** Checksums are written together at ticks of this length. A write for each command would cost more than the checksum. */
+export const RECORD_AFTER_MS = 50;
 /** So many of the newest outcomes stay in memory, for comparing copies. That is a second of the busiest log. */
 export const RECENT_OUTCOMES = 32_768;
 /** Fewer stay if their commands weigh more than this. */
@@ -137,7 +138,8 @@ export class CheckedLog {
     this.#commands.push(entry.command);
     if (!isReplay) {
       this.#unwritten += 1;
-      this.#cancelWrite ??= this.#clock.wakeAt(this.#clock.monotonicMs() + RECORD_AFTER_MS, () => this.#write());
+      const clock = this.#clock;
+      this.#cancelWrite ??= clock.wakeAt(nextTickMs(clock.monotonicMs(), RECORD_AFTER_MS), () => this.#write());
     }
     const isFull = indexes.length >= 2 * RECENT_OUTCOMES || this.#commands.bytes >= RECENT_BYTES_MAX;
     if (isFull) this.#keepNewest(indexes.length >>> 1);

@@ -15,6 +15,7 @@
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
 import type { NodeId } from '../../base/id.ts';
+import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock, Entropy, Peers } from '../../runtime/ports.ts';
 import { type AckLevel, type ReadBound, STORE } from '../../wire/calls/levels.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../../wire/peers/peer.ts';
@@ -44,6 +45,7 @@ const HOPS_MAX = 4;
 const LEADERLESS_MS_MAX = 400;
 /** A group that says `unavailable` so often means it; then the caller decides. */
 const REFUSALS_MAX = 3;
+/** A sweep walks all open asks, so two sweeps are at least this far apart. */
 const SWEEP_MS = 10;
 const BUSY_RETRY_MS = 100;
 
@@ -130,7 +132,7 @@ export class Route {
   readonly #open = new Map<number, OpenAsk>();
   readonly #hanging: HangingQueries;
   #nextNumber: number;
-  #sweeping = false;
+  #nextSweep: { readonly atMs: number; readonly cancel: () => void } | undefined;
   #isOver = false;
 
   constructor(options: RouteOptions) {
@@ -210,7 +212,6 @@ export class Route {
     };
     this.#open.set(number, open);
     this.#attempt(open, nowMs);
-    if (!this.#sweeping) this.#sweepSoon();
   }
 
   /** Takes in what a node answered. False for an answer to anybody else's ask, or to one that has ended. */
@@ -353,7 +354,9 @@ export class Route {
   #pause(open: OpenAsk, from: NodeId, pauseMs: number): void {
     if (open.target !== from) return;
     open.target = undefined;
-    open.againAtMs = this.#o.clock.monotonicMs() + pauseMs;
+    const nowMs = this.#o.clock.monotonicMs();
+    open.againAtMs = nowMs + pauseMs;
+    this.#planSweep(open, nowMs);
   }
 
   #attempt(open: OpenAsk, nowMs: number): void {
@@ -378,6 +381,7 @@ export class Route {
       open.target = undefined;
       open.againAtMs = nowMs + NO_LEADER_PAUSE_MS;
     }
+    this.#planSweep(open, nowMs);
   }
 
   #queryFrame({ ask, home, number, frame }: OpenAsk): Uint8Array {
@@ -391,20 +395,21 @@ export class Route {
     handBack(open.ask, open.turn, answer);
   }
 
-  /** One timer for all asks, and none while nothing is open. */
-  #sweepSoon(): void {
-    this.#sweeping = true;
-    this.#o.clock.wakeAt(this.#o.clock.monotonicMs() + SWEEP_MS, () => {
-      this.#sweeping = false;
-      this.#sweep(this.#o.clock.monotonicMs());
-      if (this.#open.size > 0 && !this.#sweeping) this.#sweepSoon();
-    });
+  /** One timer serves all asks. Most have their answer by the next tick, and then cost no wake-up of their own. */
+  #planSweep({ target, againAtMs, endsAtMs }: OpenAsk, nowMs: number): void {
+    const dueMs = target === undefined ? nowMs : Math.min(againAtMs, endsAtMs, nextTickMs(nowMs, LOOK_MS));
+    const atMs = Math.max(dueMs, nowMs + SWEEP_MS);
+    if (this.#nextSweep !== undefined && this.#nextSweep.atMs <= atMs) return;
+    this.#nextSweep?.cancel();
+    this.#nextSweep = { atMs, cancel: this.#o.clock.wakeAt(atMs, () => this.#sweep(this.#o.clock.monotonicMs())) };
   }
 
   #sweep(nowMs: number): void {
+    this.#nextSweep = undefined;
     this.#open.forEach((open) => {
-      if (nowMs >= open.endsAtMs || isHopeless(open, nowMs)) this.#expire(open);
-      else if (nowMs >= open.againAtMs) this.#again(open, nowMs);
+      if (nowMs >= open.endsAtMs || isHopeless(open, nowMs)) return this.#expire(open);
+      if (nowMs >= open.againAtMs) this.#again(open, nowMs);
+      this.#planSweep(open, nowMs);
     });
   }
 

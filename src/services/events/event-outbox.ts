@@ -14,6 +14,7 @@ import {
 } from '../../wire/events/events.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from '../calls/route.ts';
 import { serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
+import { eventStateIn } from '../../world/events.ts';
 import type { LedLog, LogOutbox, Pace, Recording } from '../dispatcher.ts';
 
 const PENDING = { name: 'events.pending', shape: pendingEvents };
@@ -35,7 +36,7 @@ export interface EventWay {
 
 /** One batch after the other. */
 export function toLogs(events: Events, except: readonly number[] = []): EventWay {
-  const pace = { everyMs: 250, readMs: 5, recordMs: 50 };
+  const pace = { everyMs: 250, readMs: 5, recordMs: 100 };
   return { pace, batchesMax: 1, except, publish: (batch, notify) => events.publish(batch, notify) };
 }
 
@@ -71,6 +72,14 @@ export class EventOutbox implements LogOutbox<EventBatch, EventAck> {
     this.#way = way;
     this.#except = except;
   }
+
+  /** Most entries emit no event, and then cost no timer and no query. */
+  get isIdle(): boolean {
+    const parts = this.log.parts?.();
+    return parts !== undefined && eventStateIn(parts)?.outboxes.hasUnsent(this.#sentTo) !== true;
+  }
+
+  readonly #sentTo = (to: number): number => this.#windows.get(to)?.sent ?? 0;
 
   begin(): void {
     this.#windows = new Map();

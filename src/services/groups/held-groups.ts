@@ -36,6 +36,7 @@ export class HeldGroups {
   readonly #setting: NodeSetting;
   readonly #o: HeldGroupsOptions;
   readonly #opener: GroupOpener;
+  readonly partsOf: GroupOpener['partsOf'] = (number) => this.#opener.partsOf(number);
   readonly #timers: Timers;
   /** What the journal had of each group at the start, or when the node left it. */
   readonly #stored: Map<number, Recovered>;
