@@ -2,9 +2,10 @@
 //
 // The CLI calls it. Each drill has a world, a seed and a folder of its own, so that any of them can be run
 // again alone by the line that it prints. It goes on after a broken promise and after a drill that can't
-// start, and ends with the worst code.
+// start, and ends with the worst code. A fault that doesn't apply to the world's topology doesn't count.
 import { StartError } from '../adapters/node/start-error.ts';
 import type { RunPorts } from '../host/run.ts';
+import { InapplicableFaultsError } from './nemesis.ts';
 import type { NemesisName } from './schedule.ts';
 import { type ChaosOptions, type Drilled, reportOf, runDrill } from './run.ts';
 
@@ -19,7 +20,8 @@ export interface Row {
   /** The nemesis, or `all`. */
   readonly name: string;
   readonly seed: number;
-  readonly code: number;
+  /** It's `undefined` if the fault doesn't apply to this world. */
+  readonly code: number | undefined;
   /** What it came to; a sentence where it could not start; `undefined` where it was stopped before. */
   readonly came: Drilled | string | undefined;
 }
@@ -77,7 +79,7 @@ export function eachReportOf(rows: readonly Row[]): object {
 /** The worst of their exit codes. */
 export function worstOf(rows: readonly Row[]): number {
   const place = (code: number): number => (EXIT_CODES.includes(code) ? EXIT_CODES.indexOf(code) : 0);
-  const [worst] = rows.map(({ code }) => code).toSorted((a, b) => place(a) - place(b));
+  const [worst] = rows.flatMap(({ code }) => code ?? []).toSorted((a, b) => place(a) - place(b));
   return worst ?? EXIT_UNUSABLE;
 }
 
@@ -90,7 +92,8 @@ async function drillOnce(name: string, options: ChaosOptions, ports: RunPorts): 
     return { name, seed: options.seed, code, came };
   } catch (cause) {
     if (!(cause instanceof StartError)) throw cause;
-    return { name, seed: options.seed, code: EXIT_UNUSABLE, came: cause.message };
+    const code = cause instanceof InapplicableFaultsError ? undefined : EXIT_UNUSABLE;
+    return { name, seed: options.seed, code, came: cause.message };
   }
 }
 
@@ -99,12 +102,12 @@ function nameOf(chosen: readonly NemesisName[]): string {
   return chosen.length === 1 ? only : 'all';
 }
 
-function lineOf({ name, seed, came }: Row): string {
+function lineOf({ name, seed, code, came }: Row): string {
   if (came === undefined || typeof came === 'string') {
     const empty = COLUMNS.split(',')
       .slice(3)
       .map(() => '');
-    return `| ${[name, seed, ...empty, 'not run'].join(' | ')} |`;
+    return `| ${[name, seed, ...empty, code === undefined ? "doesn't apply" : 'not run'].join(' | ')} |`;
   }
   const { verdict, story, faults } = came;
   const { done, rejected, unavailable, uncertain } = story.counts;

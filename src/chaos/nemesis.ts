@@ -62,6 +62,12 @@ const SHIMMED: readonly NemesisName[] = [
   'clock',
 ];
 
+/** Three nodes form no ring with a gap, and have no vote to spare. */
+const FOR_LARGE_GROUPS: readonly NemesisName[] = ['ring', 'fewer-voters'];
+
+/** The world's topology rules out every chosen fault, so another machine wouldn't help. */
+export class InapplicableFaultsError extends StartError {}
+
 /** Nemeses that can't be had on this machine or in this world, and why. */
 function missingNemeses({ globals, shims, kernel }: Cluster): ReadonlyMap<NemesisName, string> {
   const missing = (names: readonly NemesisName[], why: string | undefined): [NemesisName, string][] =>
@@ -70,7 +76,7 @@ function missingNemeses({ globals, shims, kernel }: Cluster): ReadonlyMap<Nemesi
   return new Map([
     ...missing(SHIMMED, shims.absent),
     ...missing(['slow-links'], kernel?.delayAbsent),
-    ...missing(['ring', 'fewer-voters'], tooFew),
+    ...missing(FOR_LARGE_GROUPS, tooFew),
   ]);
 }
 
@@ -94,6 +100,11 @@ export function drawFaults(
   });
   for (const words of absent) note(`left out: ${words}`);
   if (absent.length === nemeses.length && fightsIn === undefined) {
+    if (nemeses.every((nemesis) => FOR_LARGE_GROUPS.includes(nemesis))) {
+      throw new InapplicableFaultsError(
+        `None of the faults applies to this world: ${absent.join(', ')}. Choose others, or use --topology standard.`,
+      );
+    }
     throw new StartError(`None of the faults can be had on this machine: ${absent.join(', ')}.`);
   }
   const drawn = drawSchedule({
