@@ -17,6 +17,7 @@ import { ExternalLogGroups } from './external-log-groups.ts';
 import type { GlobalProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
+import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
@@ -63,6 +64,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     lost(node) {
       groupLoop.peerLost(node);
       route.lost(node);
+      parts.forwarding.lost(node);
     },
     adopt() {
       route.adopt(routedLogs(setting.topology));
@@ -93,6 +95,7 @@ interface GlobalParts {
   readonly logged: ExternalLogGroups;
   readonly requestServer: GroupRequestServer;
   readonly route: ReturnType<typeof openRoute>;
+  readonly forwarding: Forwarding;
   readonly witness: Witnesses;
   readonly clusterJoin: ClusterJoin;
   readonly auditor: Auditor;
@@ -117,11 +120,17 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const route = openRoute(setting, sender);
   const outboxes = new GroupOutboxes(setting, { groups, partsOf: held.partsOf, route, outside: probe.outside });
   const { dispatcher } = outboxes;
-  const requestServer = openGlobal(setting, { groups, sender, changed: (group) => dispatcher.changed(group) });
+  const forwarding = new Forwarding({ clock, sender, firstNumber: route.firstFreeNumber });
+  const requestServer = openGlobal(setting, {
+    groups,
+    sender,
+    forwarding,
+    changed: (group) => dispatcher.changed(group),
+  });
   const clusterJoin = new ClusterJoin(setting, sender, held);
   const witness = new Witnesses(setting, { groups, sender, route });
   setting.reconciler?.add(new GroupChanges(setting, groupLoop, route));
-  return { groupLoop, logged, auditor, held, route, outboxes, requestServer, clusterJoin, witness };
+  return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };
 }
 
 /** In the middle of a change, only the log knows who votes. `promote --accept-loss` needs that. */
@@ -150,15 +159,16 @@ function deliver(from: NodeId, message: PeerMessage, to: GlobalParts): void {
     const groups = to.groupLoop.get(message.group) === undefined ? to.logged : to.groupLoop;
     groups.receive(message.group, from, message.body);
   } else if (message.kind === 'ask') to.requestServer.asked(from, message);
-  else if (message.kind === 'answer') to.route.answered(from, message);
-  else if (message.kind === 'leads') to.route.led(from, message);
+  else if (message.kind === 'answer') {
+    if (!to.route.answered(from, message)) to.forwarding.answered(from, message);
+  } else if (message.kind === 'leads') to.route.led(from, message);
   else if (message.kind === 'beat') to.witness.heard(from, message);
   else if (message.kind === 'incarnations') to.clusterJoin.received(from, message);
 }
 
 function openGlobal(
   setting: NodeSetting,
-  o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'changed'>,
+  o: Pick<GroupRequestServerOptions, 'groups' | 'sender' | 'forwarding' | 'changed'>,
 ): GroupRequestServer {
   const { clock, peers } = setting.ports;
   let [readHere, late] = [readAnywhere(setting.topology), LateAnswers.open(clock, setting.topology)];
@@ -169,6 +179,7 @@ function openGlobal(
   });
   return new GroupRequestServer({
     ...o,
+    forwardsOnRequest: true,
     regionNodes: regionNodesOf(setting.topology),
     news: new NewsSender({ clock, sender: o.sender, copyOf: (log) => o.groups.get(log) }),
     get readHere() {

@@ -32,6 +32,8 @@ export interface GroupRequestServerOptions {
   readonly readHere?: ReadonlySet<number>;
   /** Given where asks for another copy are handed on to it. */
   readonly forwarding?: Forwarding;
+  /** Only asks with `needsForwarding` are forwarded. Other askers learn who leads, which saves them a hop. */
+  readonly forwardsOnRequest?: boolean;
   /** A command of the group was answered here, or this node was elected to lead it. */
   readonly changed?: (group: number) => void;
   /** Names a member of a group that isn't here. A node whose map has only former members finds the group that way. */
@@ -120,6 +122,7 @@ export class GroupRequestServer {
   }
 
   #handOn(to: NodeId | undefined, ask: AskMessage, answer: (answer: GroupAnswer) => void): boolean {
+    if (this.#o.forwardsOnRequest === true && ask.needsForwarding !== true) return false;
     return to !== undefined && this.#o.forwarding?.forward(to, ask, answer) === true;
   }
 

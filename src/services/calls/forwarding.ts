@@ -1,6 +1,6 @@
-// One hop from a copy that is not the primary to the one that is: asks handed on, answers handed back.
+// Forwards asks by one hop, to a region's primary or a group's leader, and hands their answers back.
 //
-// `group-request-server.ts` uses it on region nodes. A forwarded ask says so and is never handed on again, so that two
+// `group-request-server.ts` and the store use it. A forwarded ask says so and is never handed on again, so that two
 // copies which take each other for the primary make no circle: the asker learns which copy was taken for it.
 // Invariant: an ask is answered once. A command whose answer was lost may have happened.
 import type { NodeId } from '../../base/id.ts';

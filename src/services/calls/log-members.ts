@@ -26,7 +26,13 @@ export interface LogMembersOptions {
   readonly isDoubted: (node: NodeId) => boolean;
 }
 
+export interface RoutedLog extends Pick<GroupPlan, 'number' | 'members' | 'reads'> {
+  readonly isRegion?: boolean;
+}
+
 export class LogMembers {
+  /** A region's copies forward asks to their primary by themselves. */
+  readonly isRegion: boolean;
   /** Any member answers queries. */
   readonly isReadAnywhere: boolean;
   /** The last one believed; whether it can be asked at this moment is another question. */
@@ -43,8 +49,9 @@ export class LogMembers {
   /** The next member to try while no leader is known. */
   #turn = 0;
 
-  constructor({ members, reads }: Pick<GroupPlan, 'members' | 'reads'>, options: LogMembersOptions) {
+  constructor({ members, reads, isRegion = false }: Omit<RoutedLog, 'number'>, options: LogMembersOptions) {
     this.#all = members;
+    this.isRegion = isRegion;
     this.isReadAnywhere = reads === 'any';
     this.#o = options;
   }

@@ -11,6 +11,7 @@
 // 5. A log that the node's topology doesn't list has no members, so an ask to it ends as `unavailable`.
 // 6. A studio's query gets a time limit once a member has left it unanswered, or while its log can't spare a member.
 //    If two members have left it unanswered, it goes to no third one (`hanging-queries.ts`).
+// 7. If a member names a leader that this node has no link to, that member forwards the ask (`forwarding.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
 // happened, and then the ask ends as `uncertain`.
 import { ByteReader } from '../../base/bytes.ts';
@@ -23,7 +24,7 @@ import { isFromPlayer } from '../../wire/calls/senders.ts';
 import { AskWindow, type Turn } from './ask-window.ts';
 import type { BatchedSender } from './batched-sender.ts';
 import { HangingQueries, SUSPECT_RETRY_MS } from './hanging-queries.ts';
-import { LogMembers } from './log-members.ts';
+import { LogMembers, type RoutedLog } from './log-members.ts';
 import { servingCopies, STORE_NAME } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
 import type { GroupPlan, Topology } from '../topology/topology.ts';
@@ -95,6 +96,8 @@ interface OpenAsk {
   againAtMs: number;
   /** A copy has said that it can't serve this, so that only the primary is left. */
   needsPrimary: boolean;
+  /** The last attempt asked its target to forward it. */
+  needsForwarding: boolean;
   /** Attempts of a command handed to a link and not refused by their receiver. */
   unsettled: number;
   /** Since when every member that was asked has refused, or could not be asked. */
@@ -107,7 +110,7 @@ export interface RouteOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly sender: BatchedSender;
-  readonly groups: readonly GroupPlan[];
+  readonly groups: readonly RoutedLog[];
   /** Whether a majority of the witnesses doubts the node, as far as is known here. */
   readonly isDoubted?: ((node: NodeId) => boolean) | undefined;
   /**
@@ -144,7 +147,7 @@ export class Route {
   }
 
   /** Takes all logs of a later topology, with their members. It learns new logs and forgets closed ones. */
-  adopt(logs: readonly Pick<GroupPlan, 'number' | 'members' | 'reads'>[]): void {
+  adopt(logs: readonly RoutedLog[]): void {
     const listed = new Set(logs.map(({ number }) => number));
     for (const [number, home] of this.#homes) {
       if (listed.has(number)) continue;
@@ -162,9 +165,14 @@ export class Route {
     }
   }
 
-  #membersOf(plan: Pick<GroupPlan, 'members' | 'reads'>): LogMembers {
+  #membersOf(plan: Omit<RoutedLog, 'number'>): LogMembers {
     const { clock, peers, isDoubted = () => false } = this.#o;
     return new LogMembers(plan, { clock, peers, isDoubted });
+  }
+
+  /** Another asker at this node may count from here, and never meets the route's numbers. */
+  get firstFreeNumber(): number {
+    return this.#o.firstNumber + 2 ** 48;
   }
 
   /** The node ends: nothing is asked any more, and what is open has no answer. Some would ask again for ever. */
@@ -205,6 +213,7 @@ export class Route {
       overdue: undefined,
       againAtMs: nowMs,
       needsPrimary: !isForAny(ask, home),
+      needsForwarding: false,
       unsettled: 0,
       leaderlessSinceMs: nowMs,
       hops: 0,
@@ -307,7 +316,17 @@ export class Route {
     const next = home.leader;
     const usable = next !== undefined && next !== from && home.isUsable(next);
     if (usable && open.hops <= HOPS_MAX) this.#attempt(open, this.#o.clock.monotonicMs());
-    else this.#pause(open, from, NO_LEADER_PAUSE_MS);
+    else if (!usable && this.#mayForward(open, moved)) {
+      // Further asks begin at this member too. It names the leader each time, so they notice when the link is back.
+      home.leader = from;
+      this.#attempt(open, this.#o.clock.monotonicMs(), true);
+    } else this.#pause(open, from, NO_LEADER_PAUSE_MS);
+  }
+
+  /** A leader that is only slow keeps its link, and forwarding would add to its load. */
+  #mayForward({ home, needsForwarding }: OpenAsk, { leader, term }: Extract<GroupAnswer, { kind: 'moved' }>): boolean {
+    if (home.isRegion || needsForwarding || term < home.term) return false;
+    return leader !== undefined && !this.#o.peers.connected(leader);
   }
 
   #hint(open: OpenAsk, leader: NodeId, term: number): void {
@@ -359,7 +378,7 @@ export class Route {
     this.#planSweep(open, nowMs);
   }
 
-  #attempt(open: OpenAsk, nowMs: number): void {
+  #attempt(open: OpenAsk, nowMs: number, needsForwarding: boolean = false): void {
     const { ask, home } = open;
     const confined = this.#confinedTo(ask);
     const target =
@@ -367,10 +386,8 @@ export class Route {
         ? (preferredOf(open) ?? home.choose(open.needsPrimary))
         : confined.find((member) => home.isUsable(member));
     open.runner = undefined;
-    if (
-      target !== undefined &&
-      this.#o.sender.send(target, ask.mayHang === true ? this.#queryFrame(open) : open.frame)
-    ) {
+    open.needsForwarding = needsForwarding;
+    if (target !== undefined && this.#o.sender.send(target, this.#frameOf(open))) {
       // A query that was lost has changed nothing: it counts as one that never left.
       if (open.ask.mode === 'command') open.unsettled += 1;
       if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
@@ -384,10 +401,18 @@ export class Route {
     this.#planSweep(open, nowMs);
   }
 
-  #queryFrame({ ask, home, number, frame }: OpenAsk): Uint8Array {
-    if (!home.hasNoSpare && !this.#hanging.isSuspected(ask)) return frame;
-    const { group, mode, body, bound } = ask;
-    return encodePeerMessage({ kind: 'ask', number, group, mode, body, bound, needsTimeLimit: true });
+  #frameOf(open: OpenAsk): Uint8Array {
+    const { ask, number, needsForwarding } = open;
+    const needsTimeLimit = ask.mayHang === true && this.#needsTimeLimit(open);
+    if (!needsTimeLimit && !needsForwarding) return open.frame;
+    const { group, mode, body, level, bound } = ask;
+    return encodePeerMessage({ kind: 'ask', number, group, mode, body, level, bound, needsTimeLimit, needsForwarding });
+  }
+
+  #needsTimeLimit({ ask, home, needsForwarding }: OpenAsk): boolean {
+    // The route wouldn't notice that a forwarded query has stopped the leader.
+    if (needsForwarding) return true;
+    return home.hasNoSpare || this.#hanging.isSuspected(ask);
   }
 
   #end(open: OpenAsk, answer: RouteAnswer): void {
@@ -498,9 +523,10 @@ export function openRoute(
 }
 
 /** All that can be asked, with those who hold it. */
-export function routedLogs(topology: Topology): readonly GroupPlan[] {
+export function routedLogs(topology: Topology): readonly (GroupPlan & RoutedLog)[] {
   return [
-    ...[...topology.groups, ...topology.regions].map((plan) => ({ ...plan, members: holdersOf(plan) })),
+    ...topology.groups.map((plan) => ({ ...plan, members: holdersOf(plan) })),
+    ...topology.regions.map((plan) => ({ ...plan, members: holdersOf(plan), isRegion: true })),
     { number: STORE, name: STORE_NAME, members: servingCopies(topology), features: [] },
   ];
 }

@@ -59,6 +59,8 @@ export type PeerMessage =
       readonly body: Uint8Array;
       /** Handed on once already, by a copy that is not the primary: it is not handed on again. */
       readonly isForwarded?: boolean;
+      /** The asker has no link to the group's leader, so the receiver should forward this ask. */
+      readonly needsForwarding?: boolean;
       /** This query must not hang its receiver. */
       readonly needsTimeLimit?: boolean;
       /** Of a command to a region: how safe it must be before it is answered. */
@@ -236,9 +238,10 @@ function decodeNews(reader: ByteReader): NewsMessage {
 
 type AskMessage = Extract<PeerMessage, { kind: 'ask' }>;
 
-/** The flags of an ask. An older node reads both together as neither, which costs one more hop at most. */
+/** The flags of an ask. An older node reads several together as none, which costs one more hop at most. */
 const FORWARDED = 1;
 const TIME_LIMITED = 2;
+const NEEDS_FORWARDING = 4;
 
 function encodeAsk(writer: ByteWriter, message: AskMessage): Uint8Array {
   const isCommand = message.mode === 'command';
@@ -248,7 +251,11 @@ function encodeAsk(writer: ByteWriter, message: AskMessage): Uint8Array {
     .varint(message.group);
   if (isCommand) writeLevel(writer, message.level);
   else writeBound(writer, message.bound);
-  writer.u8((message.isForwarded === true ? FORWARDED : 0) | (message.needsTimeLimit === true ? TIME_LIMITED : 0));
+  writer.u8(
+    (message.isForwarded === true ? FORWARDED : 0) |
+      (message.needsTimeLimit === true ? TIME_LIMITED : 0) |
+      (message.needsForwarding === true ? NEEDS_FORWARDING : 0),
+  );
   return writer.bytes(message.body).finish();
 }
 
@@ -264,6 +271,7 @@ function decodeAsk(reader: ByteReader, mode: AskMessage['mode']): AskMessage {
   else if (bound !== undefined) ask = { kind: 'ask', number, group, mode, body, bound };
   else ask = { kind: 'ask', number, group, mode, body };
   if ((flags & TIME_LIMITED) !== 0) ask = { ...ask, needsTimeLimit: true };
+  if ((flags & NEEDS_FORWARDING) !== 0) ask = { ...ask, needsForwarding: true };
   return (flags & FORWARDED) === 0 ? ask : { ...ask, isForwarded: true };
 }
 
