@@ -13,6 +13,9 @@ export interface QueryRunner {
   run<Result>(query: QueryCaller, read: () => Result): Result;
 }
 
+/** Gives a player's query a time limit. Call the result once, when the query has its answer. */
+export type LimitQuery = (query: QueryCaller) => () => void;
+
 let runner: QueryRunner | undefined;
 
 /** With `undefined`, rules run directly again. */

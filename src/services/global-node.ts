@@ -180,6 +180,7 @@ function openGlobal(
   return new GroupRequestServer({
     ...o,
     forwardsOnRequest: true,
+    limitQuery: setting.ports.machine.limitQuery,
     regionNodes: regionNodesOf(setting.topology),
     news: new NewsSender({ clock, sender: o.sender, copyOf: (log) => o.groups.get(log) }),
     get readHere() {

@@ -4,6 +4,7 @@
 // tells the linked gateways when this node was elected.
 import { rejected } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import type { LimitQuery } from '../base/query-runner.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import type { Group } from '../runtime/group.ts';
 import { decodeReply, encodeReply } from '../wire/calls/command.ts';
@@ -12,6 +13,7 @@ import { LATE_PUSH } from '../wire/economy/journeys.ts';
 import { encodePeerMessage, type GroupAnswer, type PeerMessage } from '../wire/peers/peer.ts';
 import type { Forwarding } from './calls/forwarding.ts';
 import type { LateAnswers } from './calls/late-answers.ts';
+import { limitUntilAnswered } from './calls/limit-until-answered.ts';
 import { type BatchedSender, notifyPlayers } from './calls/batched-sender.ts';
 import type { NewsSender } from './news-sender.ts';
 
@@ -44,6 +46,7 @@ export interface GroupRequestServerOptions {
   readonly replies?: LateAnswers;
   /** Without it, gateways poll for changes. */
   readonly news?: NewsSender;
+  readonly limitQuery?: LimitQuery | undefined;
 }
 
 export class GroupRequestServer {
@@ -88,7 +91,10 @@ export class GroupRequestServer {
       if (mode === 'query' && message.isForwarded !== true) this.#o.news?.answered(from, message, answer);
       if (answer.kind !== 'moved' || !this.#handOn(answer.leader, message, end)) end(answer);
     };
-    if (mode === 'query') return group.query(body, answer, readHere?.has(asked) === true ? 'here' : message.bound);
+    if (mode === 'query') {
+      const read = message.needsTimeLimit === true ? limitUntilAnswered(this.#o.limitQuery, body, answer) : answer;
+      return group.query(body, read, readHere?.has(asked) === true ? 'here' : message.bound);
+    }
     if (late === undefined) return group.propose(body, answer, message.level);
     const awaiting = late.awaiting(message, answer, () => changed?.(asked));
     // By then the group's log may have moved, and the group is another object.

@@ -2,6 +2,7 @@
 //
 // `node.ts` runs `global-node.ts`, `region-node.ts` or both (`combined-node.ts`) behind it.
 import type { NodeId } from '../base/id.ts';
+import type { LimitQuery } from '../base/query-runner.ts';
 import type { ReachedLimit } from '../base/reached-limits.ts';
 import type { Recovered } from '../protocols/raft/messages.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
@@ -112,8 +113,8 @@ export interface NodePorts {
     readonly heap?: () => HeapUse;
     /** Returns the use of the disk, or `undefined` if the disk doesn't report it. It's absent if there is no disk. */
     readonly disk?: () => DiskRoom | undefined;
-    /** Gives this query a time limit for the next seconds. It's absent if several nodes share a process. */
-    limitQuery?(call: string): void;
+    /** It's absent if several nodes share a process. */
+    readonly limitQuery?: LimitQuery;
     /** Returns a problem with this node's setup on the machine, for its operator. */
     trouble?(): string | undefined;
   };

@@ -3,8 +3,6 @@
 // `node.ts` calls it once. Invariant: nothing that another node sends can break this one. Bytes that make no sense are
 // logged and dropped, and the link goes on.
 import { InvalidInputError } from '../base/errors.ts';
-import { decodeQuery } from '../wire/calls/command.ts';
-import { callerOf } from '../wire/calls/query-caller.ts';
 import { decodePeerMessage } from '../wire/peers/peer.ts';
 import type { CommonClock } from './common-clock.ts';
 import type { NodeLinks } from './links/node-links.ts';
@@ -32,8 +30,6 @@ export function listenToPeers(parts: ListeningParts, role: NodeRole, probe: Node
         probe.received?.(from, message);
         const forbidden = forbiddenIn(setting, from, message);
         if (forbidden !== undefined) return logger.log('warn', 'gateway-refused', { from, sent: forbidden });
-        if (message.kind === 'ask' && message.needsTimeLimit === true)
-          ports.machine.limitQuery?.(callerOf(decodeQuery(message.body)).call);
         common.askIfAlone();
         if (message.kind === 'clock' || message.kind === 'clock-asked') common.received(from, message);
         else if (message.kind === 'release') setting.releases?.received(from, message);

@@ -128,6 +128,7 @@ export class RegionCopies {
       sender,
       regionNodes: regionNodesOf(topology),
       forwarding: this.#forwarding,
+      limitQuery: ports.machine.limitQuery,
       replies: LateAnswers.ofRegions(clock),
       news: new NewsSender({ clock, sender, copyOf: (log) => this.#sets.get(log) }),
     });

@@ -37,7 +37,7 @@ export class RouteWorld {
   readonly #replies: (() => void)[] = [];
 
   /** `reads`: who of the group's members answers queries. */
-  constructor(reads: 'leader' | 'any' = 'leader') {
+  constructor(reads: 'leader' | 'any' = 'leader', isRegion: boolean = false) {
     for (const member of MEMBERS) this.#addMember(member);
     const { clock } = this;
     const peers = this.network.join(GATEWAY);
@@ -45,7 +45,7 @@ export class RouteWorld {
       clock,
       peers,
       sender: new BatchedSender(clock, peers),
-      groups: [{ ...GROUP, reads }],
+      groups: [{ ...GROUP, reads, isRegion }],
       isDoubted: (node) => this.doubted.has(node),
       firstNumber: 1_000,
     });

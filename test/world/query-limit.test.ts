@@ -1,6 +1,7 @@
 // A marked query that hangs in a regular expression costs that query alone.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
+import { Script } from 'node:vm';
 import { LIMITED_MS, startQueryLimit } from '../../src/adapters/node/processes/query-limit.ts';
 import { useQueryRunner } from '../../src/base/query-runner.ts';
 import { ruleUnderWay } from '../../src/base/rule-guard.ts';
@@ -14,7 +15,7 @@ function markedShop(context: TestContext) {
   const clock = new VirtualClock();
   const mark = startQueryLimit(clock);
   context.after(() => useQueryRunner(undefined));
-  mark('shop.find');
+  const release = mark({ call: 'shop.find', player: 1 });
   const shop = feature('linearizable', { sales: table({ player: t.player.key, count: t.counter }) })
     .commands({ buy: ({ sales, player }) => sales.add(player, { count: 1 }).count })
     .queries({
@@ -30,7 +31,7 @@ function markedShop(context: TestContext) {
   const group = new AuthoredGroup(world({ shop }));
   const watch = (player: number, word: string): string =>
     group.query(0, 'shop.$look', { player, call: 'find', args: group.argsOf('shop.find', { word }) }).kind;
-  return { clock, mark, watch, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
+  return { clock, mark, release, watch, ann: group.player(1), bob: group.player(2), eve: group.player(3) };
 }
 
 test('a marked query that hangs is refused for its player, and the log goes on', (context) => {
@@ -47,13 +48,13 @@ test('a query that hangs for two players is refused for all, for a while', (cont
   for (const player of [ann, bob]) player('shop.find', { word: POISON });
   assert.equal(eve('shop.find', { word: 'a' }), 'faulty-call');
   clock.advance(LIMITED_MS);
-  mark('shop.find');
+  mark({ call: 'shop.find', player: 1 });
   assert.equal(ann('shop.find', { word: 'a' }), true);
 });
 
 test('a marked query that is only slow gets its answer', (context) => {
   const { mark, ann } = markedShop(context);
-  mark('shop.slow');
+  mark({ call: 'shop.slow', player: 1 });
   assert.equal(ann('shop.slow'), true);
 });
 
@@ -68,4 +69,18 @@ test("a player's skipped query is skipped in their live query too", (context) =>
   skipInReads(new Set([skipKey('shop.find', 1)]));
   context.after(() => skipInReads(new Set()));
   assert.deepEqual([watch(1, 'a'), watch(2, 'a')], ['rejected', 'done']);
+});
+
+test('a mark starts threads only for its player, and only until their last marked query is answered', (context) => {
+  const { mark, release, ann, bob } = markedShop(context);
+  const { mock } = context.mock.method(Script.prototype, 'runInContext');
+  const startsThread = (player: typeof ann): boolean => {
+    mock.resetCalls();
+    assert.equal(player('shop.find', { word: 'a' }), true);
+    return mock.callCount() > 0;
+  };
+  mark({ call: 'shop.find', player: 1 })();
+  assert.deepEqual([ann, bob].map(startsThread), [true, false]);
+  release();
+  assert.equal(startsThread(ann), false);
 });

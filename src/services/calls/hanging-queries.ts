@@ -59,8 +59,9 @@ export class HangingQueries {
     }
   }
 
-  isSuspected(query: AskedQuery): boolean {
-    return this.#suspects.size > 0 && this.#silencedBy(keyOf(query)).length > 0;
+  /** Whether the query may have stopped another member. A repeat at the same member can't stop a second one. */
+  isSuspected(query: AskedQuery, asked: NodeId): boolean {
+    return this.#suspects.size > 0 && this.#silencedBy(keyOf(query)).some((member) => member !== asked);
   }
 
   /** Returns the only members that may get this query, or `undefined` if all may. */

@@ -95,10 +95,14 @@ export class LogMembers {
     return !isSilent && peers.connected(member);
   }
 
-  /** Whether members are missing, and the next one would take the majority with it. */
-  get hasNoSpare(): boolean {
+  get areAllConnected(): boolean {
+    return this.#all.every((member) => this.#o.peers.connected(member));
+  }
+
+  /** Whether other members are missing, and this one would take the majority with it. */
+  cannotSpare(asked: NodeId): boolean {
     let usable = 0;
-    for (const member of this.#all) if (this.isUsable(member)) usable += 1;
+    for (const member of this.#all) if (member === asked || this.isUsable(member)) usable += 1;
     return usable < this.#all.length && usable <= majority(this.#all.length);
   }
 

@@ -9,7 +9,7 @@
 // 3. Queries that any member answers go to the members in turn. Such an answer doesn't tell who leads.
 // 4. Commands of players wait here while their log is overloaded (`ask-window.ts`).
 // 5. A log that the node's topology doesn't list has no members, so an ask to it ends as `unavailable`.
-// 6. A studio's query gets a time limit once a member has left it unanswered, or while its log can't spare a member.
+// 6. A studio's query gets a time limit once another member has left it unanswered, or while its log can't spare a member.
 //    If two members have left it unanswered, it goes to no third one (`hanging-queries.ts`).
 // 7. If a member names a leader that this node has no link to, that member forwards the ask (`forwarding.ts`).
 // Invariant: `unavailable` means that the receiver of every attempt has refused it. An attempt without an answer may have
@@ -387,7 +387,7 @@ export class Route {
         : confined.find((member) => home.isUsable(member));
     open.runner = undefined;
     open.needsForwarding = needsForwarding;
-    if (target !== undefined && this.#o.sender.send(target, this.#frameOf(open))) {
+    if (target !== undefined && this.#o.sender.send(target, this.#frameOf(open, target))) {
       // A query that was lost has changed nothing: it counts as one that never left.
       if (open.ask.mode === 'command') open.unsettled += 1;
       if (ask.mayHang === true && mayRun(open, target)) open.runner = target;
@@ -401,18 +401,20 @@ export class Route {
     this.#planSweep(open, nowMs);
   }
 
-  #frameOf(open: OpenAsk): Uint8Array {
+  #frameOf(open: OpenAsk, target: NodeId): Uint8Array {
     const { ask, number, needsForwarding } = open;
-    const needsTimeLimit = ask.mayHang === true && this.#needsTimeLimit(open);
+    const needsTimeLimit = ask.mayHang === true && this.#needsTimeLimit(open, target);
     if (!needsTimeLimit && !needsForwarding) return open.frame;
     const { group, mode, body, level, bound } = ask;
     return encodePeerMessage({ kind: 'ask', number, group, mode, body, level, bound, needsTimeLimit, needsForwarding });
   }
 
-  #needsTimeLimit({ ask, home, needsForwarding }: OpenAsk): boolean {
+  #needsTimeLimit({ ask, home, needsForwarding }: OpenAsk, target: NodeId): boolean {
     // The route wouldn't notice that a forwarded query has stopped the leader.
     if (needsForwarding) return true;
-    return home.hasNoSpare || this.#hanging.isSuspected(ask);
+    // Only the primary runs this query. If it hangs, its link falls silent seconds before it has a successor.
+    if (home.isRegion && !isForAny(ask, home) && home.areAllConnected) return false;
+    return home.cannotSpare(target) || this.#hanging.isSuspected(ask, target);
   }
 
   #end(open: OpenAsk, answer: RouteAnswer): void {

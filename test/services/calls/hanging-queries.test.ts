@@ -18,8 +18,8 @@ class HangingWorld extends RouteWorld {
   #leader = ONE;
   #term = 0;
 
-  constructor(reads: 'leader' | 'any') {
-    super(reads);
+  constructor(reads: 'leader' | 'any', isRegion: boolean = false) {
+    super(reads, isRegion);
     for (const member of MEMBERS) {
       this.conduct.set(member, (body, _, needsTimeLimit) => {
         const isEnded = this.isInterruptible && needsTimeLimit === true;
@@ -107,4 +107,31 @@ test('a hanging query stops nobody while one member of three is away', () => {
   world.network.cut(GATEWAY, THREE);
   world.clock.advance(10);
   assert.deepEqual(world.query(ANN), [answeredBy(ONE)]);
+});
+
+/** The first member leads, and is too busy to answer. Returns whether each ask that reached it had a time limit. */
+function overload(world: HangingWorld, askedAt: readonly NodeId[]): readonly boolean[] {
+  const limits: boolean[] = [];
+  world.query(BOB);
+  for (const member of askedAt) world.conduct.set(member, (_, __, isLimited) => void limits.push(isLimited === true));
+  world.query(BOB);
+  world.clock.advance(600);
+  return limits;
+}
+
+test('a repeat at the same busy leader gets no time limit', () => {
+  assert.deepEqual(overload(new HangingWorld('leader'), [ONE]), [false, false]);
+});
+
+test('a repeat that a copy forwards to its busy primary gets no time limit', () => {
+  assert.deepEqual(overload(new HangingWorld('leader', true), MEMBERS).slice(0, 2), [false, false]);
+});
+
+test("a hanging query doesn't stop a region's next primary", () => {
+  const world = new HangingWorld('leader', true);
+  world.isInterruptible = true;
+  const answers = world.query(ANN);
+  world.network.cut(GATEWAY, ONE);
+  world.elect(TWO);
+  assert.deepEqual([world.hung, answers], [new Set([ONE]), [answeredBy(TWO)]]);
 });

@@ -1,7 +1,8 @@
 // Ends a studio's query that would hang this node while its log can't spare the node.
 //
-// A gateway marks such a query (`services/calls/route.ts`). Each limited run starts a thread, so other queries get no limit.
-import { type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
+// A gateway marks such a query (`services/calls/route.ts`), or the CRDT store does. Each limited run starts a thread, so a
+// mark covers one player until the answer. Once a query has hung, it's limited for all, because a stored row may be the cause.
+import { type LimitQuery, type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
 import type { Clock } from '../../../runtime/ports.ts';
 import { endsWithin, progressAtLimit } from './time-limit.ts';
 
@@ -11,7 +12,7 @@ const QUERY_MS_MAX = 300;
 const PROBE_MS = 50;
 /** A query that makes progress gets this long. The supervisor would skip it a moment later anyway. */
 const SLOW_MS_MAX = 4_000;
-/** A marked query may wait this long before it runs. The supervisor's skip also comes within this time. */
+/** A query that hung is refused for this long. The supervisor's skip comes within this time. */
 export const LIMITED_MS = 10_000;
 /** A query that hangs for this many players is refused for all, because each try pauses the node. */
 const HUNG_PLAYERS_MAX = 2;
@@ -21,7 +22,8 @@ const TRIES_MAX = 3;
 const CALLS_MAX = 10_000;
 
 interface LimitedCall {
-  readonly untilMs: number;
+  /** By player: how many marked queries await their answers. The node's limits on open asks bound it. */
+  readonly marks: Map<number, number>;
   /** By player: until when the query is refused. */
   readonly hung: Map<number, number>;
   /** Until then the query counts as slow, and skips the short runs. */
@@ -29,10 +31,10 @@ interface LimitedCall {
 }
 
 /** Call it once in a process. Returns the function that marks a query. */
-export function startQueryLimit(clock: Pick<Clock, 'monotonicMs'>): (call: string) => void {
+export function startQueryLimit(clock: Pick<Clock, 'monotonicMs'>): LimitQuery {
   const limit = new QueryLimit(clock);
   useQueryRunner(limit);
-  return (call) => limit.mark(call);
+  return (query) => limit.mark(query);
 }
 
 class QueryLimit implements QueryRunner {
@@ -44,24 +46,26 @@ class QueryLimit implements QueryRunner {
     this.#clock = clock;
   }
 
-  /** Limits the query for all players, because a stored row may be what makes it hang. */
-  mark(call: string): void {
-    const known = this.#calls.get(call) ?? { hung: new Map<number, number>(), slowUntilMs: -Infinity };
+  mark({ call, player }: QueryCaller): () => void {
+    const limited: LimitedCall = this.#calls.get(call) ?? { marks: new Map(), hung: new Map(), slowUntilMs: -Infinity };
+    const { marks } = limited;
+    marks.set(player, (marks.get(player) ?? 0) + 1);
     this.#calls.delete(call);
-    this.#calls.set(call, { ...known, untilMs: this.#clock.monotonicMs() + LIMITED_MS });
+    this.#calls.set(call, limited);
     const [oldest = call] = this.#calls.keys();
     if (this.#calls.size > CALLS_MAX) this.#calls.delete(oldest);
+    return () => {
+      const left = (marks.get(player) ?? 0) - 1;
+      if (left > 0) marks.set(player, left);
+      else marks.delete(player);
+    };
   }
 
   run<Result>({ call, player }: QueryCaller, read: () => Result): Result {
     const limited = this.#calls.get(call);
-    if (limited === undefined) return read();
-    const { untilMs, hung } = limited;
+    if (limited === undefined || (limited.hung.size === 0 && !limited.marks.has(player))) return read();
+    const { hung } = limited;
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs >= untilMs) {
-      this.#calls.delete(call);
-      return read();
-    }
     for (const [each, refusedUntilMs] of hung) if (nowMs >= refusedUntilMs) hung.delete(each);
     if (!hung.has(player) && hung.size < HUNG_PLAYERS_MAX) {
       let finished: { readonly result: Result } | undefined;
