@@ -3,22 +3,35 @@ import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { readHang } from '../../src/adapters/node/processes/watchdog.ts';
 import { auditCopiesIn } from '../../src/host/audit/audit-lines.ts';
 import { onThreeNodes } from '../../src/services/topology/small-topology.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
-import { CORRECTED, FAULTY, hangingWorld, POISON, type Speaker, speaker } from '../support/hanging-world.ts';
+import {
+  CORRECTED,
+  FAULTY,
+  hangingStore,
+  hangingWorld,
+  POISON,
+  type Speaker,
+  speaker,
+} from '../support/hanging-world.ts';
 import { loopbackWorld, TODAY, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, order, until, up, type Up } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
+import { waitUntil } from '../support/wait-until.ts';
 
 const NODES = ['node-1', 'node-2', 'node-3'];
 
-async function begin(t: TestContext): Promise<{ world: Up; file: string; ann: Speaker }> {
+async function begin(
+  t: TestContext,
+  source: string = hangingWorld(FAULTY),
+): Promise<{ world: Up; file: string; ann: Speaker }> {
   const file = join(studioFolder(t), 'world.ts');
-  writeFileSync(file, hangingWorld(FAULTY));
+  writeFileSync(file, source);
   const world = up(t, folderOf(t), '--topology', 'small', '--world', file, '--port', String(await freeBasePort()));
   return { world, file, ann: await speaker(t, await untilWhole(world)) };
 }
@@ -84,6 +97,25 @@ test(
     await end(restored, 'SIGTERM');
   },
 );
+
+test('a hanging query of the CRDT store stops one node, and needs no operator', { skip: untilNight }, async (t) => {
+  const { world, ann } = await begin(t, hangingStore(FAULTY));
+  const urls = await untilWhole(world);
+  const [bob, eve] = [await speaker(t, urls[0] ?? ''), await speaker(t, urls[1] ?? '')];
+  const hanging = (): readonly string[] =>
+    NODES.filter((name) => (readHang(join(world.folder, name))?.forMs ?? 0) >= 2_000);
+  const first = bob('notes.find', POISON);
+  await waitUntil('one node hangs', () => hanging().length > 0);
+  let second: unknown;
+  void eve('notes.find', POISON).then((answer) => (second = answer));
+  await waitUntil('the second node answers or hangs', () => second !== undefined || hanging().includes('node-2'));
+  assert.equal(second, 'faulty-call');
+  assert.equal(await first, 'faulty-call');
+  await until(world, (view) => troublesOf(view).some((text) => /notes\.find \(a query of store.* hung/.test(text)));
+  await untilWhole(world);
+  assert.deepEqual([await ann('notes.find'), await ann('shared.say')], [true, 1]);
+  await end(world, 'SIGTERM');
+});
 
 test('a small world that lost two nodes goes on with the data of the third', { skip: untilNight }, async (t) => {
   const { world: first, ann } = await begin(t);

@@ -41,6 +41,13 @@ const shared = words('linearizable').on(local, 'shouted', ({ counts }, { player,
 export default world({ shared, local }, { stock: [] });`;
 }
 
+/** Adds the convergent feature `notes`, whose query `find` runs the check. */
+export function hangingStore(check: string): string {
+  const notes = `feature('convergent', { seen: table({ player: t.player.key, count: t.counter }) })
+    .queries({ find: takes(said, (_, { word }) => check(word)) })`;
+  return hangingWorld(check).replace('{ shared, local }', `{ shared, local, notes: ${notes} }`);
+}
+
 type Calls = Record<
   string,
   Record<string, (args: { word: string }, options: CallOptions) => Promise<Outcome<unknown>>>

@@ -3,7 +3,9 @@
 // `view.ts` shows them as troubles, and `up`, `publish` and `skip` print them. It's pure.
 import { shellWord } from '../../base/shell-word.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
+import { STORE_NAME } from '../../services/topology/store-plan.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import type { Hang, RuleRun, Skip } from '../../wire/status/hangs.ts';
 import type { NodeFacts, TroubleView } from '../../wire/status/world-view.ts';
 
@@ -17,12 +19,12 @@ export function hangingRules(topology: Topology, nodes: readonly NodeFacts[]): r
 /** Names each query that players can't use until the next publish. `code` is the digest of the world's present code. */
 export function skippedQueries(topology: Topology, skips: readonly Skip[], code: string): readonly TroubleView[] {
   return skips.flatMap((skip) => {
-    const log = logsOf(topology).find(({ number }) => number === skip.log);
+    const log = nameOfLog(topology, skip.log);
     if (log === undefined || skip.index > 0 || skip.event > 0 || skip.code !== code) return [];
     const text =
       `${describeRun(topology, skip)} hung, so it fails for ${skip.isOff ? 'everybody' : 'this player'}. ` +
       'Correct it, and run `bluemarble publish`';
-    return { node: log.name, about: 'hang', text, times: 1, lastsMs: 0 };
+    return { node: log, about: 'hang', text, times: 1, lastsMs: 0 };
   });
 }
 
@@ -40,7 +42,11 @@ export function hangText(topology: Topology, hang: Hang): string {
 
 /** Returns a text such as `smith.melt (entry 12 of economy, player 7)`. */
 export function describeRun(topology: Topology, { rule, log, index, player }: RuleRun): string {
-  const name = logsOf(topology).find(({ number }) => number === log)?.name;
+  const name = nameOfLog(topology, log);
   const place = name === undefined ? 'outside any log' : `${index > 0 ? `entry ${index}` : 'a query'} of ${name}`;
   return `${rule} (${place}${player > 0 ? `, player ${player}` : ''})`;
+}
+
+function nameOfLog(topology: Topology, log: number): string | undefined {
+  return log === STORE ? STORE_NAME : logsOf(topology).find(({ number }) => number === log)?.name;
 }

@@ -1,9 +1,11 @@
 // A region node's way to the features without one order: its own copy, or that of a node which has one.
 //
 // `region-node.ts` owns one. A gateway whose node has no copy that takes calls asks the first such copy it can reach.
+// A hanging query would follow its client from copy to copy. So a studio's queries get a time limit while a copy is silent.
 import { ByteReader } from '../../base/bytes.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import type { NodeId } from '../../base/id.ts';
+import type { LimitQuery } from '../../base/query-runner.ts';
 import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
 import { WorkLine } from '../../runtime/work-line.ts';
@@ -13,7 +15,9 @@ import type { StoreStatus } from '../../wire/status/status.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { ConvergentStates, type ConvergentStatesOptions } from '../../world/convergent/states.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { Forwarding } from '../calls/forwarding.ts';
+import { limitUntilAnswered } from '../calls/limit-until-answered.ts';
 import { type BatchedSender, notifyPlayers } from '../calls/batched-sender.ts';
 import { type Ask, randomNumber, type Route } from '../calls/route.ts';
 import { failedFeatures } from '../failed-features.ts';
@@ -246,11 +250,25 @@ export class Store {
     });
   }
 
+  get #isCopySilent(): boolean {
+    const { node: self, ports } = this.#setting;
+    return this.#serving.some((node) => node !== self && !ports.peers.connected(node));
+  }
+
+  readonly #limitOwnQuery: LimitQuery = (query) => {
+    const [name] = query.call.split('.');
+    const isStock = featuresNow(this.#setting).some((feature) => feature.name === name && !isOwnFeature(feature));
+    const { limitQuery } = this.#setting.ports.machine;
+    return isStock || limitQuery === undefined ? () => {} : limitQuery(query);
+  };
+
   #answerInTurn(from: NodeId, call: StoreCall, send: Ask['answer']): void {
-    const answer: Ask['answer'] = (said) => {
+    let answer: Ask['answer'] = (said) => {
       if (call.mode === 'query') this.#news.answered(from, { group: STORE, body: call.body }, said);
       send(said);
     };
+    if (call.mode === 'query' && this.#isCopySilent)
+      answer = limitUntilAnswered(this.#limitOwnQuery, call.body, answer);
     // The copy may have begun to leave while the call waited.
     const run = (): void => (this.#servingCopy ? answerHere(this.#servingCopy, call, answer) : answer(UNAVAILABLE));
     if (!isFromPlayer(call.mode, call.body)) return run();

@@ -9,7 +9,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { done, ForeignDataError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { runQueryRule } from '../../base/query-runner.ts';
-import { duringCall } from '../../base/running-rule.ts';
+import { beginRun, duringCall, endRun, enterCall } from '../../base/running-rule.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
@@ -144,15 +144,19 @@ export class ConvergentStates implements StateMachine {
     if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
     // What a query changes by mistake is changed nowhere.
     part.state.begin();
+    // The supervisor skips a hanging query by itself, and knows one by its log's number.
+    beginRun(this.#o.here.number, 0, 0, 0);
     try {
       const context = { player: playerId(query.player), nowMs: timeMs, order: index };
       const caller = callerOf(query);
+      enterCall(caller.call, caller.player, 0);
       const decision = this.#run(caller, timeMs, () => runQueryRule(caller, () => call.read(part.view, args, context)));
       return replyOf(found, decision, index);
     } catch (cause) {
       this.#o.failed({ log: this.#o.here.name, at: query.call, cause });
       return refusal('faulty-call', index);
     } finally {
+      endRun();
       part.state.rollback();
     }
   }
