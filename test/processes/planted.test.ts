@@ -4,8 +4,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { drawPlan } from '../../src/sim/plan/faults.ts';
-import type { Plan } from '../../src/sim/plan/plan.ts';
-import { stockWorld } from '../../src/sim/play/worlds.ts';
+import { calmPlan, type Plan } from '../../src/sim/plan/plan.ts';
+import { asSmall, stockWorld } from '../../src/sim/play/worlds.ts';
 import { plantedFaults } from '../../tools/planted/all.ts';
 import { causeOf, faultWithin } from '../../tools/planted/cause.ts';
 import { loadPlanted } from '../../tools/planted/load-planted.ts';
@@ -96,6 +96,14 @@ test("a failed run counts only if it passes without the fault's own change", asy
     causeOf(real, 'node 6: ReferenceError: doors is not defined', () => false),
     /only crashes/,
   );
+});
+
+test('the simulator finds a deaf leader that goes on leading in a small world', async () => {
+  const planted = await loadPlanted(plantedFaults.find(({ name }) => name === 'check-quorum-off') ?? assert.fail());
+  const calm = calmPlan(1, { hasRegions: true, hasStore: false });
+  const plan = { ...calm, drill: { ...calm.drill, deafLeaderOf: 2 } };
+  const { what } = await planted.runPlan(plan, asSmall(planted.stockWorld));
+  assert.match(what ?? '', /still leads group 2/);
 });
 
 for (const name of sampleOf([...SCRIPTED, ...PLANNED])) {

@@ -82,10 +82,17 @@ export async function deafenLeader(progress: RunProgress, nemesis: Nemesis, grou
   const leader = cluster.leaderOf(group);
   if (leader === undefined || !progress.isWhole) return;
   mark(`node ${leader}, leader of group ${group}, hears no other global node`);
-  // Witnesses trust a deaf primary until it gives its silent links up, as a real node does.
-  const heal = nemesis.cut(leader, 'deaf-to-peers', cluster.regions.has(leader) ? SILENT_LINK_MS_MAX : Infinity);
-  await progress.serve(DEAF_LEADER_ELECTIONS_MAX * electionMs, 'while a leader hears nobody', leader);
-  heal();
+  const limitMs = DEAF_LEADER_ELECTIONS_MAX * electionMs;
+  const heals = [nemesis.cut(leader, 'deaf-to-peers')];
+  if (cluster.regions.has(leader)) {
+    // The links stand until then, because followers that lose theirs replace even a leader that never steps down.
+    if (!(await progress.until(() => cluster.leaderOf(group) !== leader, limitMs)))
+      progress.broken('LEAD', `node ${leader} still leads group ${group} after it has heard nobody for ${limitMs} ms`);
+    // Witnesses trust a deaf primary until it gives its silent links up, as a real node does.
+    heals.push(nemesis.cut(leader, 'deaf-to-peers', SILENT_LINK_MS_MAX));
+  }
+  await progress.serve(limitMs, 'while a leader hears nobody', leader);
+  for (const heal of heals) heal();
   await progress.for(CALM_MS);
 }
 
