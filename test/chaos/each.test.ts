@@ -61,3 +61,9 @@ test('scripts are told the worst verdict and what every drill came to', () => {
   );
   assert.equal(report.drills[1]?.['notRun'], 'there is no C compiler (cc)');
 });
+
+test("a fault that doesn't apply to the world doesn't count, unless no other was chosen", () => {
+  const ring: Row = { name: 'ring', seed: 8, code: undefined, came: 'it needs more than three nodes' };
+  assert.deepEqual([worstOf([ring, well]), worstOf([ring, broken]), worstOf([ring])], [0, 1, 2]);
+  assert.match(describeRows([ring]).join(), /ring.* doesn't apply/);
+});

@@ -122,6 +122,7 @@ test(
       [['--for', '2s', '--data', file], /file/],
       [['--for', '2s', '--out', join(file, 'out')], /choose another folder with --out/],
       [['--for', '1s', '--each', '--nemesis', 'kill,stop'], /kill: No fault has room[^]*stop: No fault/],
+      [['--topology', 'small', '--nemesis', 'ring'], /None of the faults applies to this world/],
       [['--for', '2s', '--world', first, '--data', past], /has a past.* choose another folder with --data/],
       [['--for', '2s', '--grow', '--data', past], /has a past.* choose another folder with --data/],
       [['--for', '2s', '--world', file], /file can't be loaded/],
