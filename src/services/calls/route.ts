@@ -110,7 +110,7 @@ export interface RouteOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly sender: BatchedSender;
-  readonly groups: readonly RoutedLog[];
+  readonly groups: readonly (GroupPlan & RoutedLog)[];
   /** Whether a majority of the witnesses doubts the node, as far as is known here. */
   readonly isDoubted?: ((node: NodeId) => boolean) | undefined;
   /**
