@@ -6,12 +6,15 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Plan } from '../../src/sim/plan/plan.ts';
-import { stockWorld } from '../../src/sim/play/worlds.ts';
+import { asSmall, stockWorld } from '../../src/sim/play/worlds.ts';
 import { runPlan } from '../../src/sim/run.ts';
 import { drawText, type Mark } from '../../src/sim/timeline.ts';
 
 const PLANS = join(import.meta.dirname, '../failed-plans');
-const seeds = readFileSync(join(import.meta.dirname, '../seeds.txt'), 'utf8').match(/^\d+/gm) ?? [];
+const listed = readFileSync(join(import.meta.dirname, '../seeds.txt'), 'utf8');
+const seeds = listed.match(/^\d+/gm) ?? [];
+/** The word `small` follows each seed that failed on three combined nodes. */
+const smallSeeds = new Set(listed.match(/^\d+(?= small)/gm));
 const fileOf = (seed: string): string => `seed-${seed}-plan.json`;
 
 test('each failed seed has a stored plan, and each plan has a line in seeds.txt', () => {
@@ -23,7 +26,8 @@ for (const seed of seeds) {
   test(`the plan of seed ${seed} breaks no guarantee`, async () => {
     const plan: Plan = JSON.parse(readFileSync(join(PLANS, fileOf(seed)), 'utf8'));
     const marks: Mark[] = [];
-    const verdict = await runPlan(plan, stockWorld, (atMs, lane, what) => marks.push({ atMs, lane, what }));
+    const world = smallSeeds.has(seed) ? asSmall(stockWorld) : stockWorld;
+    const verdict = await runPlan(plan, world, (atMs, lane, what) => marks.push({ atMs, lane, what }));
     if (verdict.result !== 'ok') assert.fail(drawText(plan, verdict, marks));
     assert.ok(verdict.decided > 0, 'players got answers');
   });

@@ -228,7 +228,8 @@ export class RegionInvariants {
     if (message.kind !== 'ask') return;
     const { body, group, mode, isForwarded = false } = message;
     if (this.histories.has(group)) this.#hops({ node, to, body, isForwarded });
-    if (mode === 'query') return;
+    // A member that forwards a command to its leader doesn't vouch for it. The first hop was checked at its author.
+    if (mode === 'query' || (isForwarded && !this.histories.has(group))) return;
     const { call, args } = decodeCommand(body);
     if (call === PROMISE) this.#promises(node, args);
     else if (DELIVER.includes(call) && this.#hasStockChat()) this.#emits(node, args);
