@@ -118,11 +118,8 @@ export class Foragers {
     progress.parts.mark(`node ${primary}, primary of ${region.name}, dies while beasts hunt`);
     // In a region with zones, the wait of a player who has just appeared outlasts a failover.
     const hasZones = zonesOf(this.#cluster.world.topology, region.zoneOf ?? region.number).length > 0;
-    const waits = ({ player }: Walker): boolean => {
-      const seen = this.#cluster.regions.get(primary)?.spaces?.seenAt(region.number, playerId(player));
-      // After a hand-over, a region misses its former player until the next one shows them. No failover causes that.
-      return seen === undefined || (hasZones && 'inMs' in seen);
-    };
+    const waits = ({ player }: Walker): boolean =>
+      hasZones && 'inMs' in (this.#cluster.regions.get(primary)?.spaces?.seenAt(region.number, playerId(player)) ?? {});
     const steady = [...this.#all.values()].filter(
       ({ walker }) => walker.isIn && walker.nearSinceUs < Infinity && walker.gateway !== primary && !waits(walker),
     );

@@ -45,6 +45,8 @@ export const DEFAULT_SIGHT_METRES = 200;
 export const UNSEEN_MS = 10_000;
 /** Players who come back within this time go on as if they had stayed, if they can have walked to where they appear. */
 export const REMEMBERED_MS = 60_000;
+/** A gateway may act on a step over the border until it hears of later ones, which takes less than this. */
+const CROSSING_MS = 1_000;
 /** Somebody beyond an edge who is suddenly so far from where rules saw them has leapt. */
 const LEAP_MM: number = 2 * BURST_METRES * 1_000;
 
@@ -114,6 +116,8 @@ interface Mover {
   readonly follower: Follower;
   /** Of the newest update seen; `undefined` until the first one. */
   sequence: number | undefined;
+  /** If the stay ends before this time, another region probably has the player. Gateways don't say why a stay ends. */
+  crossesUntilMs: number;
 }
 
 /** A player whom rules see. */
@@ -260,7 +264,9 @@ export class Region {
     const follower = known?.follower ?? new Follower(stands, nowMs, nowMs + unseenMs);
     follower.turns(stands, spareMm >= 0 ? (last?.atMs ?? nowMs) : nowMs);
     const footing = new Footing(place, nowMs, allowedMm ?? (spareMm >= 0 ? spareMm : undefined));
-    this.#movers.set(player, { footing, clock: new RemoteClock(), follower, sequence: undefined });
+    // A player who walks in may have turned back already.
+    const crossesUntilMs = isFromBeyond && !isMoved && this.#ghosts.has(player) ? nowMs + CROSSING_MS : -Infinity;
+    this.#movers.set(player, { footing, clock: new RemoteClock(), follower, sequence: undefined, crossesUntilMs });
     this.#ghosts.delete(player);
     this.#interest.place(player, stands, nowMs);
     return done(this.#entered);
@@ -268,14 +274,20 @@ export class Region {
 
   /** False when he was not here. Others forget him when they have not heard of him for a while. */
   leave(player: PlayerId, nowMs: number = 0): boolean {
-    // The end of a stay may come twice, and another zone shows the player by then.
-    if (this.sightedAt(player) === undefined) this.#interest.remove(player);
     const mover = this.#movers.get(player);
     if (mover !== undefined) {
       this.#left.delete(player);
       this.#left.set(player, { ...mover, atMs: nowMs });
+      if (this.isCrossing(player, nowMs)) this.#keepAsGhost(player, mover, nowMs);
     }
+    // The end of a stay may come twice, and the player may be a ghost by then.
+    if (!this.#ghosts.has(player)) this.#interest.remove(player);
     return this.#movers.delete(player);
+  }
+
+  /** Returns whether a player who is here may be on their way to another region. */
+  isCrossing(player: PlayerId, nowMs: number): boolean {
+    return nowMs < (this.#movers.get(player)?.crossesUntilMs ?? -Infinity);
   }
 
   move(player: PlayerId, motion: MotionUpdate, nowMs: number): MoveVerdict {
@@ -290,12 +302,14 @@ export class Region {
     mover.sequence = motion.sequence;
     const isReached = footing.reaches(place, nowMs);
     if (!isReached || !within(this.#options, place.lon)) {
+      if (isReached) mover.crossesUntilMs = Infinity;
       const stands = standing(back, nowMs);
       mover.follower.turns(stands, nowMs);
       this.#interest.place(player, stands, nowMs);
       return { reason: isReached ? 'outside-region' : 'too-fast', back };
     }
     footing.go(place, nowMs);
+    if (mover.crossesUntilMs === Infinity) mover.crossesUntilMs = nowMs + CROSSING_MS;
     const { north, east } = believed(motion, place.lat);
     const atMs = mover.clock.localMs(motion.timeMs, nowMs);
     const track = { ...place, north, east, atMs };
@@ -403,6 +417,13 @@ export class Region {
   /** What the turns since the last call show to other regions. */
   takeGhosts(): readonly { readonly to: number; readonly bytes: Uint8Array }[] {
     return this.#interest.takeGhosts();
+  }
+
+  /** Rules go on seeing the player until the next region shows them, or until they are forgotten like any ghost. */
+  #keepAsGhost(player: PlayerId, { follower }: Mover, nowMs: number): void {
+    if (this.#ghosts.size >= REGION_PLAYERS_MAX) return noteLimit('edge-players');
+    this.#ghosts.set(player, { follower, shownAtMs: nowMs });
+    this.#interest.place(player, follower.stateAt(nowMs).track, nowMs, true);
   }
 
   /** Players who have just left over an edge keep their follower; those who leap beyond it get another one. */

@@ -136,11 +136,12 @@ export class ZoneEdges {
     const own = this.#strays.isTold(player) ? this.#sightingOf(player, nowMs) : undefined;
     const last =
       this.#early.get(player) ?? (own && { sighting: own, source: { from: log, timeMs: 0, sentAtMs: nowMs } });
+    const isCrossing = region.isCrossing(player, nowMs) && this.#o.quitAt(player) === undefined;
     residents.leave(gateway, message, nowMs);
     if (residents.has(player)) return;
     const isHandedOver = last !== undefined && this.#o.quitAt(player) === undefined;
     if (isHandedOver) region.sighted(last.sighting, last.source, nowMs);
-    this.#feed.left(player, isHandedOver && own !== undefined);
+    this.#feed.left(player, isCrossing || (isHandedOver && own !== undefined));
     this.#forget(player);
   }
 
