@@ -145,7 +145,8 @@ export function encodeThings({ isAll, put, gone }: ThingsShown, nowMs: number): 
   return frames;
 }
 
-function bytesOf(numbered: NumberedThing | undefined): number {
+/** Returns about how many bytes a thing takes in a frame. Each character counts as one. */
+export function bytesOf(numbered: NumberedThing | undefined): number {
   if (numbered === undefined) return 0;
   const {
     region = '',

@@ -5,8 +5,8 @@
 // told. Filtering by exact distance would cost a frame per viewer and show less. Cells take their turn
 // in phases spread over the tick, so that no burst of sending holds anybody up; neighbours share one.
 // Invariants: (1) a viewer is told of everyone within sight, and of some beyond; (2) who reads every
-// frame knows each place to `REGION_STRAY_MM` of the last update, while the budget suffices; (3) a frame
-// holds at most `TICK_AVATARS_MAX`, the nearest cells first; what found no room comes with the next ones.
+// frame knows each place to `REGION_STRAY_MM` of the last update, while `news-allowance.ts` has room;
+// (3) a frame holds at most `TICK_AVATARS_MAX`, the nearest cells first; what found no room comes with the next ones.
 import { ByteWriter } from '../../base/bytes.ts';
 import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
 import { distanceMm, mayBeWithin } from '../../base/earth.ts';
@@ -24,12 +24,10 @@ import {
 } from '../../wire/space/motion.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
+import { NewsAllowance } from './news-allowance.ts';
 
 /** A tick is turned in so many steps. */
 export const PHASES = 10;
-/** With so many in a frame the cells farther away have to wait: each of them comes every third time. */
-const CROWD_AVATARS = 200;
-const CROWDED_FAR_TURNS = 3;
 /** Hundreds of creatures look around one after the other, and mostly at the same players: nobody gets 30 cm farther meanwhile. */
 const SEEN_MS = 20;
 /** Shown to another region in one go; more of them are shown in the next one. */
@@ -60,6 +58,8 @@ interface Tracked extends Track {
   indexInCell: number;
   /** The round in which this way began. */
   changedIn: number;
+  /** The serial of the last frame that held this avatar. */
+  packedIn: number;
   /** Where rules saw him last, and when they looked. */
   seen: Place | undefined;
   lookedAtMs: number;
@@ -91,11 +91,12 @@ interface Cell {
   changedIn: number;
   /** When everybody in sight was told of last. */
   wholeAtMs: number;
-  turns: number;
+  readonly allowance: NewsAllowance;
 }
 
 /** A frame that is being filled. */
 interface Packing {
+  readonly serial: number;
   readonly frame: ByteWriter;
   readonly nowMs: number;
   readonly withGhosts: boolean;
@@ -108,8 +109,6 @@ interface Packing {
 interface CellFeed {
   /** Whatever changed before this round. */
   before: number;
-  /** Who changed in this round or later is among the news, of the frame of now or of the next one. */
-  newsFrom: number;
   readonly news: Sweep;
   readonly whole: Sweep;
 }
@@ -137,6 +136,7 @@ export class Interest {
   readonly #departed = new Map<number, Tracked[]>();
   /** Turns of phases so far. */
   #round = 0;
+  #packings = 0;
 
   /** `lookersInto` tells which other regions look into a cell: see `region.ts`. */
   constructor(sightMetres: number, lookersInto: (key: number, cells: Cells) => readonly number[] = () => []) {
@@ -172,6 +172,7 @@ export class Interest {
         cell,
         indexInCell,
         changedIn: 0,
+        packedIn: 0,
         seen: undefined,
         lookedAtMs: Number.NEGATIVE_INFINITY,
       };
@@ -311,7 +312,7 @@ export class Interest {
     if (packing === undefined) {
       const frame = new ByteWriter(1_024);
       writeTickHead(frame, nowMs);
-      packing = { frame, nowMs, withGhosts: false, room: GHOSTS_MAX, last: undefined };
+      packing = { serial: ++this.#packings, frame, nowMs, withGhosts: false, room: GHOSTS_MAX, last: undefined };
       this.#showing.set(region, packing);
     }
     sendNews(reported, cell, packing, this.#round);
@@ -322,10 +323,15 @@ export class Interest {
   #beginWhole(cell: Cell, nowMs: number): void {
     cell.wholeAtMs = nowMs;
     for (const { reported } of cell.lookers) begin(reported.whole, cell, this.#round);
+    let inSight = 0;
     for (let i = 0; i < cell.around.length; i++) {
       const near = this.#near(cell, i);
-      if (near !== undefined) begin(reportedOf(cell, i).whole, near, this.#round);
+      if (near === undefined) continue;
+      // A first heartbeat leaves no news to catch up on.
+      begin((cell.reported[i] ??= unreported(this.#round)).whole, near, this.#round);
+      inSight += near.avatars.length;
     }
+    cell.allowance.reserve(inSight);
     for (const avatar of cell.avatars) {
       const isWalking = avatar.north !== 0 || avatar.east !== 0;
       if (!isWalking || nowMs - avatar.heardAtMs < SILENT_MS) continue;
@@ -340,16 +346,8 @@ export class Interest {
     const frame = this.#frame.reset();
     writeTickHead(frame, nowMs);
     const room = TICK_AVATARS_MAX;
-    const packing: Packing = { frame, nowMs, withGhosts: true, room, last: undefined };
-    cell.turns += 1;
-    for (let i = 0; i < cell.around.length && packing.room > 0; i++) {
-      const near = this.#near(cell, i);
-      if (near === undefined) continue;
-      const reported = reportedOf(cell, i);
-      const waits = reported.news.left === 0 && isPassedOver(cell, i, packing);
-      if (waits) reported.newsFrom = reported.before;
-      else sendNews(reported, near, packing, this.#round);
-    }
+    const packing: Packing = { serial: ++this.#packings, frame, nowMs, withGhosts: true, room, last: undefined };
+    this.#packNews(cell, packing);
     let isWhole = false;
     for (let i = 0; i < cell.around.length && packing.room > 0; i++) {
       const near = this.#near(cell, i);
@@ -363,6 +361,25 @@ export class Interest {
     const isOne = packing.room === TICK_AVATARS_MAX - 1;
     const viewers = viewersOf(cell, isOne ? last : undefined);
     return viewers.length === 0 ? undefined : { bytes: frame.finish(), viewers, isWhole };
+  }
+
+  /** Each cell in sight gets an equal share first, so no crowd silences another. The nearest cells get the rest. */
+  #packNews(cell: Cell, packing: Packing): void {
+    const allowed = cell.allowance.refill();
+    const share = Math.ceil(allowed / cell.around.length);
+    let packed = 0;
+    for (let pass = 0; pass < 2; pass++) {
+      for (let i = 0; i < cell.around.length && packed < allowed; i++) {
+        const near = pass === 0 || cell.reported[i]?.news.left ? this.#near(cell, i) : undefined;
+        if (near === undefined) continue;
+        const room = Math.min(pass === 0 ? share : allowed, allowed - packed);
+        packing.room = room;
+        sendNews(reportedOf(cell, i), near, packing, this.#round);
+        packed += room - packing.room;
+      }
+    }
+    cell.allowance.spend(packed);
+    packing.room = TICK_AVATARS_MAX - packed;
   }
 
   #near(cell: Cell, index: number): Cell | undefined {
@@ -389,7 +406,7 @@ export class Interest {
       lookers: this.#lookersOf(key),
       changedIn: this.#round,
       wholeAtMs: -HEARTBEAT_MS,
-      turns: 0,
+      allowance: new NewsAllowance(),
     };
     this.#cells.set(key, cell);
     this.#phases[phase]?.add(cell);
@@ -424,15 +441,9 @@ function reportedOf(cell: Cell, index: number): CellFeed {
   return reported;
 }
 
-function unreported(): CellFeed {
+function unreported(before: number = 0): CellFeed {
   const sweep = { begunIn: 0, left: 0, next: 0 };
-  return { before: 0, newsFrom: 0, news: sweep, whole: { ...sweep } };
-}
-
-/** Whether the cells farther away wait for another turn, since the frame holds a crowd already. */
-function isPassedOver(cell: Cell, index: number, { room }: Packing): boolean {
-  const isCrowded = room <= TICK_AVATARS_MAX - CROWD_AVATARS;
-  return isCrowded && index > 0 && (cell.turns + index) % CROWDED_FAR_TURNS !== 0;
+  return { before, news: sweep, whole: { ...sweep } };
 }
 
 function hasNews(reported: CellFeed, near: Cell): boolean {
@@ -441,15 +452,17 @@ function hasNews(reported: CellFeed, near: Cell): boolean {
 
 function sendNews(reported: CellFeed, near: Cell, packing: Packing, round: number): void {
   const { before, news } = reported;
-  reported.newsFrom = before;
   if (!hasNews(reported, near)) return;
   if (news.left === 0) begin(news, near, round);
   sweep(news, near, packing, (avatar) => avatar.changedIn >= before);
-  if (news.left === 0) reported.before = news.begunIn;
+  if (news.left === 0) reported.before = Math.max(before, news.begunIn);
 }
 
-function sendWhole({ newsFrom, whole }: CellFeed, near: Cell, packing: Packing): void {
-  sweep(whole, near, packing, (avatar) => avatar.changedIn < newsFrom);
+/** A heartbeat also carries the news that found no room, which then needn't follow. */
+function sendWhole(reported: CellFeed, near: Cell, packing: Packing): void {
+  const { before, whole } = reported;
+  sweep(whole, near, packing, (avatar) => avatar.packedIn !== packing.serial);
+  if (whole.left === 0) reported.before = Math.max(before, whole.begunIn);
 }
 
 function begin(sweep: Sweep, near: Cell, round: number): void {
@@ -468,6 +481,7 @@ function sweep(sweep: Sweep, { avatars }: Cell, packing: Packing, isDue: (avatar
     if (avatar === undefined || !isDue(avatar)) continue;
     if (avatar.isGhost && !packing.withGhosts) continue;
     writeAvatar(packing.frame, avatar, packing.nowMs);
+    avatar.packedIn = packing.serial;
     packing.room -= 1;
     packing.last = avatar.player;
   }

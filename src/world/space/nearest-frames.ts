@@ -8,7 +8,7 @@ import { placeAt } from '../../wire/spot.ts';
 import { encodeThings, type NumberedThing, type ThingsShown } from '../../wire/space/things.ts';
 
 /** More rows than this take a link long enough that players notice. */
-export const MANY_THINGS = 400;
+const MANY_THINGS = 400;
 /** About this many rows arrive in one frame, so their order doesn't matter. */
 const FEW_THINGS = 64;
 /** Players within this share of their sight of each other get many things in the same order. */

@@ -4,6 +4,7 @@
 // are named here, and sends players their frames. `things.ts` is a region's side. Players in one cell see the same, so each
 // change is one frame for all of them.
 // 1. A player has been sent exactly the things in the cells around them, or is sent all of them anew.
+//    In a crowd, their changes may come later: see `waiting-changes.ts`.
 // 2. A change that does not follow what is here is not taken: the region is asked for the whole cell. Messages may come late,
 //    and what is older than what is here changes nothing.
 // 3. A thing is shown once and keeps its number, whichever logs of its region show it.
@@ -23,10 +24,11 @@ import {
   type WatchedCell,
 } from '../../wire/space/things.ts';
 import { type Box, Cells, widened } from './cells.ts';
-import { MANY_THINGS, nearestFrames, type SceneFrames } from './nearest-frames.ts';
+import { nearestFrames, type SceneFrames } from './nearest-frames.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';
 import { type Meridians, regionAt } from './region-map.ts';
 import type { Territory } from './territory.ts';
+import { WaitingChanges } from './waiting-changes.ts';
 
 const NUMBER_MAX = 0xffff_ffff;
 /** Above all keys of cells, so that one number names a cell of a region. */
@@ -78,10 +80,12 @@ interface View {
   readonly settled: Set<PlayerId>;
   /** Those who have to be. */
   readonly fresh: Set<PlayerId>;
-  /** Players who come from a full view next to this one, each with the numbers of the things that differ. */
+  /** Players who come from a view next to this one, each with the numbers of the things that differ. */
   readonly arriving: Map<PlayerId, readonly number[]>;
-  /** By number, since the last `take`: whether more is new than the place. */
-  readonly changed: Map<number, boolean>;
+  /** These things have come into sight, or left it, since the last `take`. They never wait. */
+  readonly changed: Set<number>;
+  /** It holds only things that are in sight, and not in `changed`. */
+  readonly waiting: WaitingChanges;
   /** The last round in which its players got motion, and whether they did in the round before too. */
   motionIn: number;
   hasSteadyMotion: boolean;
@@ -103,7 +107,7 @@ export class Scenes {
   readonly #territory: Pick<Territory, 'logsIn' | 'tilesOf'> | undefined;
   /** The tables of all things so far. */
   readonly #tables = new Set<string>();
-  /** For a thing that several logs show, what the others say. The log that said something last counts. */
+  /** For a thing that several cells show, what the others say. The cell that said something last counts. */
   readonly #doubles = new Map<Shown, readonly Pick<Shown, 'cell' | 'thing'>[]>();
   /** When each thing goes that no log shows now. */
   readonly #lingering = new Map<Shown, number>();
@@ -165,6 +169,11 @@ export class Scenes {
     if (former?.key === key) return;
     const view = this.#viewFor(key, region);
     const differing = former?.settled.has(player) === true ? differingThings(former, view) : undefined;
+    if (former !== undefined && differing !== undefined)
+      view.waiting.adopt(
+        former.waiting,
+        (number) => !view.changed.has(number) && this.#shownIn(view, number) !== undefined,
+      );
     if (former !== undefined) this.#remove(player, former);
     if (differing !== undefined) view.arriving.set(player, differing);
     else view.fresh.add(player);
@@ -203,8 +212,8 @@ export class Scenes {
     }
     // A thing that went from one cell into another keeps its number.
     const here = new Set(
-      next.flatMap(([cell, { put }]) =>
-        put.map((thing) => this.#put(cell, { ...thing, place: spotFrom(thing.place, 0, nowMs) })),
+      next.flatMap(([cell, { put, version }]) =>
+        put.map((thing) => this.#put(cell, { ...thing, place: spotFrom(thing.place, 0, nowMs) }, version)),
       ),
     );
     for (const [cell, { from, version, gone }] of next) {
@@ -250,34 +259,41 @@ export class Scenes {
   }
 
   #takeFrom(view: View, nowMs: number): readonly SceneFrames[] {
-    const { settled, fresh, arriving, changed } = view;
+    const { settled, fresh, arriving, changed, waiting } = view;
     const sightMetres = view.parts[0]?.region.sightMetres ?? DEFAULT_SIGHT_METRES;
     const all: SceneFrames[] = [];
     const show = (shown: ThingsShown, players: readonly PlayerId[]): void => {
       if (shown.isAll || shown.put.length + shown.gone.length > 0)
         all.push(...nearestFrames(shown, { players, places: this.#places, sightMetres }, nowMs));
     };
-    if (settled.size > 0) show(this.#changesIn(view, changed), [...settled]);
+    const due = waiting.take(nowMs);
+    if (!waiting.isEmpty) this.#dirty.add(view);
+    if (settled.size > 0) show(this.#changesIn(view, changed, due), [...settled]);
     for (const [player, numbers] of arriving)
-      show(this.#changesIn(view, new Map([...numbers, ...changed.keys()].map((number) => [number, true]))), [player]);
+      show(this.#changesIn(view, new Set([...numbers, ...changed]), due), [player]);
     if (fresh.size > 0) show({ isAll: true, put: thingsIn(view.cells), gone: [] }, [...fresh]);
     for (const player of [...fresh, ...arriving.keys()]) settled.add(player);
     for (const done of [fresh, arriving, changed]) done.clear();
     return all;
   }
 
-  #changesIn(view: View, changed: ReadonlyMap<number, boolean>): ThingsShown {
-    const put: NumberedThing[] = [];
+  #changesIn(view: View, changed: ReadonlySet<number>, due: readonly NumberedThing[]): ThingsShown {
+    const put = due.filter(({ number }) => !changed.has(number));
     const gone: number[] = [];
-    for (const [number, isWhole] of changed) {
-      const shown = this.#numbered.get(number);
-      if (shown !== undefined && view.cells.has(shown.cell)) put.push(isWhole ? shown : { ...shown, isMoved: true });
+    for (const number of changed) {
+      const shown = this.#shownIn(view, number);
+      if (shown !== undefined) put.push(shown);
       else gone.push(number);
     }
     return { isAll: false, put, gone };
   }
 
-  #put(cell: SeenCell, thing: Thing): Shown {
+  #shownIn(view: View, number: number): Shown | undefined {
+    const shown = this.#numbered.get(number);
+    return shown !== undefined && view.cells.has(shown.cell) ? shown : undefined;
+  }
+
+  #put(cell: SeenCell, thing: Thing, version: number): Shown {
     const id = `${cell.region.number} ${thingId(thing)}`;
     const known = this.#known.get(id);
     if (known === undefined) {
@@ -291,24 +307,31 @@ export class Scenes {
       return shown;
     }
     const isClaimed = !this.#lingering.delete(known);
-    if (known.cell.log !== cell.log) {
-      const others = this.#doublesOf(known).filter((other) => other.cell.log !== cell.log);
-      this.#setDoubles(known, isClaimed ? [...others, { cell: known.cell, thing: known.thing }] : others);
+    if (known.cell !== cell) {
+      const others = [...this.#doublesOf(known), ...(isClaimed ? [{ cell: known.cell, thing: known.thing }] : [])];
+      // A late message may name a cell that the thing has left. The newer cell won't name the thing again.
+      const stillShow = others.filter((other) => other.cell.log !== cell.log || other.cell.version > version);
+      this.#setDoubles(known, stillShow);
     }
     return this.#change(known, cell, thing);
   }
 
   #change(known: Shown, cell: SeenCell, thing: Thing): Shown {
-    const isWhole = known.cell !== cell || known.thing.row !== thing.row;
+    const former = known.cell;
+    const isWhole = known.thing.row !== thing.row;
     const isNews = isWhole || !isSameSpot(known.thing.place, thing.place);
     known.thing = thing;
-    if (known.cell !== cell) {
-      known.cell.things.delete(known);
-      this.#changed(known.cell, known);
+    if (former !== cell) {
+      former.things.delete(known);
       known.cell = cell;
       cell.things.add(known);
+      for (const view of former.views.symmetricDifference(cell.views)) this.#cameOrWent(view, known);
     }
-    if (isNews) this.#changed(cell, known, isWhole);
+    if (!isNews) return known;
+    for (const view of cell.views) {
+      if (!view.changed.has(known.number)) view.waiting.add(known, isWhole);
+      this.#dirty.add(view);
+    }
     return known;
   }
 
@@ -316,13 +339,14 @@ export class Scenes {
   #keepOnly(cell: SeenCell, here: ReadonlySet<Shown>, nowMs: number): void {
     const untilMs = this.#territory?.tilesOf(cell.region.number) && nowMs + LINGER_MS;
     for (const shown of [...cell.things, ...this.#doubles.keys()])
-      if (!here.has(shown)) this.#withdraw(shown, cell, untilMs);
+      if (shown.cell !== cell || !here.has(shown)) this.#withdraw(shown, cell, untilMs);
   }
 
   #gone(cell: SeenCell, id: string, here: ReadonlySet<Shown>, nowMs: number): void {
     const isMoving = id.startsWith(MOVING);
     const shown = this.#known.get(`${cell.region.number} ${isMoving ? id.slice(MOVING.length) : id}`);
-    if (shown !== undefined && !here.has(shown)) this.#withdraw(shown, cell, isMoving ? nowMs + LINGER_MS : undefined);
+    if (shown !== undefined && (shown.cell !== cell || !here.has(shown)))
+      this.#withdraw(shown, cell, isMoving ? nowMs + LINGER_MS : undefined);
   }
 
   /** The cell doesn't have the thing any more. Unless another log shows it, it goes at `untilMs`, or at once. */
@@ -368,11 +392,14 @@ export class Scenes {
     this.#changed(cell, shown);
   }
 
-  #changed(cell: SeenCell, { number }: Shown, isWhole: boolean = true): void {
-    for (const view of cell.views) {
-      view.changed.set(number, isWhole || view.changed.get(number) === true);
-      this.#dirty.add(view);
-    }
+  #changed(cell: SeenCell, shown: Shown): void {
+    for (const view of cell.views) this.#cameOrWent(view, shown);
+  }
+
+  #cameOrWent(view: View, shown: Shown): void {
+    view.changed.add(shown.number);
+    view.waiting.delete(shown);
+    this.#dirty.add(view);
   }
 
   #remove(player: PlayerId, view: View): void {
@@ -401,8 +428,7 @@ export class Scenes {
 
   /** The view has gained or lost a cell, so its players get that cell's things, or hear that they are gone. */
   #renew(view: View, { things }: SeenCell): void {
-    for (const { number } of things) view.changed.set(number, true);
-    this.#dirty.add(view);
+    for (const shown of things) this.#cameOrWent(view, shown);
   }
 
   #viewFor(key: number, region: SceneRegion): View {
@@ -420,7 +446,8 @@ export class Scenes {
       settled: new Set(),
       fresh: new Set(),
       arriving: new Map(),
-      changed: new Map(),
+      changed: new Set(),
+      waiting: new WaitingChanges(),
       motionIn: -1,
       hasSteadyMotion: false,
     };
@@ -474,12 +501,11 @@ export class Scenes {
 
 /**
  * Returns the numbers of the things that change for a player who walks from one view into the other. If the views share
- * only a few things, it returns `undefined`: all newcomers then get the same frames.
+ * no things, it returns `undefined`: all newcomers then get the same frames.
  */
 function differingThings(from: View, to: View): readonly number[] | undefined {
-  const shared = [...from.cells.intersection(to.cells)].reduce((count, { things }) => count + things.size, 0);
-  if (shared <= MANY_THINGS) return undefined;
-  return [...from.changed.keys(), ...thingsIn(from.cells.symmetricDifference(to.cells)).map(({ number }) => number)];
+  if (![...from.cells].some((cell) => cell.things.size > 0 && to.cells.has(cell))) return undefined;
+  return [...from.changed, ...thingsIn(from.cells.symmetricDifference(to.cells)).map(({ number }) => number)];
 }
 
 function thingsIn(cells: ReadonlySet<SeenCell>): readonly Shown[] {

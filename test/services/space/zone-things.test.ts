@@ -85,6 +85,6 @@ test("a player's row is shown where they stand, also while the zone next door ha
   show(planet.eu, cloak, 500);
   history.clear();
   show(planet.eu, { ...cloak, place: null, movedTo: ZONE }, 50);
-  show(ZONE, cloak, 5_000);
+  show(ZONE, { ...cloak, row: { cloak: 2 } }, 5_000);
   assert.deepEqual([[...history], shown.get(1)?.key], [['1'], BOB]);
 });

@@ -272,24 +272,17 @@ test('who turns comes before all those who are only told of once more', () => {
   assert.equal(all.size, TICK_AVATARS_MAX + 51);
 });
 
-test('in a crowd those in the cells farther away are told of at a third of the rate', () => {
+test('a restless crowd delays no news of a quiet cell next to it, for the viewers of either cell', () => {
   const stage = new Stage();
   const next = ahead(degrees(10, 20), 0, 1.05 * SIGHT);
-  let near = 0;
-  let far = 0;
   for (let tick = 0; tick < 40; tick++) {
-    // To and fro without a velocity: every tick has its news.
+    // Players step to and fro without a velocity, so every tick has news of them.
     const to = (place: Place): Place => ({ ...place, lat: place.lat + (tick % 2) * 50 });
-    for (let player = 1; player <= 250; player++) {
-      stage.put(player, to(degrees(10, 20)), { atMs: tick * 100 });
-    }
-    stage.put(251, to(next), { atMs: tick * 100 });
+    for (let player = 1; player <= 252; player++)
+      stage.put(player, to(player <= 250 ? degrees(10, 20) : next), { atMs: tick * 100 });
     stage.tick(tick * 100);
-    if (stage.seenBy(1).includes(1)) near += 1;
-    if (stage.seenBy(1).includes(251)) far += 1;
+    for (const viewer of [1, 252]) assert.ok(stage.seenBy(viewer).includes(251), `tick ${tick}`);
   }
-  assert.equal(near, 40);
-  assert.ok(far >= 13 && far <= 18, `${far} of 40`);
 });
 
 test('a viewer may be removed while he is being sent to, and all others still get their frame', () => {

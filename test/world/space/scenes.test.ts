@@ -59,8 +59,9 @@ class Stage {
 
   /** Another node has the region: it begins with the rows alone, and its clock may be behind. */
   promote(region: number): void {
-    this.#versions = this.#random.chance(1, 2) ? this.#versions + 1_000_000 : 1_000;
-    const things = new Things(SIGHT, this.#versions);
+    // No two primaries begin in the same millisecond, so they share no version.
+    this.#versions += 1_000;
+    const things = new Things(SIGHT, this.#versions + (this.#random.chance(1, 2) ? 1_000 * this.#versions : 0));
     for (const [id, thing] of this.rows) if (id.startsWith(`${region} `)) things.put(thing, this.nowMs);
     this.#things.set(region, things);
   }
@@ -155,6 +156,24 @@ test('a message that comes late shows nobody a thing as it was before', () => {
   assert.deepEqual(
     shown.map(({ region, row }) => [region, row]),
     [['east', { worth: 2 }]],
+  );
+});
+
+test('a late message about the cell that a thing has left does not hide the thing', () => {
+  const [scenes, place] = [new Scenes(regions), { lat: 0, lon: 10 }];
+  const next = { ...place, lat: 18_000 };
+  const says = (at: Place, version: number, isThere: boolean): void => {
+    const put = isThere ? [{ of: 'finds.finds', key: '1', place: at, row: '{}' }] : [];
+    scenes.received(2, [{ cell: grid.at(at), from: undefined, version, put, gone: [] }], 0);
+  };
+  scenes.stands(playerId(1), place);
+  says(next, 3, true);
+  says(place, 1, true);
+  says(place, 2, false);
+  const shown = [...scenes.take(0)].flatMap(({ frames }) => frames.flatMap((frame) => decodeThings(frame, 0).things));
+  assert.deepEqual(
+    shown.map((thing) => thing.place.lat),
+    [next.lat],
   );
 });
 
