@@ -155,7 +155,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       measures: 'memory and disk while twelve bots play the example game, with a publish every five minutes',
       rounds: 60,
       unit: 'minutes',
-      words: 'options of `bluemarble up`',
+      words: '`--topology NAME` and `--port NUMBER`, as for `bluemarble up`',
       run: benchLongPlay,
     },
     'long-turns': {

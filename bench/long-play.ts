@@ -1,25 +1,21 @@
 // Shows whether memory stays level while the twelve bots of `examples/quest` play, and their game is published again.
 //
-// Linux only, because it reads /proc. It never forces a collection, so its figures are those that an operator sees.
+// It never forces a collection, so its figures are those that an operator sees.
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import type quest from '../examples/quest/world.ts';
-import { AUDIT_FILE } from '../src/adapters/node/audit/audit-log-file.ts';
+import { systemClock } from '../src/adapters/node/clock.ts';
 import { connect, type Player } from '../src/client/index.ts';
-import type { WorldView } from '../src/host/status/view.ts';
-import { findWorld } from '../src/host/world-folder.ts';
-import type { NodePlan } from '../src/services/topology/topology.ts';
-import type { NodeStatus } from '../src/wire/status/status.ts';
+import { TemporaryWorld } from '../src/host/load/temporary-world.ts';
 import { runCommand } from '../test/support/program.ts';
-import { allUp, end, folderOf, pidsOf, until, type Up, up } from '../test/support/real-world.ts';
+import { studioFolder } from '../test/support/studio-folder.ts';
 import { table } from './spread.ts';
+import { programOf, ROOT } from './whole-game/sides.ts';
 
-const ROOT = fileURLToPath(new URL('..', import.meta.url));
-const BASE_PORT = 28_700;
-const BOTS = 12;
+const OPTIONS = { topology: { type: 'string' }, port: { type: 'string', default: '28700' } } as const;
 /** Each round has one publish and one row of figures. A short run has a round each minute. */
 const ROUND_MINUTES = 5;
 const SAMPLE_MS = 5_000;
@@ -29,65 +25,42 @@ const JUDGED_MINUTES_MIN = 30;
 const GROWTH_MAX = 0.05;
 
 interface Play {
-  readonly world: Up;
+  readonly world: TemporaryWorld;
   /** The folder of the game's copy. */
   readonly game: string;
-  readonly nodes: readonly NodePlan[];
-  /** The nodes' processes, then the supervisor's. */
-  readonly pids: readonly number[];
   readonly watcher: Player<typeof quest>;
 }
 
-/** `words` go to `bluemarble up`. */
 export async function benchLongPlay(minutes: number, words: readonly string[]): Promise<void> {
-  const cleanUps: (() => unknown)[] = [];
-  const ending = { after: (cleanUp: () => unknown): void => void cleanUps.push(cleanUp) };
-  try {
-    const folder = folderOf(ending);
-    const game = copyGame(join(folder, '..', 'game'));
-    const files = ['--world', join(game, 'world.ts'), '--bots', join(game, 'bots/main.ts')];
-    const world = up(ending, folder, ...files, '--port', String(BASE_PORT), ...words);
-    const first = await until(world, hasAllBots);
-    const nodes = findWorld(folder)?.topology.nodes ?? [];
-    const urls = nodes.filter(({ kind }) => kind !== 'global').map(({ host, httpPort }) => `ws://${host}:${httpPort}`);
-    const watcher = await connect<typeof quest>(urls).enter({ name: 'watcher', password: 'a long password' });
-    ending.after(() => watcher.session.close());
-    const pids = [...pidsOf(first), world.process.pid ?? 0];
-    const resident = await playRounds({ world, game, nodes, pids, watcher }, minutes);
-    assert.equal(await end(world, 'SIGTERM'), 0, 'the world found problems when it stopped');
-    if (minutes >= JUDGED_MINUTES_MIN) assertLevel(resident);
-    else process.stdout.write(`\nOnly a run of ${JUDGED_MINUTES_MIN} minutes or more shows whether memory is level.\n`);
-  } finally {
-    for (const cleanUp of cleanUps.reverse()) await cleanUp();
-  }
-}
-
-function copyGame(game: string): string {
+  const { topology, port } = parseArgs({ args: [...words], options: OPTIONS }).values;
+  // `main.ts` removes all temporary folders, and ends the world after a failure.
+  const game = studioFolder({ after: () => {} });
   cpSync(join(ROOT, 'examples/quest'), game, { recursive: true });
-  writeFileSync(join(game, 'package.json'), '{ "type": "module" }');
-  mkdirSync(join(game, 'node_modules'));
-  symlinkSync(ROOT, join(game, 'node_modules/bluemarble'));
-  return game;
-}
-
-function hasAllBots(view: WorldView): boolean {
-  return allUp(view) && view.regions.reduce((sum, { players = 0 }) => sum + players, 0) >= BOTS;
+  const files = { world: join(game, 'world.ts'), bots: join(game, 'bots/main.ts') };
+  const world = new TemporaryWorld({ program: programOf(ROOT), ...files, port: Number(port), topology }, systemClock);
+  const watcher = await connect<typeof quest>(await world.ready()).enter();
+  const resident = await playRounds({ world, game, watcher }, minutes).finally(() => watcher.session.close());
+  assert.deepEqual(await world.stop(), [], 'the world found problems when it stopped');
+  if (minutes >= JUDGED_MINUTES_MIN) assertLevel(resident);
+  else process.stdout.write(`\nOnly a run of ${JUDGED_MINUTES_MIN} minutes or more shows whether memory is level.\n`);
 }
 
 /** Prints a row after each round, and returns all samples of resident memory. */
 async function playRounds(play: Play, minutes: number): Promise<readonly number[]> {
   const roundMinutes = minutes < JUDGED_MINUTES_MIN ? 1 : ROUND_MINUTES;
   const [startMs, resident]: [number, number[]] = [performance.now(), []];
+  const pids = await pidsOf(play);
   let pointsBefore = 0;
   for (let round = 1; round * roundMinutes <= minutes; round++) {
     await publishChange(play, round);
     const samples: number[] = [];
     do {
       await sleep(SAMPLE_MS);
-      samples.push(sumOf(play.pids.map(residentBytesOf)));
+      const { processes } = await play.world.sample();
+      samples.push(sumOf(processes.map(({ residentBytes }) => residentBytes)));
     } while (performance.now() < startMs + round * roundMinutes * 60_000);
     resident.push(...samples);
-    assert.deepEqual(pidsOf(await until(play.world, hasAllBots)), play.pids.slice(0, -1), 'a node has restarted');
+    assert.deepEqual(await pidsOf(play), pids, 'a node has restarted');
     const points = sumOf((await play.watcher.ladder.best().orThrow()).rows.map((row) => row.points));
     // A new season starts at 0, so the sum may also fall.
     assert.notEqual(points, pointsBefore, 'the bots slew nothing in this round');
@@ -111,20 +84,24 @@ async function publishChange({ world, game }: Play, round: number): Promise<void
   assert.equal(code, 0, `${out}\n${err}`);
 }
 
-async function figuresOf({ world, nodes }: Play, resident: readonly number[]): Promise<Record<string, string>> {
-  const heaps = nodes.map(async ({ host, httpPort }) => {
-    const status = (await (await fetch(`http://${host}:${httpPort}/v1/status`)).json()) as NodeStatus;
-    return status.heapBytes ?? 0;
-  });
-  const files = readdirSync(world.folder, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
-  const bytesOf = (some: typeof files): number =>
-    sumOf(some.map((each) => statSync(join(each.parentPath, each.name), { throwIfNoEntry: false })?.size ?? 0));
+async function pidsOf({ world }: Play): Promise<readonly number[]> {
+  return (await world.statuses()).map(({ pid }) => pid);
+}
+
+async function figuresOf({ world }: Play, resident: readonly number[]): Promise<Record<string, string>> {
+  const statuses = await world.statuses();
+  const heaps = statuses.map(({ heapBytes = 0 }) => heapBytes);
+  const { auditLogBytes = 0 } = await world.sample();
+  const sizes = readdirSync(world.folder, { recursive: true, withFileTypes: true })
+    .filter((each) => each.isFile())
+    .map((each) => statSync(join(each.parentPath, each.name), { throwIfNoEntry: false })?.size ?? 0);
   return {
+    players: String(sumOf(statuses.map(({ gateway }) => gateway?.players ?? 0))),
     'resident, mean': megabytes(meanOf(resident)),
     'resident, most': megabytes(Math.max(...resident)),
-    "nodes' heaps at their last full collection": megabytes(sumOf(await Promise.all(heaps))),
-    'audit logs': megabytes(bytesOf(files.filter(({ name }) => AUDIT_FILE.test(name)))),
-    'other files': megabytes(bytesOf(files.filter(({ name }) => !AUDIT_FILE.test(name)))),
+    "nodes' heaps at their last full collection": megabytes(sumOf(heaps)),
+    'audit logs': megabytes(auditLogBytes),
+    'other files': megabytes(sumOf(sizes) - auditLogBytes),
   };
 }
 
@@ -134,10 +111,6 @@ function assertLevel(resident: readonly number[]): void {
   const means = `${megabytes(middle)} MB in the middle third, and ${megabytes(last)} MB in the last`;
   assert.ok(last <= middle * (1 + GROWTH_MAX), `Memory isn't level: ${means}.`);
   process.stdout.write(`\nMemory is level: ${means}.\n`);
-}
-
-function residentBytesOf(pid: number): number {
-  return 1_024 * Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
 }
 
 const sumOf = (numbers: readonly number[]): number => numbers.reduce((sum, each) => sum + each, 0);

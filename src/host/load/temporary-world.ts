@@ -31,9 +31,10 @@ export interface TemporaryWorldOptions {
   readonly program: readonly string[];
   readonly world: string;
   readonly port: number;
-  /** These two are options of `up`. */
+  /** These three are options of `up`. */
   readonly topology?: string | undefined;
   readonly shards?: number | undefined;
+  readonly bots?: string | undefined;
 }
 
 export class TemporaryWorld implements LoadedServers {
@@ -46,12 +47,12 @@ export class TemporaryWorld implements LoadedServers {
   #nodes: readonly NodePlan[] = [];
 
   /** Starts the world. Throws `StartError` for a topology that would reach real data. */
-  constructor({ program, world, port, topology, shards }: TemporaryWorldOptions, clock: Clock) {
+  constructor({ program, world, port, topology, shards, bots }: TemporaryWorldOptions, clock: Clock) {
     if (topology !== undefined && hasFile(topology)) refuseExternalServices(topology);
     this.folder = makeTempFolder('bluemarble-load-');
     this.#program = program;
     this.#clock = clock;
-    const options = Object.entries({ data: this.folder, world, port, topology, shards });
+    const options = Object.entries({ data: this.folder, world, port, topology, shards, bots });
     const words = options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
     this.#up = startSideProcess({ words: [...program, 'up', '--json', ...words] });
     void this.#up.ended.then(() => (this.#hasEnded = true));
@@ -66,12 +67,12 @@ export class TemporaryWorld implements LoadedServers {
     if (this.#hasEnded || !isInTime) throw new StartError(`The test's world didn't start:\n${lastLines(this.#up)}`);
     this.#nodes = parseTopology(readTopologyFile(`${this.folder}/topology.json`)).nodes;
     await this.#letGuestsGive();
-    const statuses = await this.#statuses();
+    const statuses = await this.statuses();
     return this.#nodes.filter((_, at) => statuses[at]?.gateway !== undefined).map(playersAddress);
   }
 
   async sample(): Promise<ServersSample> {
-    const statuses = await this.#statuses();
+    const statuses = await this.statuses();
     const nodes = statuses.map(({ name, pid, processorMs = 0, residentBytes }) => ({
       name,
       pid,
@@ -113,7 +114,8 @@ export class TemporaryWorld implements LoadedServers {
       throw new LoadError(`The world didn't let guests trade. Run the test again.\n${lastLines(call)}`);
   }
 
-  #statuses(): Promise<readonly NodeStatus[]> {
+  /** Throws `LoadError` if a node doesn't answer. */
+  statuses(): Promise<readonly NodeStatus[]> {
     const ask = async ({ name, host, httpPort }: NodePlan): Promise<NodeStatus> => {
       const status = await getJson(`http://${atHost(host, httpPort)}/v1/status`, ANSWER_MS_MAX);
       if (status !== undefined) return status as NodeStatus;
