@@ -30,6 +30,7 @@ const VERSIONS: readonly ((catalogue?: Catalogue) => Feature)[] = [
 ];
 
 const made = new WeakMap<Catalogue, readonly Feature[]>();
+let newest: { readonly text: string; readonly versions: readonly Feature[] } | undefined;
 
 /** These serve replays, in which no description matters. */
 export const catalogueVersions: readonly Feature[] = VERSIONS.map((version) => version());
@@ -37,7 +38,14 @@ export const catalogueVersions: readonly Feature[] = VERSIONS.map((version) => v
 /** Returns the stock features as a world with this catalogue has them. */
 export function withCatalogue(stock: readonly Feature[], catalogue: Catalogue | undefined): readonly Feature[] {
   if (catalogue === undefined) return stock;
-  const versions = made.get(catalogue) ?? VERSIONS.map((version) => version(catalogue));
+  const versions = made.get(catalogue) ?? versionsFor(catalogue);
   made.set(catalogue, versions);
   return stock.map((feature) => versions.find(({ name }) => name === feature.name) ?? feature);
+}
+
+/** A process keeps all code that it has loaded. So a publish that leaves the catalogue alone reuses these features. */
+function versionsFor(catalogue: Catalogue): readonly Feature[] {
+  const text = JSON.stringify(catalogue);
+  if (newest?.text !== text) newest = { text, versions: VERSIONS.map((version) => version(catalogue)) };
+  return newest.versions;
 }

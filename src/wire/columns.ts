@@ -159,46 +159,57 @@ export function column<Value, Traits extends Trait = never>(
   return described({}, { schema, kept, traits, initial, formerly, personal, fields }) as Column<Value, Traits>;
 }
 
+/** All columns share these getters, because a process keeps the columns of each version that it has loaded. */
+const REFINEMENTS: PropertyDescriptorMap = {
+  key: refinement(({ traits }) => ({ traits: [...traits, 'key'] })),
+  index: refinement(({ traits }) => ({ traits: [...traits, 'index'] })),
+  unique: refinement(({ traits }) => ({ traits: [...traits, 'index', 'unique'] })),
+  seen: refinement(({ traits }) => ({ traits: [...traits, 'seen'] })),
+  blocks: refinement(({ traits, kept }) => ({ traits: [...traits, ...doorTraits(kept)] })),
+  personal: refinement(({ personal, kept }) => ({
+    personal: { ...withheldMark(personal), kind: 'text', blank: blankOf(kept) },
+  })),
+  kept: refinement(({ personal }) => ({ personal: withheldMark(personal) })),
+  unexported: refinement(({ personal }) => ({
+    personal: { ...(personal ?? { kind: 'other' }), isWithheld: true, isUnexported: true },
+  })),
+  withheld: refinement(({ personal }) => ({ personal: { ...(personal ?? { kind: 'other' }), isWithheld: true } })),
+  optional: refinement(({ schema, kept, traits, personal }) => ({
+    schema: nullable(schema),
+    kept: nullable(kept),
+    traits: [...traits, 'optional'],
+    initial: null,
+    personal: personal?.kind === 'text' ? { ...personal, blank: null } : personal,
+  })),
+};
+
+function refinement(changesOf: (facts: ColumnFacts) => Partial<ColumnFacts>): PropertyDescriptor {
+  return {
+    get(this: AnyColumn): object {
+      return described({}, { ...this['~column'], ...changesOf(this['~column']) });
+    },
+  };
+}
+
 function described(target: object, facts: ColumnFacts): object {
-  const { schema, kept, traits, personal } = facts;
-  const hidden =
-    personal?.isWithheld === true ? { isWithheld: true, isUnexported: personal.isUnexported === true } : undefined;
-  const having = (...more: readonly Trait[]): Column => column(schema, { ...facts, traits: [...traits, ...more] });
+  const { schema, traits } = facts;
   return Object.defineProperties(target, {
     '~column': { value: facts },
     '~standard': {
       value: { version: 1, vendor: 'bluemarble', validate: (value: unknown) => validated(schema, value) },
     },
-    key: { get: () => having('key') },
-    index: { get: () => having('index') },
-    unique: { get: () => having('index', 'unique') },
-    seen: { get: () => having('seen') },
-    blocks: { get: () => having(...doorTraits(kept)) },
-    personal: { get: () => column(schema, { ...facts, personal: { ...hidden, kind: 'text', blank: blankOf(kept) } }) },
-    kept: { get: () => column(schema, { ...facts, personal: hidden && { ...hidden, kind: 'other' } }) },
-    unexported: {
-      get: () =>
-        column(schema, {
-          ...facts,
-          personal: { ...(personal ?? { kind: 'other' }), isWithheld: true, isUnexported: true },
-        }),
-    },
-    withheld: {
-      get: () => column(schema, { ...facts, personal: { ...(personal ?? { kind: 'other' }), isWithheld: true } }),
-    },
-    optional: {
-      get: () =>
-        column(nullable(schema), {
-          ...{ kept: nullable(kept), traits: [...traits, 'optional'], initial: null, formerly: facts.formerly },
-          fields: facts.fields,
-          personal: personal?.kind === 'text' ? { ...personal, blank: null } : personal,
-        }),
-    },
+    ...REFINEMENTS,
     default: {
       value: (initial: unknown) => column(schema, { ...facts, traits: [...traits, 'default'], initial }),
     },
     was: { value: (formerly: string) => column(schema, { ...facts, formerly }) },
   });
+}
+
+/** Returns only the part of a mark that keeps a column out of exports. */
+function withheldMark(mark: PersonalMark | undefined): PersonalMark | undefined {
+  if (mark?.isWithheld !== true) return undefined;
+  return { isWithheld: true, isUnexported: mark.isUnexported === true, kind: 'other' };
 }
 
 function doorTraits(kept: Schema<unknown>): readonly Trait[] {

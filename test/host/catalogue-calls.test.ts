@@ -30,6 +30,15 @@ function csharp(): string {
   return worldSource(readDescription(JSON.parse(text ?? '')).features, 'Game');
 }
 
+test('two versions of a world share their stock features, unless their catalogues differ', () => {
+  const [first, same, other] = [9, 9, 8].map((max) => {
+    const held = holdings.with({ kinds: [{ kind: 'sword' }], props: { bonus: type.int(0, max) } });
+    const version = world({ smith: feature('linearizable', { held }) }, { stock });
+    return worldFeatures(version).find(({ name }) => name === 'mail');
+  });
+  assert.ok(first === same && first !== other);
+});
+
 test('an operator can give a world with mail, auctions and rewards its first catalogue', () => {
   const former = { file: 'world.ts', features: world({}, { stock }), retired: [], digest: 'plain' };
   const topology = withAllFeatures(seedTopology({ world: 'mine' }), former.features);
