@@ -61,7 +61,7 @@ export function archiveCommand(program: Command): void {
     .summary('update or rebuild the archive, or trim the audit logs')
     .description("Copies this machine's audit logs into the archive: tables that you query with SQL.")
     .option('--in <address>', 'use another archive: sqlite:FILE or postgres://USER@HOST:PORT/DATABASE')
-    .option('--rebuild', 'empty the archive first', false)
+    .option('--rebuild', 'empty the archive first, except for the rows of trimmed regions', false)
     .addOption(
       new Option(
         '--trim [size]',

@@ -23,7 +23,7 @@ import { mayPass, StartError } from '../adapters/node/start-error.ts';
 import { openTap } from '../adapters/node/files/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
-import { startArchiving } from '../host/archive/archiving.ts';
+import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
 import { keepForgetting } from '../host/forgetting.ts';
 import {
   landWhenAsked,
@@ -215,7 +215,8 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
 function startForgetting(options: NodeOptions, node: WorldNode, ports: NodePorts, files: AuditHistoryFiles): void {
   const { data: folder, regionHistory: bytesMax = Infinity } = options;
   const { archiving, clock, logger } = ports;
-  void keepForgetting({ folder, bytesMax, archiving, topology: () => node.topology() }, { clock, logger, files });
+  const history = { folder, bytesMax, archiving, topology: () => node.topology() };
+  void keepForgetting(history, { clock, logger, files, archive: archivingTask(node.topology(), options) });
 }
 
 function acceptSkips(
@@ -314,6 +315,11 @@ function proofsOf(
   return o.isSupervised ? prove() : onceBooted(prove, { clock: systemClock, note });
 }
 
+function archivingTask({ engines, world }: Topology, options: NodeOptions): ArchivingTask | undefined {
+  const folders = { worldFolder: dirname(resolve(options.topologyFile)), folder: resolve(options.data) };
+  return engines?.archive === undefined ? undefined : { address: engines.archive, world, ...folders };
+}
+
 type EnginePorts = 'archiving' | 'cache' | 'openLog' | 'streams';
 
 /** The servers of a studio that the world uses. Each adapter is loaded where it is wanted. */
@@ -322,12 +328,11 @@ async function enginesOf(
   options: NodeOptions,
   logger: OwnedLogger,
 ): Promise<Pick<NodePorts, EnginePorts>> {
-  const { engines: { archive, cache, events, log } = {}, world } = topology;
-  const task = { worldFolder: dirname(resolve(options.topologyFile)), world, stock, folder: resolve(options.data) };
+  const { engines: { cache, events, log } = {}, world } = topology;
+  const task = archivingTask(topology, options);
   const etcd = log === undefined ? undefined : new (await import('../adapters/log/etcd.ts')).Etcd(log, 'awaited');
   return {
-    archiving:
-      archive === undefined ? undefined : startArchiving({ ...task, address: archive }, { clock: systemClock, logger }),
+    archiving: task && startArchiving({ ...task, stock }, { clock: systemClock, logger }),
     cache:
       cache === undefined
         ? undefined

@@ -209,8 +209,11 @@ export interface Archive {
   said(player: number): Promise<EngineAnswer<readonly ArchivedMessage[]>>;
   /** Blanks everything that these players ever wrote in a log. */
   erase(log: string, players: readonly number[]): Promise<EngineAnswer<null>>;
-  /** Deletes all contents, so that the archive is rebuilt from the audit log. */
-  clear(): Promise<EngineAnswer<null>>;
+  /**
+   * Deletes all contents, so that the archive is rebuilt from the audit log. The logs in `kept` keep their rows.
+   * A log with a position there goes back to it, and loses its gaps after it.
+   */
+  clear(kept?: ReadonlyMap<string, ArchivedLog | undefined>): Promise<EngineAnswer<null>>;
   /** Closes the database. */
   close(): Promise<void>;
 }

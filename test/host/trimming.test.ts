@@ -11,7 +11,8 @@ import {
   readAuditLog,
   trimAuditLog,
 } from '../../src/adapters/node/audit/audit-log-file.ts';
-import { isWorldTrimmed, trimWorld } from '../../src/host/archive/command.ts';
+import { trimWorld } from '../../src/host/archive/command.ts';
+import { hasTrimmedGroup } from '../../src/host/archive/rebuild.ts';
 import type { World } from '../../src/host/world-folder.ts';
 import { type AuditLine, encodeLine, RESUMED } from '../../src/wire/staff/audit-log.ts';
 import { valueOf } from '../support/archive-contract.ts';
@@ -44,7 +45,10 @@ function nodeWith(t: TestContext, files: readonly (readonly number[])[]) {
     for (const order of [first, ...more]) appendFileSync(fileOf(first), encodeLine(given(order)));
     wroteDaysAgo(first, 2);
   }
-  const world = { folder: home, topology: { nodes: [{ name: NODE }] } } as unknown as World;
+  const world = {
+    folder: home,
+    topology: { nodes: [{ name: NODE }], groups: [{ name: 'economy' }] },
+  } as unknown as World;
   return {
     fileOf,
     folder,
@@ -66,11 +70,11 @@ test('what the archive has had for a day may go; what it lacks stays, and so doe
     'the archive has nothing',
   );
   await enter(8);
-  assert.equal(isWorldTrimmed(world), false);
+  assert.equal(hasTrimmedGroup(world), false);
   const [trimmed] = await trim();
   assert.ok(trimmed !== undefined && trimmed.removedBytes > 0);
   assert.deepEqual(orders(), [7, 9, 12], 'place 9 is in the file that begins with 7');
-  assert.equal(isWorldTrimmed(world), true);
+  assert.equal(hasTrimmedGroup(world), true);
   assert.deepEqual(
     (await trim()).map(({ removedBytes }) => removedBytes),
     [0],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
-import { auditFileOf, isTrimmed } from '../../src/adapters/node/audit/audit-log-file.ts';
+import { auditFileOf, trimmedLogsIn } from '../../src/adapters/node/audit/audit-log-file.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { COVERED, encodeLine, markOf } from '../../src/wire/staff/audit-log.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -31,6 +31,6 @@ test(
     const backup = join(world.folder, '..', 'backup');
     const { code, err } = await runCommand(['backup', backup, '--data', world.folder]);
     assert.equal(code, 0, err);
-    assert.deepEqual([findWorld(backup)?.regionHistoryBytes, isTrimmed(join(backup, 'east'))], [0, true]);
+    assert.deepEqual([findWorld(backup)?.regionHistoryBytes, trimmedLogsIn(join(backup, 'east'))], [0, ['east-99']]);
   },
 );

@@ -79,6 +79,7 @@ export function testArchiveContract(database: string, bench: () => ArchiveBench)
   testEntering(database, bench, opened);
   testFaults(database, bench, opened);
   testChosenStock(database, bench);
+  testKeptLogs(database, bench, opened);
   testStacks(database, bench, opened);
 }
 
@@ -118,6 +119,24 @@ function testStacks(database: string, bench: () => ArchiveBench, opened: Open): 
     });
     valueOf(await archive.clear());
     assert.deepEqual(await ask('select log from stacks union select log from properties'), []);
+  });
+}
+
+function testKeptLogs(database: string, bench: () => ArchiveBench, opened: Open): void {
+  test(`${database}: a log that a rebuild keeps has its rows and older gaps, and takes its lines again`, async (t) => {
+    await bench().reset();
+    const archive = await opened(t);
+    valueOf(await archive.take(batchOf(LINES, 0)));
+    for (const after of [0, 2, 4])
+      valueOf(await archive.take({ ...batchOf([], after, 'eu'), upTo: after + 2, hasGap: true }));
+    valueOf(await archive.take(batchOf(LINES.slice(2), 6, 'eu')));
+    const kept = new Map([['eu', { place: 3, atMs: AT }]]);
+    valueOf(await archive.clear(kept));
+    valueOf(await archive.clear(new Map([['eu', undefined]])));
+    assert.deepEqual(valueOf(await archive.places()), kept);
+    assert.deepEqual(await bench().ask('select place from gaps order by place'), [{ place: 2 }, { place: 3 }]);
+    assert.deepEqual(await bench().ask('select log from chat union all select log from moves'), [{ log: 'eu' }]);
+    assert.equal(valueOf(await archive.take(batchOf(LINES.slice(2), 3, 'eu'))), true);
   });
 }
 

@@ -22,9 +22,9 @@ import { type FileNames, missingDriver, readTlsFiles, parseOrFailStart, tlsFault
 import {
   type ArchivedWorld,
   ERASED_AT_ONCE,
+  gapRemovals,
   LATE_TABLES,
   linesOf,
-  listOf,
   MIGRATIONS,
   migrationsAfter,
   type MoveRow,
@@ -251,10 +251,9 @@ class PostgresArchive implements Archive {
     });
   }
 
-  clear(): Promise<EngineAnswer<null>> {
+  clear(kept: ReadonlyMap<string, ArchivedLog | undefined> = new Map()): Promise<EngineAnswer<null>> {
     return this.#answer(async (client) => {
-      const names = [...[...TABLES, ...LATE_TABLES].map(({ name }) => name), 'places'];
-      await this.#transact(client, async () => client.query(`truncate ${listOf(await existing(client, names))}`));
+      await this.#transact(client, () => clearAllBut(client, kept));
       return null;
     });
   }
@@ -381,6 +380,30 @@ async function begin(client: Client): Promise<number> {
   );
   const [, , { rows }] = found as readonly [unknown, unknown, QueryResult<{ pid: number }>];
   return rows[0]?.pid ?? 0;
+}
+
+async function clearAllBut(client: Client, kept: ReadonlyMap<string, ArchivedLog | undefined>): Promise<void> {
+  // Each writer changes this table first, so all writers wait here.
+  await client.query('lock table places in exclusive mode');
+  const logs = [...kept.keys()];
+  await client.query('delete from places where log <> all($1)', [logs]);
+  const tables = [...TABLES, ...LATE_TABLES].map(({ name }) => name);
+  for (const table of (await existing(client, tables)).map(quoted)) {
+    const { rowCount } = await client.query(`select 1 from ${table} where log = any($1) limit 1`, [logs]);
+    // Deleting years of moves would exceed the time limit of a statement.
+    if (rowCount === 0) await client.query(`truncate ${table}`);
+    else await client.query(`delete from ${table} where log <> all($1)`, [logs]);
+  }
+  for (const [log, restart] of kept) {
+    if (restart === undefined) continue;
+    const { place, atMs } = restart;
+    await client.query('update places set place = $2, at = to_timestamp($3 / 1000.0) where log = $1', [
+      log,
+      place,
+      atMs,
+    ]);
+    for (const removal of gapRemovals('$')) await client.query(removal, [log, place]);
+  }
 }
 
 async function refuseUnfit(client: Client): Promise<void> {

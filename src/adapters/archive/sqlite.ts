@@ -26,6 +26,7 @@ import {
   creationOf,
   type Dialect,
   ERASED_AT_ONCE,
+  gapRemovals,
   keyOf,
   LATE_TABLES,
   linesOf,
@@ -237,11 +238,20 @@ class SqliteArchive implements Archive {
     return this.#prepared("select 1 from sqlite_schema where type = 'table' and name = ?").get(table) !== undefined;
   }
 
-  clear(): Promise<EngineAnswer<null>> {
+  clear(kept: ReadonlyMap<string, ArchivedLog | undefined> = new Map()): Promise<EngineAnswer<null>> {
     return this.#answer(() => {
       inTransaction(this.#database, () => {
-        for (const { name } of [...TABLES, ...LATE_TABLES, { name: 'places' }])
-          if (this.#has(name)) this.#database.exec(`delete from ${quoted(name)}`);
+        const logs = JSON.stringify([...kept.keys()]);
+        for (const { name } of [...TABLES, ...LATE_TABLES, { name: 'places' }]) {
+          const removal = `delete from ${quoted(name)} where log not in (select value from json_each(?))`;
+          if (this.#has(name)) this.#prepared(removal).run(logs);
+        }
+        for (const [log, restart] of kept) {
+          if (restart === undefined) continue;
+          const { place, atMs } = restart;
+          this.#prepared('insert or replace into places values (?, ?, ?)').run(log, place, atMs);
+          for (const removal of gapRemovals('?')) this.#prepared(removal).run(log, place);
+        }
         return true;
       });
       return null;

@@ -247,6 +247,14 @@ export function onConflict(table: Table): string {
   return ` on conflict (${listOf(keyOf(table))}) do update set ${sets.join(', ')}`;
 }
 
+/** These statements remove a log's gaps after a position. Their two parameters begin with `mark`. */
+export function gapRemovals(mark: string): readonly string[] {
+  return [
+    `delete from gaps where log = ${mark}1 and after_place >= ${mark}2`,
+    `update gaps set place = ${mark}2 where log = ${mark}1 and place > ${mark}2`,
+  ];
+}
+
 /** A row of `moves`, with `at` in Unix ms. */
 export interface MoveRow {
   readonly log: string;

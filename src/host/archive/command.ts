@@ -2,24 +2,18 @@
 //
 // Needs no running world, and does not disturb one that keeps the same archive.
 import { openArchive } from '../../adapters/archive/open.ts';
-import {
-  AuditLogReader,
-  type FullAuditFile,
-  isTrimmed,
-  linesBeyond,
-  trimAuditLog,
-  type TrimResult,
-} from '../../adapters/node/audit/audit-log-file.ts';
+import { trimAuditLog, type TrimResult } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { systemClock } from '../../adapters/node/clock.ts';
-import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
-import { COVERED, RESUMED } from '../../wire/staff/audit-log.ts';
+import type { Archive, EngineAnswer } from '../../runtime/ports.ts';
 import { EXIT_NOT_DONE } from '../ask.ts';
 import { byteCount, grouped, printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
 import { booksIn, findWorld, type World } from '../world-folder.ts';
+import { askWhatIsArchived } from './archived-files.ts';
 import { LostHistory } from './lost-history.ts';
-import { isSafelyArchived, type LogProgress, Projector } from './projector.ts';
+import { type LogProgress, Projector } from './projector.ts';
+import { clearForRebuild, hasTrimmedGroup, readersOf } from './rebuild.ts';
 
 const TOLD_EVERY_MS = 1_000;
 
@@ -44,16 +38,16 @@ export async function fillArchive(options: FillArchiveOptions, terminal: Termina
     terminal.note(`${why} ${folder}: ${world === undefined ? 'name its folder with --data' : use}.\n`);
     return EXIT_NOT_DONE;
   }
-  if (isRebuilt && isWorldTrimmed(world)) {
+  if (isRebuilt && hasTrimmedGroup(world)) {
     terminal.note(
-      'Not rebuilt: older parts of the audit log were removed with --trim or --region-history, so only this archive may still have them. ' +
+      'Not rebuilt: older parts of the audit log were removed with --trim, so only this archive may still have them. ' +
         'To make another archive of what is left, name it with --in and leave out --rebuild.\n',
     );
     return EXIT_NOT_DONE;
   }
   const archive = await openArchive(address, { folder, world: world.topology.world, stock: world.own?.stock });
   try {
-    const cleared = isRebuilt ? await archive.clear() : undefined;
+    const cleared = isRebuilt ? await clearForRebuild(archive, world) : undefined;
     const filled = cleared === undefined || cleared.kind === 'done' ? await fill(archive, world, terminal) : cleared;
     if (filled.kind !== 'done') {
       terminal.note(`The archive could not be brought up to date: ${filled.why}.\n`);
@@ -116,11 +110,10 @@ async function trim(
 /** Until there is no more, or what comes is entered by the nodes. */
 async function fill(archive: Archive, world: World, terminal: Terminal): Promise<EngineAnswer<readonly LogProgress[]>> {
   let reportedAtMs = systemClock.monotonicMs();
-  const readers = (): readonly AuditLogReader[] => booksIn(world).map((folder) => new AuditLogReader(folder));
   const projector = new Projector({
     archive,
-    readers: readers(),
-    lostHistory: new LostHistory(readers(), () => world.topology.rewind),
+    readers: readersOf(world),
+    lostHistory: new LostHistory(readersOf(world), () => world.topology.rewind),
     isOurs: () => true,
     // All audit logs that there are have been asked.
     mayPassGap: () => true,
@@ -145,37 +138,15 @@ export async function trimWorld(
   world: World,
   { archive, bytesMax }: { readonly archive: Archive | undefined; readonly bytesMax: number | undefined },
 ): Promise<EngineAnswer<readonly TrimmedNode[]>> {
-  const places = (await archive?.places()) ?? { kind: 'done' as const, value: new Map<string, ArchivedLog>() };
-  if (places.kind !== 'done') return places;
-  const gaps = (await archive?.gaps()) ?? { kind: 'done' as const, value: [] };
-  if (gaps.kind !== 'done') return gaps;
-  const nowMs = systemClock.wallMs();
-  const mayGo = (auditLog: FullAuditFile): boolean => {
-    const { log } = auditLog;
-    const isSure = isSafelyArchived(auditLog, places.value.get(log), nowMs);
-    return isSure && !gaps.value.some((gap) => gap.log === log && fillsGap(auditLog, gap));
-  };
+  const archived = archive && (await askWhatIsArchived(archive, systemClock.wallMs()));
+  if (archived !== undefined && archived.kind !== 'done') return archived;
+  const mayGo = archived?.value ?? (() => false);
   const value = booksIn(world).map((folder) => {
     return { node: folder.slice(world.folder.length + 1), ...trimAuditLog(folder, { mayGo, bytesMax }) };
   });
   return { kind: 'done', value };
 }
 
-/** Whether a rebuilt archive would lack what this one has. */
-export function isWorldTrimmed(world: World): boolean {
-  return booksIn(world).some(isTrimmed);
-}
-
 function trimmedLine({ node, removedBytes, leftBytes }: TrimmedNode): string {
   return `${node}: removed ${byteCount(removedBytes)} of its audit log, kept ${byteCount(leftBytes)}`;
-}
-
-/** It has lines that the archive went on without. */
-function fillsGap(auditLog: FullAuditFile, gap: ArchiveGap): boolean {
-  if (auditLog.upTo <= gap.after || auditLog.from >= gap.upTo) return false;
-  for (const { order, call } of linesBeyond(auditLog, gap.after)) {
-    if (order > gap.upTo) return false;
-    if (call !== COVERED && call !== RESUMED) return true;
-  }
-  return false;
 }

@@ -3,7 +3,7 @@
 // `archiving.ts` runs one for a node, `command.ts` one for all audit logs of a machine. It remembers nothing that matters: the
 // archive says up to where it has each log, and moves that place in the transaction that enters the lines. So several
 // may work on one log; whoever comes second finds it elsewhere and looks again.
-import type { AuditLogPage, AuditLogReader, FullAuditFile } from '../../adapters/node/audit/audit-log-file.ts';
+import type { AuditLogPage, AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, EngineAnswer } from '../../runtime/ports.ts';
 import { type AuditLine, markOf, RESUMED } from '../../wire/staff/audit-log.ts';
 import { erasedBy } from '../../wire/personal.ts';
@@ -11,17 +11,6 @@ import type { LostHistory } from './lost-history.ts';
 
 /** A transaction of so many lines, or a page of a few more, costs little for each. */
 const LINES_AT_ONCE = 10_000;
-/** A database that fails over may lose its last rows, and then needs their lines again. */
-const SURE_AFTER_MS: number = 24 * 60 * 60 * 1_000;
-
-/** Whether the archive has passed this file, and won't ask for it again. */
-export function isSafelyArchived(
-  { upTo, writtenAtMs }: FullAuditFile,
-  standing: Pick<ArchivedLog, 'place'> | undefined,
-  nowMs: number,
-): boolean {
-  return standing !== undefined && upTo <= standing.place && nowMs - writtenAtMs >= SURE_AFTER_MS;
-}
 
 export interface LogProgress {
   readonly log: string;
@@ -46,7 +35,7 @@ export interface ProjectorOptions {
 }
 
 /** What lies before the first line. */
-const BEGINNING: ArchivedLog = { place: 0, atMs: 0 };
+export const BEGINNING: ArchivedLog = { place: 0, atMs: 0 };
 
 interface ReadLines {
   readonly upTo: number;
@@ -87,7 +76,7 @@ export class Projector {
   async #enter(log: string, from: ArchivedLog): Promise<EngineAnswer<LogProgress>> {
     let standing = from;
     for (;;) {
-      const found = this.#next(log, standing);
+      const found = linesAfter(this.#o.readers, log, standing.place);
       // After the read, so that the check sees every line that would be entered.
       const why = standing === from ? this.#o.lostHistory?.faultIn(log, from) : undefined;
       if (why !== undefined) return { kind: 'unavailable', why };
@@ -109,34 +98,34 @@ export class Projector {
       standing = { place: some.upTo, atMs: some.atMs };
     }
   }
+}
 
-  /** From whichever member has it whole; `undefined` where none has more. */
-  #next(log: string, { place }: ArchivedLog): ReadLines | undefined {
-    let gap: Extract<AuditLogPage, { kind: 'gap' }> | undefined;
-    for (const reader of this.#o.readers) {
-      const page = reader.after(log, place);
-      if (page.kind === 'lines') return this.#lengthened(reader, log, page);
-      if (page.kind === 'gap' && (gap === undefined || page.upTo < gap.upTo)) gap = page;
-    }
-    if (gap === undefined) return undefined;
-    const { upTo, atMs, facts } = gap;
-    // Where the audit log begins late, it says how all was then.
-    return { upTo, atMs, lines: facts === undefined ? [] : [{ ...markOf(RESUMED, upTo, atMs), facts }], hasGap: true };
+/** Reads from whichever member has the next lines. Returns `undefined` if none has more. */
+export function linesAfter(readers: ProjectorOptions['readers'], log: string, place: number): ReadLines | undefined {
+  let gap: Extract<AuditLogPage, { kind: 'gap' }> | undefined;
+  for (const reader of readers) {
+    const page = reader.after(log, place);
+    if (page.kind === 'lines') return lengthened(reader, log, page);
+    if (page.kind === 'gap' && (gap === undefined || page.upTo < gap.upTo)) gap = page;
   }
+  if (gap === undefined) return undefined;
+  const { upTo, atMs, facts } = gap;
+  // Where the audit log begins late, it says how all was then.
+  return { upTo, atMs, lines: facts === undefined ? [] : [{ ...markOf(RESUMED, upTo, atMs), facts }], hasGap: true };
+}
 
-  #lengthened(
-    reader: Pick<AuditLogReader, 'after'>,
-    log: string,
-    first: Extract<AuditLogPage, { kind: 'lines' }>,
-  ): ReadLines {
-    const lines = [...first.lines];
-    let last = first;
-    while (lines.length < LINES_AT_ONCE) {
-      const next = reader.after(log, last.upTo);
-      if (next.kind !== 'lines') break;
-      lines.push(...next.lines);
-      last = next;
-    }
-    return { upTo: last.upTo, atMs: last.atMs, lines, hasGap: false };
+function lengthened(
+  reader: Pick<AuditLogReader, 'after'>,
+  log: string,
+  first: Extract<AuditLogPage, { kind: 'lines' }>,
+): ReadLines {
+  const lines = [...first.lines];
+  let last = first;
+  while (lines.length < LINES_AT_ONCE) {
+    const next = reader.after(log, last.upTo);
+    if (next.kind !== 'lines') break;
+    lines.push(...next.lines);
+    last = next;
   }
+  return { upTo: last.upTo, atMs: last.atMs, lines, hasGap: false };
 }

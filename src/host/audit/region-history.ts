@@ -2,6 +2,7 @@
 //
 // `forgetting.ts` calls it. Groups record all moves of goods, staff calls, sanctions, erasures and changes of the
 // topology, so their audit logs stay whole. A file that the world's archive may still need stays, too.
+import { openArchive } from '../../adapters/archive/open.ts';
 import {
   auditFilesOf,
   AuditLogReader,
@@ -9,11 +10,13 @@ import {
   fullAuditFilesIn,
   isTrimMark,
   oldestFiles,
+  removeAuditFiles,
   sizeOf,
 } from '../../adapters/node/audit/audit-log-file.ts';
 import { zoneName } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
-import { isSafelyArchived } from '../archive/projector.ts';
+import type { ArchivingTask } from '../archive/archiving.ts';
+import { askWhatIsArchived, isSafelyArchived } from '../archive/archived-files.ts';
 import type { Archiving } from '../../services/node-role.ts';
 
 export interface RegionHistory {
@@ -40,6 +43,31 @@ export function surplusFiles(history: RegionHistory, nowMs: number): readonly Fu
     mustStay: (file) => archiving !== undefined && !isSafelyArchived(file, archiving.standing(file.log), nowMs),
     bytes: bytes - bytesMax,
   });
+}
+
+export interface Surplus {
+  readonly folder: string;
+  readonly files: readonly FullAuditFile[];
+  readonly archive: ArchivingTask | undefined;
+  readonly nowMs: number;
+}
+
+/**
+ * Removes each log's files up to the first with lines that the archive has skipped, and returns the removed ones.
+ * Throws if the archive doesn't answer. It reads whole files, so a node's loop must not run it.
+ */
+export async function removeSurplus({ folder, files, archive, nowMs }: Surplus): Promise<readonly FullAuditFile[]> {
+  const mayGo = archive === undefined ? () => true : await askArchive(archive, nowMs);
+  const removed = oldestFiles(files, { mayGo, bytes: 0 });
+  removeAuditFiles(folder, removed);
+  return removed;
+}
+
+async function askArchive(task: ArchivingTask, nowMs: number): Promise<(file: FullAuditFile) => boolean> {
+  const archive = await openArchive(task.address, { ...task, folder: task.worldFolder });
+  const answer = await askWhatIsArchived(archive, nowMs).finally(() => archive.close());
+  if (answer.kind !== 'done') throw new Error(`The archive can't say what it has: ${answer.why}`);
+  return answer.value;
 }
 
 /** The topology forgets a merged zone, so only the name shows what that log was. */

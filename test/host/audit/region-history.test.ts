@@ -4,25 +4,29 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { openArchive } from '../../../src/adapters/archive/open.ts';
 import {
   auditFileOf,
   auditFilesBeyond,
   readAuditLog,
   removeAuditFiles,
+  trimAuditLog,
 } from '../../../src/adapters/node/audit/audit-log-file.ts';
 import { auditPages } from '../../../src/adapters/node/audit/audit-log-pages.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { fillArchive } from '../../../src/host/archive/command.ts';
+import { clearForRebuild } from '../../../src/host/archive/rebuild.ts';
 import { auditCopiesIn } from '../../../src/host/audit/audit-lines.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
-import { type RegionHistory, surplusFiles } from '../../../src/host/audit/region-history.ts';
+import { type RegionHistory, removeSurplus, surplusFiles } from '../../../src/host/audit/region-history.ts';
 import { saidBefore } from '../../../src/host/audit/said-before.ts';
 import { storyAbout } from '../../../src/host/staff/audit.ts';
 import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/world-folder.ts';
 import { zoneName } from '../../../src/services/topology/growth.ts';
-import { encodeLine, RESUMED } from '../../../src/wire/staff/audit-log.ts';
+import { type AuditLine, encodeLine, RESUMED } from '../../../src/wire/staff/audit-log.ts';
 import { ReadSpans } from '../../../src/wire/staff/audit-spans.ts';
+import { batchOf, valueOf } from '../../support/archive-contract.ts';
 
 const DAY_MS = 86_400_000;
 const FILE_BYTES = 10_000;
@@ -39,15 +43,19 @@ function emptyFolder(t: TestContext) {
   return { home, start };
 }
 
+function said(order: number): AuditLine {
+  const facts = [{ of: 'chat', key: order, row: { channel: 'all', player: 7, text: 'a'.repeat(FILE_BYTES - 200) } }];
+  return { order, atMs: order * DAY_MS, call: 'chat.say', player: 7, commandId: '', moves: [], facts };
+}
+
 /** Each position is a file of its own, which was written on the day of that number. */
 function nodeWith(t: TestContext, logs: Readonly<Record<string, readonly number[]>>) {
   const { home, start } = emptyFolder(t);
   const [{ topology }, folder] = [start(), join(home, 'eu')];
   mkdirSync(folder);
   const write = (log: string, order: number): void => {
-    const facts = [{ of: 'chat', key: order, row: { channel: 'all', player: 7, text: 'a'.repeat(FILE_BYTES - 200) } }];
     const [file, atMs] = [auditFileOf(folder, log, order), order * DAY_MS];
-    writeFileSync(file, encodeLine({ order, atMs, call: 'chat.say', player: 7, commandId: '', moves: [], facts }));
+    writeFileSync(file, encodeLine(said(order)));
     utimesSync(file, atMs / 1_000, atMs / 1_000);
   };
   for (const [log, orders] of Object.entries(logs)) for (const order of orders) write(log, order);
@@ -59,7 +67,32 @@ function nodeWith(t: TestContext, logs: Readonly<Record<string, readonly number[
     const left = [...readAuditLog(folder)].filter(({ line }) => line.call !== RESUMED);
     return left.map(({ group, line }) => `${group} ${line.order}`).join(', ');
   };
-  return { home, folder, topology, write, keep };
+  return { home, folder, topology, start, write, keep };
+}
+
+/** The node has the lines 10 to 50 of `eu`, and the archive has skipped line 30. */
+async function archiveWithGap(t: TestContext) {
+  const node = nodeWith(t, { eu: [10, 20, 30, 40, 50] });
+  const { home, folder, topology } = node;
+  const task = { address: 'sqlite:', world: topology.world, worldFolder: home, folder };
+  const archive = await openArchive(task.address, { ...task, folder: home });
+  t.after(() => archive.close());
+  valueOf(await archive.take(batchOf([10, 20].map(said), 0, 'eu')));
+  valueOf(await archive.take({ ...batchOf([], 20, 'eu'), upTo: 30, hasGap: true }));
+  valueOf(await archive.take(batchOf([40, 50].map(said), 30, 'eu')));
+  const terminal = { print() {}, note() {} } as unknown as Terminal;
+  return {
+    ...node,
+    archive,
+    /** Returns the first position of each removed file. */
+    async trim(world = task.world) {
+      const nowMs = Date.now() + 2 * DAY_MS;
+      const files = surplusFiles({ folder, bytesMax: 0, archiving: undefined, topology: () => topology }, nowMs);
+      return (await removeSurplus({ folder, files, archive: { ...task, world }, nowMs })).map(({ from }) => from);
+    },
+    rebuild: () => fillArchive({ folder: home, address: task.address, isRebuilt: true, isJson: false }, terminal),
+    messages: async () => valueOf(await archive.said(7)).map(({ number }) => number),
+  };
 }
 
 test('the oldest files of all regions and merged zones go first, and the newest of each stays', (t) => {
@@ -82,6 +115,52 @@ test('a file stays until the archive has passed it, and it is a day old', (t) =>
   assert.equal(keep(0, { ...archive, trouble: 'it is down' }), 'eu 10, eu 20, eu 30, eu 40');
   assert.equal(keep(0, archive, 20.5), 'eu 20, eu 30, eu 40');
   assert.equal(keep(0, archive), 'eu 30, eu 40');
+});
+
+test('lines that the archive has skipped stay until a rebuild adds them to the rows of trimmed lines', async (t) => {
+  const { archive, messages, rebuild, trim } = await archiveWithGap(t);
+  await assert.rejects(trim('another world'), /can't say what it has/);
+  assert.deepEqual([await trim(), await trim()], [[10, 20], []]);
+  for (let run = 0; run < 2; run++) assert.deepEqual([await rebuild(), await messages()], [0, [10, 20, 30, 40, 50]]);
+  assert.deepEqual(valueOf(await archive.gaps()), [{ log: 'eu', after: 20, upTo: 29 }]);
+  assert.deepEqual(await trim(), [29, 30, 40]);
+});
+
+test("a rebuild doesn't go back to a former copy's lines, if later ones were trimmed", async (t) => {
+  const { archive, home, keep, start } = await archiveWithGap(t);
+  keep(0);
+  mkdirSync(join(home, 'eu.retired-1'));
+  writeFileSync(auditFileOf(join(home, 'eu.retired-1'), 'eu', 10), encodeLine(said(10)));
+  valueOf(await clearForRebuild(archive, start()));
+  assert.equal(valueOf(await archive.places()).get('eu')?.place, 49);
+});
+
+test('a rebuild keeps the logs that only other machines have, because they may have trimmed them', async (t) => {
+  const { archive, folder, messages, start } = await archiveWithGap(t);
+  valueOf(await archive.take(batchOf([said(1)], 0, 'economy')));
+  rmSync(folder, { recursive: true });
+  valueOf(await clearForRebuild(archive, { ...start(), here: ['na'] }));
+  assert.deepEqual(await messages(), [1, 10, 20, 40, 50]);
+  valueOf(await clearForRebuild(archive, start()));
+  assert.deepEqual(await messages(), [], 'a world on one machine has lost those logs');
+});
+
+test('a rebuild changes nothing if a group was trimmed', async (t) => {
+  const { folder, messages, rebuild, write } = await archiveWithGap(t);
+  for (const order of [1, 5]) write('economy', order);
+  trimAuditLog(folder, { mayGo: ({ log }) => log === 'economy' });
+  assert.deepEqual([await rebuild(), await messages()], [1, [10, 20, 40, 50]]);
+});
+
+test('a rebuild changes nothing if the archive has lost entries of a trimmed region', async (t) => {
+  const { archive, start, topology, trim, write } = await archiveWithGap(t);
+  await trim();
+  valueOf(await archive.take(batchOf([said(55)], 50, 'eu')));
+  write('eu', 60);
+  const rewind = { cause: 'loss', id: 'a', atMs: 58 * DAY_MS, kept: null, keepsKeys: false } as const;
+  const answer = await clearForRebuild(archive, { ...start(), topology: { ...topology, rewind } });
+  assert.match(answer.kind === 'done' ? '' : answer.why, /entries of eu that this world has lost/);
+  assert.equal(valueOf(await archive.places()).get('eu')?.place, 55);
 });
 
 test('the next look finishes a trim that a crash has cut off, even if there is room now', (t) => {
@@ -113,7 +192,6 @@ test('after a trim, an export and a new archive say what they lack, and the hist
   const options = { folder: home, address: 'sqlite:', isRebuilt: false, isJson: false };
   assert.equal(await fillArchive(options, terminal), 0);
   assert.match(notes.join(), /The archive lacks some entries of eu,/);
-  assert.equal(await fillArchive({ ...options, isRebuilt: true }, terminal), 1);
 
   const archived = { folder: home, others: undefined, topology: { ...topology, engines: { archive: 'sqlite:' } } };
   const { missing, expected } = await storyAbout({ kind: 'player', id: 7 }, archived, terminal);

@@ -416,9 +416,9 @@ export function linesBeyond({ file }: FullAuditFile, place: number): Generator<A
   return decodeLines(unlessRemoved(() => readFileSync(file)) ?? new Uint8Array(), place);
 }
 
-/** Whether anything was ever removed here. */
-export function isTrimmed(folder: string): boolean {
-  return fullAuditFilesIn(folder).some(({ file }) => isTrimMark(file));
+/** Lists the logs that have ever been trimmed in this folder. */
+export function trimmedLogsIn(folder: string): readonly string[] {
+  return fullAuditFilesIn(folder).flatMap(({ file, log }) => (isTrimMark(file) ? [log] : []));
 }
 
 export function isTrimMark(file: string): boolean {
