@@ -4,7 +4,7 @@
 // A group's lines add to balances, so its rows must go first. That needs the group's whole audit log.
 import { AuditLogReader, trimmedLogsIn } from '../../adapters/node/audit/audit-log-file.ts';
 import type { Archive, ArchivedLog, ArchiveGap, EngineAnswer } from '../../runtime/ports.ts';
-import { isRegionOrZone } from '../audit/region-history.ts';
+import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { booksIn, type World } from '../world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { BEGINNING, linesAfter } from './projector.ts';

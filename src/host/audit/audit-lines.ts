@@ -7,7 +7,7 @@ import { auditPages, newestFiles } from '../../adapters/node/audit/audit-log-pag
 import { namesIn } from '../../adapters/node/files/process-files.ts';
 import { type AuditLine, type Fact, linesByCause, type Move } from '../../wire/staff/audit-log.ts';
 import { PROPS_FACT } from '../../wire/economy/goods.ts';
-import { isRegionOrZone } from './region-history.ts';
+import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';

@@ -13,7 +13,7 @@ import {
   removeAuditFiles,
   sizeOf,
 } from '../../adapters/node/audit/audit-log-file.ts';
-import { zoneName } from '../../services/topology/growth.ts';
+import { isRegionOrZone } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { ArchivingTask } from '../archive/archiving.ts';
 import { askWhatIsArchived, isSafelyArchived } from '../archive/archived-files.ts';
@@ -68,11 +68,4 @@ async function askArchive(task: ArchivingTask, nowMs: number): Promise<(file: Fu
   const answer = await askWhatIsArchived(archive, nowMs).finally(() => archive.close());
   if (answer.kind !== 'done') throw new Error(`The archive can't say what it has: ${answer.why}`);
   return answer.value;
-}
-
-/** The topology forgets a merged zone, so only the name shows what that log was. */
-export function isRegionOrZone(log: string, { groups, regions }: Pick<Topology, 'groups' | 'regions'>): boolean {
-  if (groups.some(({ name }) => name === log)) return false;
-  const number = Number(log.split('-').at(-1));
-  return regions.some(({ name }) => log === name || log === zoneName(name, number));
 }

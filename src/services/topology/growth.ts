@@ -35,6 +35,13 @@ export function zoneName(region: string, number: number): string {
   return region.slice(0, LOG_NAME_MAX - end.length) + end;
 }
 
+/** The topology forgets a merged zone, so only the name shows what that log was. */
+export function isRegionOrZone(log: string, { groups, regions }: Pick<Topology, 'groups' | 'regions'>): boolean {
+  if (groups.some(({ name }) => name === log)) return false;
+  const number = Number(log.split('-').at(-1));
+  return regions.some(({ name }) => log === name || log === zoneName(name, number));
+}
+
 /** Returns the regions that players know by name. `topology.regions` also lists their zones, after them. */
 export function namedRegions({ regions }: Pick<Topology, 'regions'>): readonly RegionPlan[] {
   return regions.filter((plan) => !isZone(plan));

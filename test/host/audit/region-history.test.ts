@@ -12,7 +12,9 @@ import {
   removeAuditFiles,
   trimAuditLog,
 } from '../../../src/adapters/node/audit/audit-log-file.ts';
+import { AuditHistoryFiles } from '../../../src/adapters/node/audit/audit-history.ts';
 import { auditPages } from '../../../src/adapters/node/audit/audit-log-pages.ts';
+import { systemClock } from '../../../src/adapters/node/clock.ts';
 import { systemEntropy } from '../../../src/adapters/node/keys/secrets.ts';
 import type { Terminal } from '../../../src/adapters/node/terminal.ts';
 import { fillArchive } from '../../../src/host/archive/command.ts';
@@ -21,6 +23,7 @@ import { auditCopiesIn } from '../../../src/host/audit/audit-lines.ts';
 import { missingHistory } from '../../../src/host/audit/missing-history.ts';
 import { type RegionHistory, removeSurplus, surplusFiles } from '../../../src/host/audit/region-history.ts';
 import { saidBefore } from '../../../src/host/audit/said-before.ts';
+import { keepForgetting } from '../../../src/host/forgetting.ts';
 import { storyAbout } from '../../../src/host/staff/audit.ts';
 import { nodeCommand, planWorld, publishWorld, type WorldPlanOptions } from '../../../src/host/world-folder.ts';
 import { zoneName } from '../../../src/services/topology/growth.ts';
@@ -84,6 +87,7 @@ async function archiveWithGap(t: TestContext) {
   return {
     ...node,
     archive,
+    task,
     /** Returns the first position of each removed file. */
     async trim(world = task.world) {
       const nowMs = Date.now() + 2 * DAY_MS;
@@ -124,6 +128,21 @@ test('lines that the archive has skipped stay until a rebuild adds them to the r
   for (let run = 0; run < 2; run++) assert.deepEqual([await rebuild(), await messages()], [0, [10, 20, 30, 40, 50]]);
   assert.deepEqual(valueOf(await archive.gaps()), [{ log: 'eu', after: 20, upTo: 29 }]);
   assert.deepEqual(await trim(), [29, 30, 40]);
+});
+
+test('a node warns when it keeps history above its limit for the archive', async (t) => {
+  const { folder, task, topology } = await archiveWithGap(t);
+  const events: string[] = [];
+  const asleep = Promise.withResolvers<void>();
+  const wakeAt = () => {
+    asleep.resolve();
+    return () => {};
+  };
+  const logger = { log: (_: string, event: string) => void events.push(event) };
+  const ports = { clock: { ...systemClock, wakeAt }, logger, files: new AuditHistoryFiles(folder), archive: task };
+  void keepForgetting({ folder, bytesMax: 0, archiving: undefined, topology: () => topology }, ports);
+  await asleep.promise;
+  assert.deepEqual(events, ['audit-log-trimmed', 'audit-log-kept-for-archive']);
 });
 
 test("a rebuild doesn't go back to a former copy's lines, if later ones were trimmed", async (t) => {
