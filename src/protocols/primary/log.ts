@@ -3,9 +3,13 @@
 // `state.ts` owns one per copy. What lies at or before the base has become part of a checkpoint; some
 // entries before the newest checkpoint are kept, so that a replica that trails a little needs no state.
 // Invariants: entries are contiguous from the base on; epochs and times never fall along the log.
+import { joined } from '../../base/bytes.ts';
 import { invariant } from '../../base/errors.ts';
 import type { Entry } from '../state-machine.ts';
 import { type EpochRun, type Mark, type Position, RUNS_MAX } from './messages.ts';
+
+/** This many entries share one buffer, because a buffer for each would cost more time. */
+const GATHERED_ENTRIES = 256;
 
 export class RegionLog {
   #base: Position & { readonly timeMs: number };
@@ -77,6 +81,18 @@ export class RegionLog {
     invariant(entry.timeMs >= this.lastTimeMs, 'times never fall along the log');
     this.#entries.push(entry);
     this.#epochs.appended(entry.term, entry.index);
+    if (entry.index % GATHERED_ENTRIES === 0) this.#gatherNewest();
+  }
+
+  /** An entry arrives as a view of a buffer with other messages. Without this copy, the log would keep all of those. */
+  #gatherNewest(): void {
+    const newest = this.#entries.splice(-GATHERED_ENTRIES);
+    const bytes = joined(newest.map(({ data }) => data));
+    let start = 0;
+    for (const entry of newest) {
+      this.#entries.push({ ...entry, data: bytes.subarray(start, start + entry.data.length) });
+      start += entry.data.length;
+    }
   }
 
   /** Drops `from` and everything after it. */
