@@ -8,7 +8,7 @@ test('older entries keep their bytes, but not the larger buffers that they came 
     const data = new Uint8Array(8_192).fill(at).subarray(10, 10 + (at % 7));
     return { term: 1, index: at + 1, kind: 'command' as const, timeMs: at, data };
   });
-  const log = new RegionLog({ epoch: 0, sequence: 0, timeMs: 0, runs: [] }, entries.slice(0, 300));
+  const log = new RegionLog({ epoch: 0, sequence: 0, timeMs: 0, digest: 0, runs: [] }, entries.slice(0, 300));
   log.cut(201);
   log.compact(190);
   for (const entry of entries.slice(200)) log.append(entry);
