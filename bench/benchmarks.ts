@@ -140,7 +140,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       measures: 'the processor time of a world without players',
       rounds: 3,
       unit: 'windows of 10 s',
-      words: 'a port',
+      words: 'small or standard, a port',
       run: benchIdle,
     },
     items: {

@@ -24,7 +24,7 @@ export const SKIPPED = '!';
 
 export interface RuleWatcher {
   readonly marks: Float64Array;
-  /** Returns the number that stands for a name in the marks. */
+  /** A rule begins. Returns the number that stands for its name in the marks. */
   numberOf(name: string): number;
   /** A run has ended that the watchdog had marked as slow. Nobody has its result yet. */
   slowRunEnded(): void;

@@ -9,6 +9,15 @@ export function nextTickMs(nowMs: number, everyMs: number): number {
 }
 
 /**
+ * Returns the last tick up to a deadline, or the deadline itself once that tick has passed. A deadline that keeps moving
+ * then needs no wake-up of its own.
+ */
+export function tickBeforeMs(deadlineMs: number, nowMs: number, everyMs: number): number {
+  const tickMs = nextTickMs(deadlineMs, everyMs) - everyMs;
+  return tickMs > nowMs ? tickMs : deadlineMs;
+}
+
+/**
  * Returns when the next heartbeat is due: at the next tick, but at least half a period from now. A heartbeat that comes
  * sooner is skipped, and the gap to the one after it would then be longer than a period.
  */

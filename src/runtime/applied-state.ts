@@ -102,6 +102,11 @@ export class AppliedState {
   readonly #log: StateLog;
   readonly #hashPlaces: HashPlaces;
   #applied = 0;
+  /** Only an entry or a snapshot changes when work is due, so heartbeats don't ask the features again. */
+  #knownDue: { readonly atMs: number | undefined } | undefined;
+  readonly #due: Pick<StateMachine, 'dueMs'> = {
+    dueMs: (lastMs) => (this.#knownDue ??= { atMs: this.#o.machine.dueMs?.(lastMs) }).atMs,
+  };
   #appliedTerm = 0;
   #appliedTimeMs = 0;
   /** The latest time that a query was given. */
@@ -188,8 +193,9 @@ export class AppliedState {
 
   /** Whether the state waits for nothing but a later time. */
   get isWorkDue(): boolean {
+    // Reading the log's time also brings a leader's clock up to date.
     const times = { lastMs: this.#appliedTimeMs, nowMs: this.#logTimeMs };
-    return this.#applied === this.#log.last && (this.wasQuiet() || isWorkDue(this.#o.machine, times));
+    return this.#applied === this.#log.last && (this.wasQuiet() || isWorkDue(this.#due, times));
   }
 
   /** Whether nothing has changed for so long that only another entry has the files renewed. To be asked again and again. */
@@ -239,6 +245,7 @@ export class AppliedState {
     invariant(index === this.#applied + 1, 'entries are applied in order, without a gap');
     this.onAdvance?.();
     this.#applied = index;
+    this.#knownDue = undefined;
     this.#appliedTerm = term;
     this.#appliedTimeMs = timeMs;
     this.#bytesSince += data.length + ENTRY_OVERHEAD_BYTES;
@@ -382,6 +389,7 @@ export class AppliedState {
   #replaced(mark: SnapshotMark, state: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {
     this.onAdvance?.();
     this.#applied = mark.index;
+    this.#knownDue = undefined;
     this.#appliedTerm = mark.term;
     this.#appliedTimeMs = mark.timeMs;
     this.#digest = mark.digest;

@@ -9,6 +9,7 @@
 // Source: Raft (thesis), section 10.2.1; pitfalls 1, 27, 28.
 import type { NodeId } from '../base/id.ts';
 import type { Random } from '../base/random.ts';
+import { tickBeforeMs } from '../base/ticks.ts';
 import { decodeMessage, MessageEncoder } from '../protocols/raft/codec.ts';
 import type { Envelope, Message, Recovered } from '../protocols/raft/messages.ts';
 import { RaftNode } from '../protocols/raft/node.ts';
@@ -28,6 +29,8 @@ import { WakeLoop } from './wake-loop.ts';
 const STALL_MS = 40;
 /** Every second batch for a spare follower takes the place of a heartbeat. */
 const TUNING: RaftTuning = { ...RAFT_DEFAULTS, spareEveryMs: 25 };
+/** A follower checks its election timeouts at these ticks. Heartbeats have usually moved them by then. */
+const TICK_MS = 100;
 /** How long a leaving process waits for its successors. */
 const LEAVE_MS_MAX = 400;
 const LEAVE_POLL_MS = 10;
@@ -96,6 +99,7 @@ export class GroupLoop {
         peers.flush();
       },
       dueMs: () => this.#dueMs(),
+      wakeMs: (dueMs) => tickBeforeMs(dueMs, clock.monotonicMs(), TICK_MS),
       due: (dueMs) => this.#due(dueMs),
       fail,
     });

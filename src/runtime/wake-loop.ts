@@ -13,7 +13,9 @@ export interface WakeLoopOptions {
   readonly turned: () => void;
   /** When `due` must be called, monotonic. */
   readonly dueMs: () => number;
-  /** It is at least `dueMs`. */
+  /** May name an earlier time for the timer, at which the process wakes up anyway. */
+  readonly wakeMs?: (dueMs: number) => number;
+  /** The timer that was set for `dueMs` has fired. */
   readonly due: (dueMs: number) => void;
   /** A promise of ours is broken: the loop has stopped. */
   readonly fail: (cause: unknown) => void;
@@ -79,10 +81,11 @@ export class WakeLoop {
     const dueMs = this.#o.dueMs();
     if (this.#stopped || dueMs >= this.#armedMs) return;
     this.#disarm?.();
-    this.#armedMs = dueMs;
-    this.#disarm = this.#o.clock.wakeAt(dueMs, () => {
+    const atMs = this.#o.wakeMs?.(dueMs) ?? dueMs;
+    this.#armedMs = atMs;
+    this.#disarm = this.#o.clock.wakeAt(atMs, () => {
       this.#armedMs = Number.POSITIVE_INFINITY;
-      this.guarded(() => this.#o.due(dueMs));
+      this.guarded(() => this.#o.due(atMs));
     });
   }
 

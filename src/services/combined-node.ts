@@ -20,6 +20,8 @@ export function combineRoles(setting: Pick<NodeSetting, 'topology'>, global: Nod
     ...region,
     start: () => both.forEach((role) => role.start()),
     received(from, message) {
+      // Most messages are Raft's.
+      if (message.kind === 'raft') return global.received(from, message);
       for (const role of rolesFor(message)) role.received(from, message);
     },
     up: (node) => both.forEach((role) => role.up(node)),

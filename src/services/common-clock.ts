@@ -3,6 +3,7 @@
 // `node.ts` puts it in front of the machine's clock, and hands in what the others say and who is linked.
 // `protocols/common-time` judges. The first words over a new link ask for the time, so that whoever is elected
 // over it has been told.
+import { nextTickMs } from '../base/ticks.ts';
 import type { NodeId } from '../base/id.ts';
 import { CommonTime } from '../protocols/common-time.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
@@ -44,7 +45,7 @@ export class CommonClock {
 
   start(): void {
     const { own } = this.#o;
-    this.#cancel = own.wakeAt(own.monotonicMs() + ASK_EVERY_MS, () => {
+    this.#cancel = own.wakeAt(nextTickMs(own.monotonicMs(), ASK_EVERY_MS), () => {
       this.#judge();
       this.#ask(this.#o.others);
       this.start();

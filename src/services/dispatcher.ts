@@ -24,12 +24,14 @@ const RETRY_MS_MAX = 1_000;
 const RETRY_SHARE = 0.25;
 /** If a log has reported nothing for so long, and would report what matters, its outboxes are read only so often. */
 export const REST_MS = 2_000;
+/** A group's leader still polls the commit index. If that has stood for `REST_MS`, it reads only so often. */
+const UNCHANGED_MS = 1_000;
 
 /** A log of which this node holds a copy. */
 export interface LedLog {
   readonly number: number;
   /** What `changed` is surely called for: this node's elections, or all entries and changes of leadership. */
-  readonly reports?: 'elections' | 'all';
+  readonly reports?: 'elections' | 'all' | undefined;
   /** `undefined` while another node leads it. `committed`: nobody can undo entries up to there. */
   leadership(): { readonly term: number; readonly committed: number } | undefined;
   read(request: Uint8Array): Uint8Array;
@@ -37,6 +39,8 @@ export interface LedLog {
   readonly parts?: GroupMachine['parts'];
   propose(command: Uint8Array, answer: (answer: GroupAnswer) => void, level?: AckLevel): void;
 }
+
+type Leadership = ReturnType<LedLog['leadership']>;
 
 /** Returns the log of a group. Once `groups` no longer has it, this node doesn't lead it. */
 export function ledGroup(number: number, groups: ReadonlyMap<number, OperatedGroup>): LedLog {
@@ -111,6 +115,8 @@ interface WatchedOutbox {
   changedMs: number | undefined;
   /** When the next regular read is due. */
   readAtMs: number;
+  /** The last regular read of a group found this commit index. */
+  polled?: { readonly committed: number; readonly sinceMs: number; skipsUntilMs: number };
 }
 
 export class Dispatcher {
@@ -184,7 +190,8 @@ export class Dispatcher {
     const nowMs = this.#clock.monotonicMs();
     for (const watched of this.#watched) {
       if (watched.isRemoved || watched.readAtMs > nowMs) continue;
-      this.#read(watched);
+      const led = watched.outbox.log.leadership();
+      if (needsRead(watched, led, nowMs)) this.#read(watched, led);
       this.#planRead(watched);
     }
     this.#wakeAt(Math.min(...this.#watched.map(({ readAtMs }) => readAtMs)));
@@ -221,12 +228,11 @@ export class Dispatcher {
   #readIfDue(watched: WatchedOutbox): void {
     if (!watched.isDue || watched.isRemoved || this.#timers.isStopped) return;
     watched.isDue = false;
-    this.#read(watched);
+    this.#read(watched, watched.outbox.log.leadership());
   }
 
-  #read(watched: WatchedOutbox): void {
+  #read(watched: WatchedOutbox, led: Leadership): void {
     const { outbox } = watched;
-    const led = outbox.log.leadership();
     const term = termOf(watched, led?.term);
     if (led === undefined || term === undefined) return;
     const tasks = outbox.next(led.committed);
@@ -294,6 +300,17 @@ export class Dispatcher {
     if (ms > 0) this.#timers.after(ms, run);
     else this.#clock.defer(run);
   }
+}
+
+/** Notes a regular poll, and returns whether it must read the outbox. */
+function needsRead(watched: WatchedOutbox, led: Leadership, nowMs: number): boolean {
+  if (watched.outbox.log.reports !== 'elections' || led === undefined || led.term !== watched.term?.number) return true;
+  const { polled } = watched;
+  if (polled?.committed !== led.committed)
+    watched.polled = { committed: led.committed, sinceMs: nowMs, skipsUntilMs: nowMs };
+  else if (nowMs < polled.skipsUntilMs) return false;
+  else if (nowMs - polled.sinceMs >= REST_MS) polled.skipsUntilMs = nextTickMs(nowMs, UNCHANGED_MS);
+  return true;
 }
 
 /** What belongs to the term of this number. The first look at a new term begins it; `undefined` while another node leads. */

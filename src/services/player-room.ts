@@ -2,6 +2,7 @@
 //
 // `node.ts` has one. Each node checks its own limits. A global node that is nearly full tells all others, and gateways then
 // refuse to make accounts. That happens outside the logs, so replays don't change. Players with an account still get in.
+import { nextTickMs } from '../base/ticks.ts';
 import { SNAPSHOT_BYTES_MAX } from '../protocols/raft/messages.ts';
 import type { Clock, HeapUse } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
@@ -55,7 +56,7 @@ export class PlayerRoom {
 
   start(sizes: () => NodeSizes): void {
     const { clock } = this.#o;
-    this.#cancel = clock.wakeAt(clock.monotonicMs() + LOOK_EVERY_MS, () => {
+    this.#cancel = clock.wakeAt(nextTickMs(clock.monotonicMs(), LOOK_EVERY_MS), () => {
       this.#look(sizes());
       this.start(sizes);
     });

@@ -210,6 +210,25 @@ test('every election is told, by its winner, in its term', () => {
   assert.deepEqual(world.elected.slice(1), [{ node: next, term: world.group(next).status().term }]);
 });
 
+test('a silent leader is missed at the election timeout, also between two ticks', () => {
+  for (const atMs of [2_020, 2_070]) {
+    const world = new World();
+    world.clock.advance(atMs);
+    const leader = world.leader();
+    const followers = IDS.filter((id) => id !== leader).map((id) => world.running.get(id)?.groupLoop.get(GROUP)?.node);
+    const known = () => followers.map((node) => node?.leader);
+    // A command moves the timeout off the ticks.
+    world.propose(leader, 1);
+    world.clock.advance(5);
+    world.network.drops = (from) => from === leader;
+    const dueMs = followers[0]?.wakeAtMs ?? assert.fail();
+    world.clock.advance(dueMs - 1 - world.clock.monotonicMs());
+    assert.deepEqual(known(), [leader, leader]);
+    world.clock.advance(1);
+    assert.notEqual(known()[0], leader);
+  }
+});
+
 test('a leader that is cut off answers `uncertain` when it steps down', () => {
   const world = new World();
   world.clock.advance(1_000);

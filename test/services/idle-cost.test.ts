@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Keepalive } from '../../src/adapters/node/peers/keepalive.ts';
+import type { StateMachine } from '../../src/protocols/state-machine.ts';
+import { watchedMachine } from '../../src/runtime/watched-machine.ts';
 import { UNUSED_AFTER_MS } from '../../src/services/links/node-use.ts';
+import type { NodeProbe } from '../../src/services/node-probe.ts';
+import { onThreeNodes } from '../../src/services/topology/small-topology.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
 import { VirtualDisk } from '../../src/sim/machine/disk.ts';
 import { openCopyStorage } from '../support/copy-storage.ts';
 import { REGION, SeedWorld } from '../support/seed-world.ts';
@@ -9,7 +14,9 @@ import { REGION, SeedWorld } from '../support/seed-world.ts';
 const SECONDS = 4;
 const TICK_MS = 100;
 /** For all nine nodes together, in each second. Lower a number when a change saves more. */
-const BUDGET = { wakeUps: 30, timers: 410, messages: 760, keepalives: 10 };
+const BUDGET = { wakeUps: 21, timers: 400, messages: 760, keepalives: 10 };
+/** The groups of a small world answer so many queries a second, mostly for their outboxes. */
+const QUERIES_MAX = 15;
 
 test('an idle world keeps to its budget of wake-ups, timers, messages and keepalives, and appends nothing', async () => {
   const world = new SeedWorld({}, [], undefined, () => ({ openStore: () => openCopyStorage(new VirtualDisk()) }));
@@ -50,6 +57,33 @@ test('an idle world keeps to its budget of wake-ups, timers, messages and keepal
     const advice = `An idle world has ${JSON.stringify(counted)} in ${SECONDS} s. Align periodic work by base/ticks.ts.`;
     assert.ok(counted[name] > 0 && counted[name] <= BUDGET[name] * SECONDS, advice);
   }
+});
+
+test('an idle small world rarely queries its groups, and never asks them again when work is due', async () => {
+  const asked = { queries: 0, dues: 0 };
+  const watched = (_: unknown, machine: StateMachine): StateMachine => ({
+    ...watchedMachine(machine, { apply: (entry) => machine.apply(entry) }),
+    query(...words) {
+      asked.queries += 1;
+      return machine.query(...words);
+    },
+    dueMs(lastMs) {
+      asked.dues += 1;
+      return machine.dueMs?.(lastMs);
+    },
+  });
+  const world = new (class extends SeedWorld {
+    protected override probe(): NodeProbe {
+      return { global: { watched } };
+    }
+  })(onThreeNodes(seedTopology({ world: 'seed' })));
+  await world.ready();
+  world.clock.advance(UNUSED_AFTER_MS + 2_000);
+  Object.assign(asked, { queries: 0, dues: 0 });
+  world.clock.advance(SECONDS * 1_000);
+  assert.deepEqual(world.failures, []);
+  assert.equal(asked.dues, 0);
+  assert.ok(asked.queries > 0 && asked.queries <= QUERIES_MAX * SECONDS, `${asked.queries} queries in ${SECONDS} s`);
 });
 
 test('a node is in use while a player is connected to it, and after each entry', async () => {

@@ -131,7 +131,7 @@ export class Sanctions {
   #look(): void {
     this.#known.forget(this.#o.clock.wallMs());
     this.#catchUp(() => {});
-    this.#timers.after(this.#o.spread?.(ASK_EVERY_MS) ?? ASK_EVERY_MS, () => this.#look());
+    this.#timers.atNextTick(this.#o.spread?.(ASK_EVERY_MS) ?? ASK_EVERY_MS, () => this.#look());
   }
 
   /** `unanswered` is called if the log that decides has given no answer. */

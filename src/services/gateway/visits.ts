@@ -111,7 +111,7 @@ export class Visits {
     // A gateway without players falls silent. The log then forgets it until its next player.
     const rests = this.#here.size + this.#reported.size === 0;
     if (!rests && nowMs - this.#reportedAtMs >= ALIVE_EVERY_MS) this.#notify();
-    this.#timers.after(LOOK_EVERY_MS, () => this.#look());
+    this.#timers.atNextTick(LOOK_EVERY_MS, () => this.#look());
   }
 
   #note(player: PlayerId): void {

@@ -4,6 +4,7 @@
 // this node is itself the region's primary, at once. A player's link stays what it is when they walk into
 // another region, and when a region gets another primary.
 // Invariant: whoever called `enter` is answered exactly once, unless their link ends first.
+import { nextTickMs } from '../../base/ticks.ts';
 import type { Decision } from '../../base/errors.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
@@ -96,7 +97,7 @@ export class Presences {
 
   start(): void {
     const { clock } = this.#options;
-    this.#cancelNaming = clock.wakeAt(clock.monotonicMs() + NAME_EVERY_MS, () => {
+    this.#cancelNaming = clock.wakeAt(nextTickMs(clock.monotonicMs(), NAME_EVERY_MS), () => {
       this.#nameAll();
       this.start();
     });

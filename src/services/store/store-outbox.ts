@@ -69,8 +69,12 @@ export class StoreOutbox implements LogOutbox<StoreTask, string> {
   constructor(options: StoreOutboxOptions) {
     const { copy } = options;
     this.#o = options;
+    const isEmpty = (): boolean => copy.isOpen && this.#pending === 0;
     this.log = {
       number: STORE,
+      get reports() {
+        return isEmpty() ? 'all' : undefined;
+      },
       leadership: () => (copy.isOpen ? { term: 0, committed: 0 } : undefined),
       read: (request) => copy.read(request),
       propose: (command, answer, level) => copy.propose(command, answer, level),

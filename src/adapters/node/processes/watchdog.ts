@@ -13,6 +13,10 @@ const NOTE = 'running-rule.tmp';
 /** Stands for the rule's name in the advice of `announceHangs`. */
 export const HANGING_RULE = '{rule}';
 const LOOK_EVERY_MS = 100;
+/** The thread rests while no studio's rule runs. It still looks this often, because BlueMarble's own code may hang. */
+const REST_MS = 2_000;
+/** Each rule sets `used`. The thread goes on to `quiet` at its next look, and to `resting` at the one after. */
+const USE = { quiet: 0, used: 1, resting: 2 } as const;
 const SLOW_MS = 1_000;
 const ANNOUNCE_MS = 3_000;
 const ORPHAN_MS_MAX = 3_000;
@@ -25,7 +29,7 @@ const NAME_BYTES_MAX: number = 1024 * 1024;
  */
 const THREAD = `
 const { renameSync, rmSync, writeFileSync, writeSync } = process.getBuiltinModule('node:fs');
-const { marks, names, file, advice, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
+const { marks, names, use, file, advice, MARK, supervisor } = process.getBuiltinModule('node:worker_threads').workerData;
 const never = new Int32Array(new SharedArrayBuffer(4));
 function write(forMs) {
   const now = Object.fromEntries(Object.entries(MARK).map(([name, place]) => [name, marks[place]]));
@@ -38,8 +42,14 @@ function write(forMs) {
   writeFileSync(file + '.tmp', JSON.stringify({ ...run, isRecurring, forMs, hasEnded: false }));
   renameSync(file + '.tmp', file);
 }
-for (let last = 0, forMs = 0; ; ) {
+function wait(isRunning) {
+  if (!isRunning && Atomics.compareExchange(use, 0, ${USE.quiet}, ${USE.resting}) !== ${USE.used})
+    return Atomics.wait(use, 0, ${USE.resting}, ${REST_MS});
+  Atomics.store(use, 0, ${USE.quiet});
   Atomics.wait(never, 0, 0, ${LOOK_EVERY_MS});
+}
+for (let last = 0, forMs = 0; ; ) {
+  wait(last !== 0);
   const run = marks[MARK.run];
   const wasNoted = forMs > 0;
   forMs = run !== 0 && run === last ? forMs + ${LOOK_EVERY_MS} : 0;
@@ -77,6 +87,7 @@ function startWatching(
 ): void {
   const marks = new Float64Array(new SharedArrayBuffer(MARK_COUNT * Float64Array.BYTES_PER_ELEMENT));
   const names = Buffer.from(new SharedArrayBuffer(NAME_BYTES_MAX));
+  const use = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   const numbers = new Map<string, number>();
   let end = 1;
   const add = (name: string): number => {
@@ -88,13 +99,16 @@ function startWatching(
   };
   watchRules({
     marks,
-    numberOf: (name) => numbers.get(name) ?? add(name),
+    numberOf(name) {
+      if (use[0] !== USE.used && Atomics.exchange(use, 0, USE.used) === USE.resting) Atomics.notify(use, 0);
+      return numbers.get(name) ?? add(name);
+    },
     slowRunEnded() {
       const [log = 0, index = 0, term = 0] = [MARK.log, MARK.index, MARK.term].map((place) => marks[place]);
       if (index > 0) finished({ log, index, term });
     },
   });
-  const workerData = { ...task, marks, names, MARK };
+  const workerData = { ...task, marks, names, use, MARK };
   new Worker(THREAD, { eval: true, workerData, execArgv: [], env: {} }).unref();
 }
 
