@@ -193,7 +193,8 @@ function goalWithout(
   const isChanging = goal.join() !== confirmed.join() || 'isOpening' in log;
   const busy = isChanging && leaving.some(({ id }) => confirmed.includes(id)) ? busySentence(now, log) : undefined;
   if (busy !== undefined) return busy;
-  for (const node of leaving) {
+  // A region's preferred primary chooses its heir first.
+  for (const node of leaving.toSorted((a, b) => Number(b.id === goal[0]) - Number(a.id === goal[0]))) {
     const isExtra = !confirmed.includes(node.id) && goal.length > confirmed.length;
     const heir = isExtra ? undefined : heirOf(now, { log, goal, node }, facts);
     if (heir === undefined && goal.length <= COPIES_MIN) return noHeir(now, { log, goal, node }, facts);
@@ -228,7 +229,10 @@ function isOfSite(log: LogPlan): boolean {
   return log.site !== undefined || 'wantedSite' in log;
 }
 
-/** Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs. */
+/**
+ * Prefers the same site, then a machine without a member, then another machine, then the node with the fewest logs.
+ * For a preferred primary, the regions that a node leads count before its other logs.
+ */
 function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: ChangeFacts): NodePlan | undefined {
   const others = goal.filter((id) => id !== node.id).map((id) => nodePlan(now, id));
   const sharing = ({ host }: NodePlan): number => others.filter((other) => other.host === host).length;
@@ -239,10 +243,12 @@ function heirOf(now: Topology, { log, goal, node }: Vacancy, { running }: Change
     !goal.includes(each.id) &&
     sharing(each) <= sharing(node) &&
     (!isOfSite(log) || each.site === node.site);
+  const led = nodeKindOf(log) === 'region' && goal[0] === node.id ? now.regions.map((each) => goalOf(each)[0]) : [];
   const ranks: readonly ((each: NodePlan) => number)[] = [
     (each) => Number(each.site !== node.site),
     sharing,
     (each) => Number(each.host === node.host),
+    (each) => led.filter((id) => id === each.id).length,
     (each) => logsOf(now).filter((other) => goalOf(other).includes(each.id)).length,
   ];
   const byRank = (a: NodePlan, b: NodePlan): number => ranks.map((rank) => rank(a) - rank(b)).find(Boolean) ?? 0;

@@ -7,6 +7,7 @@ import type { AddNodes } from '../../../src/services/changes/added-nodes.ts';
 import { goalOf } from '../../../src/services/changes/log-members.ts';
 import { logsOf, namesOf, unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
 import { awaitedBy, type TopologyChange, parseChange, withChange } from '../../../src/services/changes/changes.ts';
+import { onThreeNodes } from '../../../src/services/topology/small-topology.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { ChangingWorld } from '../../support/changing-world.ts';
 import { smallTopology } from '../../support/small-topology.ts';
@@ -120,4 +121,12 @@ test('the nodes remove a drained node by themselves, although their leader stops
   const topology = (): Topology => world.node(nodeId(8)).topology();
   await world.until('the node has left', () => topology().nodes.length === 9, 250);
   assert.deepEqual(attempt(topology(), drain('gate')), topology());
+});
+
+test('the drain of a small world gives each new region node one region to lead', () => {
+  const three = onThreeNodes(seedTopology({ world: 'small' }));
+  const globals = ['g1', 'g2', 'g3'].map((name) => add(name, 'global'));
+  const regions = ['r1', 'r2', 'r3', 'r4'].map((name) => add(name, 'region'));
+  const draining = after(three, ...globals, ...regions, drain('node-1', 'node-2', 'node-3'));
+  assert.equal(new Set(draining.regions.map((region) => goalOf(region)[0])).size, 4);
 });
