@@ -75,7 +75,7 @@ export class FeatureReads {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
     } catch (cause) {
       if (zoneHooksOf(this.#o)?.isLacking === true) return refusal('faulty-call', index);
-      this.#report(query.call, cause, this.#o.parts().query(query.call)?.part);
+      this.#report(callerOf(query).call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
     } finally {

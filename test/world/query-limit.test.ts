@@ -20,6 +20,8 @@ function markedShop(context: TestContext) {
     .commands({ buy: ({ sales, player }) => sales.add(player, { count: 1 }).count })
     .queries({
       find: takes({ word: t.text(80) }, (_, { word }) => /^(a+)+$/.test(word)),
+      // Waiting takes no processor time, as on a machine that is busy with other work.
+      starved: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 350),
       slow: ({ sales, player }) => {
         for (let round = 0; round < 100; round++) {
           sales.get(player);
@@ -56,6 +58,13 @@ test('a marked query that is only slow gets its answer', (context) => {
   const { mark, ann } = markedShop(context);
   mark({ call: 'shop.slow', player: 1 });
   assert.equal(ann('shop.slow'), true);
+});
+
+test('a marked query gets more time while the machine keeps it from running', (context) => {
+  const { mark, ann } = markedShop(context);
+  mark({ call: 'shop.starved', player: 1 });
+  context.mock.method(process, 'cpuUsage', () => ({ user: 0, system: 0 }));
+  assert.equal(ann('shop.starved'), 'timed-out');
 });
 
 test('a live query shares the limit of its player, and others go on watching', (context) => {

@@ -153,7 +153,7 @@ export class ConvergentStates implements StateMachine {
       const decision = this.#run(caller, timeMs, () => runQueryRule(caller, () => call.read(part.view, args, context)));
       return replyOf(found, decision, index);
     } catch (cause) {
-      this.#o.failed({ log: this.#o.here.name, at: query.call, cause });
+      this.#o.failed({ log: this.#o.here.name, at: callerOf(query).call, cause });
       return refusal('faulty-call', index);
     } finally {
       endRun();

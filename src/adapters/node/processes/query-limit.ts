@@ -87,7 +87,8 @@ function runFor(limitMs: number, work: () => void): number | undefined {
   let farthest = 0;
   const before = process.cpuUsage();
   for (let tries = 0; tries < TRIES_MAX; tries++) {
-    const progress = progressAtLimit(limitMs, work);
+    // The machine has kept the last try from running, so this one gets twice the time.
+    const progress = progressAtLimit(limitMs * 2 ** tries, work);
     if (progress === undefined) return undefined;
     farthest = Math.max(farthest, progress);
     const { user, system } = process.cpuUsage(before);
