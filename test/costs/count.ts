@@ -13,12 +13,16 @@ import type { BusyWorld } from './features.ts';
 // Optimized code allocates less, and the compilers finish sooner on a fast machine. Without them, counts are steady.
 for (const flag of ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-bytecode', '--expose-gc'])
   setFlagsFromString(flag);
-const { CountedWorld } = await import('./counted-world.ts');
+const { CountedWorld, sleep } = await import('./counted-world.ts');
 const { busyFeatures, idleFeatures } = await import('./features.ts');
 
 const PLAYERS = 8;
 const ROWS = 100;
 const BALANCE = 1_000;
+/** Copies have compared the outcomes of the first run by then, so none of its work is counted. */
+const SETTLE_MS = 1_000;
+/** Spare followers have got and applied all entries by then. */
+const CATCH_UP_MS = 80;
 
 type Command = (player: Player<BusyWorld>, number: number) => Promise<unknown>;
 
@@ -50,8 +54,8 @@ async function open(features: typeof busyFeatures) {
     };
     const work = () => Promise.all(Array.from({ length: inFlight }, play));
     // The first run fills the caches, and gives each function its bytecode.
-    await world.run(work());
-    const counts = await world.count(work);
+    await world.run(work().then(() => sleep(SETTLE_MS)));
+    const counts = await world.count(() => work().then(() => sleep(CATCH_UP_MS)));
     if (command === transfer) transfers += 2 * inFlight * each;
     assert.deepEqual(await world.run(first.bank.balances({ from: 50, count: 1 }).orThrow()), [BALANCE + transfers]);
     return divided(counts, inFlight * each);

@@ -36,6 +36,9 @@ mock.timers.enable({ apis: ['setTimeout', 'setInterval'] });
 let clientNowMs = 0;
 performance.now = () => clientNowMs;
 
+/** Waits in the world's time, while `run` moves the clocks. */
+export const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
 /** Counts the calls of shipped functions since the last time. The stand-in for disks doesn't count. */
 async function functionCalls(): Promise<number> {
   const { result } = await inspector.post('Profiler.takePreciseCoverage');

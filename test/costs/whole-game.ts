@@ -7,7 +7,7 @@ import type { Player } from '../../src/client/index.ts';
 import type { Point } from '../../src/base/tile-grid.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import { type Counts, CountedWorld } from './counted-world.ts';
+import { type Counts, CountedWorld, sleep } from './counted-world.ts';
 
 const { default: quest } = await import('../../examples/quest/world.ts');
 
@@ -17,8 +17,6 @@ const FRAME_MS = 100;
 const WARM_FRAMES = 20;
 const COUNTED_FRAMES = 40;
 const ATTACK_FRAMES = 10;
-
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 class Hero {
   readonly deeds = { steps: 0, blows: 0, lines: 0 };
