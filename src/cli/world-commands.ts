@@ -66,6 +66,7 @@ interface UpOptions extends AskOptions {
   readonly engine: readonly string[];
   readonly service: readonly string[];
   readonly trialLimit?: number;
+  readonly startLimit?: number;
   readonly regionHistory?: number;
 }
 
@@ -122,6 +123,7 @@ export function upCommand(program: Command, script: string): void {
     .option('--seed <n>', 'different seeds make different test players', wholeNumber(0, SEED_MAX), 1)
     .option('--wan', 'delay messages as between continents', false)
     .option('--dry-run', 'show what would change, test it on a copy of the data, and stop', false)
+    .option('--start-limit <span>', 'how long a world on one machine may take to start (default: 1m)', duration)
     .option('--trial-limit <span>', 'how long a feature may take to convert its data (default: 1m)', duration)
     .addHelpText(
       'after',
@@ -184,6 +186,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     players,
     seed,
     forMs,
+    startMs: options.startLimit,
     isWan,
     letsOpenLinks: options.openLinks || options.allowPlaintext,
     playersPort,

@@ -71,6 +71,8 @@ const EXIT_BROKEN = 1;
 const EXIT_AT_ONCE = 130;
 
 export interface RunOptions extends ShowOptions, NodeStartOptions, BotsOptions, Pick<JoinOptions, 'gateway'> {
+  /** The start fails if the nodes aren't ready within this time. */
+  readonly startMs?: number | undefined;
   /** Test players; 0 for none. */
   readonly players: number;
   readonly seed: number;
@@ -145,6 +147,7 @@ export class Run {
       },
       here,
       clock: ports.clock,
+      startMs: options.startMs,
       start: ({ name }, listener) => this.#startNode(name, listener),
       notify: (event) => this.#notify(event),
       // Nobody watches a run that ends by the clock.

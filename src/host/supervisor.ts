@@ -13,7 +13,7 @@ import { NodeProcess, type ProcessEvent } from './node-process.ts';
 import type { NodeFacts } from './status/view.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 
-/** A world that is not ready by then never will be. */
+/** By default, a start fails if its nodes aren't ready by then. */
 const START_MS_MAX = 60_000;
 /** A node that ends by itself so often before it was ever ready will not get ready. */
 const START_EXITS_MAX = 3;
@@ -24,6 +24,8 @@ export interface SupervisorOptions {
   /** The nodes that run on this machine, where the world has others; else all. */
   readonly here?: readonly string[] | undefined;
   readonly clock: Clock;
+  /** A long replay may need more time than the default. */
+  readonly startMs?: number | undefined;
   start(node: NodePlan, listener: ChildListener): Child;
   notify(event: ProcessEvent): void;
   /** Whether nodes have hung in a rule. The start doesn't give up on them then, so that an operator can skip it. */
@@ -63,7 +65,7 @@ export class Supervisor {
    * operator replace it.
    */
   start(): Promise<void> {
-    const { clock } = this.#options;
+    const { clock, startMs = START_MS_MAX } = this.#options;
     return new Promise((resolve, reject) => {
       const settle = (fault: string | undefined): void => {
         this.#endStart();
@@ -72,8 +74,8 @@ export class Supervisor {
       };
       // Nodes of one machine wait for those of the others, for as long as their operator needs.
       if (this.#options.here === undefined) {
-        this.#cancelStart = clock.wakeAt(clock.monotonicMs() + START_MS_MAX, () => {
-          if (this.#options.awaitsOperator?.() !== true) settle(this.#lateness());
+        this.#cancelStart = clock.wakeAt(clock.monotonicMs() + startMs, () => {
+          if (this.#options.awaitsOperator?.() !== true) settle(this.#lateness(startMs));
         });
       }
       this.#checkStart = (fault = this.#startFault()) => {
@@ -223,9 +225,11 @@ export class Supervisor {
     }));
   }
 
-  #lateness(): string {
+  #lateness(startMs: number): string {
     const late = this.facts.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
-    const seconds = START_MS_MAX / 1000;
-    return `Not ready after ${seconds} s: ${late.join(', ')}. See log.jsonl in the folder of each node.`;
+    return (
+      `Not ready after ${startMs / 1_000} s: ${late.join(', ')}. See log.jsonl in the folder of each node. ` +
+      'If they are still replaying their logs, give `bluemarble up` a longer --start-limit, such as 30m.'
+    );
   }
 }

@@ -34,7 +34,7 @@ import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './logged-topology.ts';
-import { printResult } from './lines.ts';
+import { byteCount, printResult } from './lines.ts';
 import { formerFeaturesOf } from './publish/publishing.ts';
 import { checkDuringUpgrade } from './publish/unfinished-upgrade.ts';
 import { toType, unknownName } from './refusals.ts';
@@ -278,9 +278,16 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
   const toTry = { folder, topology: world.topology, logs: logs.filter((log) => !untried.includes(log)), own: code };
   const known = new Set(former?.topology.groups.map(({ name }) => name));
   const further = former === undefined ? [] : world.topology.groups.filter(({ name }) => !known.has(name));
-  const changes = [...lines, ...further.map(({ name }) => `${name} is new, and takes new players`)];
+  const added = further.map(({ name }) => `${name} is new, and takes new players`);
+  const changes = [...lines, ...added, ...historyChanges(former, world)];
   const passedOver = published === undefined ? undefined : named?.file;
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+}
+
+function historyChanges(former: World | undefined, { regionHistoryBytes: bytes }: World): readonly string[] {
+  if (former === undefined || former.regionHistoryBytes === bytes) return [];
+  if (bytes === undefined) return ["each node keeps all of its regions' audit logs"];
+  return [`each node keeps ${byteCount(bytes)} of its regions' audit logs, and deletes older parts`];
 }
 
 /** Throws `StartError` as `publish` does. A machine may always start with the code that all others have. */

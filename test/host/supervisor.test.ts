@@ -66,3 +66,24 @@ test('no way on is offered where no member of a group is left', async () => {
   const { fault } = await start(['global-1', 'global-2', 'global-3'], ['global-1', 'global-2']);
   assert.match(fault, /can't run: its data is damaged$/);
 });
+
+test('a slow start fails with advice after a minute, and succeeds with a longer limit', async () => {
+  const startWithin = (startMs?: number) => {
+    const clock = new VirtualClock();
+    const started = new Supervisor({
+      topology: founded,
+      clock,
+      startMs,
+      notify: () => {},
+      start(_node, listener) {
+        clock.defer(() => listener.message({ kind: 'begun' }));
+        clock.wakeAt(clock.monotonicMs() + 90_000, () => listener.message({ kind: 'ready' }));
+        return { pid: 1, signal: () => {}, notify: () => {} } as never;
+      },
+    }).start();
+    clock.advance(90_000);
+    return started;
+  };
+  await assert.rejects(startWithin(), /Not ready after 60 s.*--start-limit/);
+  await startWithin(120_000);
+});

@@ -87,3 +87,11 @@ test("a demo world takes a studio's file without options, and loses no feature",
   assert.match(changes.join('\n'), /"notes"/);
   assert.doesNotMatch(changes.join('\n'), /removed/);
 });
+
+test("a start names another limit for the regions' history, because it may delete files", async (t) => {
+  const { start } = clone(t);
+  await start({});
+  assert.match((await start({ regionHistoryBytes: 1e6 })).changes.join(), /keeps 1(\.0)? MB .* deletes older parts/);
+  assert.deepEqual((await start({ regionHistoryBytes: 1e6 })).changes, []);
+  assert.match((await start({ regionHistoryBytes: Infinity })).changes.join(), /keeps all/);
+});
