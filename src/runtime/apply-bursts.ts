@@ -21,6 +21,8 @@ export class ApplyBursts {
   /** The entries up to here belong to a burst that has begun. */
   #released = 0;
   #seen = 0;
+  /** The last entry that had to wait has this index. */
+  #held = 0;
   #state: 'none' | 'waiting' | 'due' = 'none';
 
   /** `wake` must make the copy call `holdsBack` again. */
@@ -40,7 +42,13 @@ export class ApplyBursts {
     }
     if (this.#state === 'none') this.#clock.wakeAt(this.#tickEndsMs, this.#endWait);
     this.#state = 'waiting';
+    this.#held = applicable;
     return true;
+  }
+
+  /** Applies the waiting entries now. `applySome` returns whether it found any. */
+  finish(state: { readonly applied: number }, applySome: () => boolean): void {
+    while (state.applied < this.#held && applySome()) this.#wake();
   }
 
   #noteEntries(applicable: number): void {

@@ -262,6 +262,8 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Who was appointed; what a later promise or appointment has overtaken is ignored. */
   appoint(appointment: Appointment): void {
+    // A primary sends the pushes of all that it applies, and the former one has sent these.
+    this.#finishBurst();
     this.#loop.guarded(() => this.#copy.appoint(appointment, this.#now()));
     this.#loop.wake();
   }
@@ -356,6 +358,11 @@ export class ReplicaSet implements Group, RuledLog {
     return applied < applicable && (isPrimary || this.#reads.size > 0 || !this.#bursts.holdsBack(applied, applicable));
   }
 
+  #finishBurst(): void {
+    if (this.#copy.isPrimary || !this.#loop.isOn) return;
+    this.#loop.guarded(() => this.#bursts.finish(this.#state, () => this.#apply()));
+  }
+
   /** True when something was done that may have further effects. */
   #doEffects(effects: Effects): boolean {
     const { storage, peers } = this.#options;
@@ -382,7 +389,6 @@ export class ReplicaSet implements Group, RuledLog {
     if (effects.stateWanted) this.#state.provide();
     this.#showAll();
     const applied = this.#mustApply() && this.#admission.measure(() => this.#apply());
-    if (applied) this.#copy.noteApplied(this.#state.applied);
     this.#proposals.settle((level) => this.#copy.reached(level));
     this.#notices.notify(this.#copy.reached('quorum'), this.#options.onNotices);
     this.#state.checkpointIfDue();
@@ -395,11 +401,13 @@ export class ReplicaSet implements Group, RuledLog {
   }
 
   #apply(): boolean {
-    return this.#state.apply((entry, notices, reply) => {
+    const hasApplied = this.#state.apply((entry, notices, reply) => {
       this.#tap(entry, reply);
       if (reply !== undefined) this.#proposals.applied(entry.index, reply);
       if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;
     });
+    if (hasApplied) this.#copy.noteApplied(this.#state.applied);
+    return hasApplied;
   }
 
   /**

@@ -61,3 +61,14 @@ test('a read of the newest entry waits for no tick', () => {
   copies.clock.settle();
   assert.equal(sumIn(answers), sum);
 });
+
+test('a promoted replica repeats no push of the entries that it had put off', () => {
+  const { copies, fallBehind } = region();
+  fallBehind();
+  const pushed = [...copies.reported];
+  copies.kill(PRIMARY);
+  assert.equal(copies.promote(2), REPLICA);
+  copies.clock.advance(BURST_MS);
+  assert.deepEqual(copies.reported, pushed);
+  copies.healthy();
+});
