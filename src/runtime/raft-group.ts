@@ -166,6 +166,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   inspectInPieces(done: (inspection: Inspection) => void): boolean {
+    if (!this.isLeader) this.#options.guarded(() => this.#bursts.finish(this, () => this.#apply(undefined)));
     return this.#state.inspectInPieces(done);
   }
 
@@ -245,10 +246,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     const term = this.isLeader ? this.node.term : undefined;
     const isAwaited = this.isLeader || this.#reads.size + this.#proposals.size > 0;
     const mayApply = isAwaited || !this.#bursts.holdsBack(this.applied, this.node.commit);
-    if (mayApply && this.applied < this.node.commit) {
-      this.#admission.measure(() => this.#apply(term));
-      this.node.noteApplied(this.applied);
-    }
+    if (mayApply && this.applied < this.node.commit) this.#admission.measure(() => this.#apply(term));
     this.#serveReads();
     if (effects.snapshotWanted) this.#state.provide();
     this.#state.checkpointIfDue();
@@ -282,12 +280,14 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   /** `term`: the one that this copy leads. */
-  #apply(term: number | undefined): void {
-    this.#state.apply((entry, notices, reply) => {
+  #apply(term: number | undefined): boolean {
+    const hasApplied = this.#state.apply((entry, notices, reply) => {
       this.#tap(entry, reply);
       if (entry.term === term && notices.length > 0) this.#options.notify(notices);
       this.#answer(entry, reply);
     });
+    this.node.noteApplied(this.applied);
+    return hasApplied;
   }
 
   #reportRollback(): void {

@@ -289,6 +289,7 @@ export class ReplicaSet implements Group, RuledLog {
   }
 
   inspectInPieces(done: (inspection: Inspection) => void): boolean {
+    this.#finishBurst();
     const epoch = this.#state.term;
     return this.#state.inspectInPieces((inspection) => done({ ...inspection, epoch }));
   }
@@ -303,6 +304,7 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Takes a checkpoint now; false when one is under way, or there is nothing to save. */
   takeCheckpoint(): boolean {
+    this.#finishBurst();
     return !this.#loop.isStopped && this.#state.takeCheckpoint();
   }
 

@@ -138,13 +138,15 @@ class CopyCounter {
     const clock = this.#clock;
     if (clock.monotonicMs() < this.#restsUntilMs) await pauseFor(clock, this.#restsUntilMs - clock.monotonicMs());
     for (let retries = 0; retries < RETRIES_MAX; retries++) {
-      const [group, parts, beganMs] = [this.#group(), this.#parts(), clock.monotonicMs()];
-      const known = this.#walkOf(group, parts);
+      const [group, beganMs] = [this.#group(), clock.monotonicMs()];
+      const known = this.#walkOf(group, this.#parts());
       const inspecting = known?.inspection ?? inspect(group);
       if (inspecting === undefined) {
         await pauseFor(clock, RETRY_MS);
         continue;
       }
+      // An inspection applies waiting entries, and one of them may change the features.
+      const parts = this.#parts();
       const held = heldGoodsFact(group);
       this.#slow.begin(this.#isFreshWanted);
       this.#isFreshWanted = false;

@@ -72,3 +72,20 @@ test('a promoted replica repeats no push of the entries that it had put off', ()
   assert.deepEqual(copies.reported, pushed);
   copies.healthy();
 });
+
+test('a busy replica is compared at the position of its primary', () => {
+  const { copies, fallBehind } = region();
+  fallBehind();
+  const found: unknown[] = [];
+  for (const node of [PRIMARY, REPLICA]) copies.set(node).inspectInPieces((inspection) => found.push(inspection));
+  copies.clock.advance(BURST_MS);
+  assert.deepEqual(found, [found[0], found[0]]);
+});
+
+test("an operator's checkpoint at a busy replica has each acknowledged entry", () => {
+  const { copies, fallBehind } = region();
+  fallBehind();
+  copies.set(REPLICA).takeCheckpoint();
+  copies.clock.advance(BURST_MS);
+  assert.equal(copies.set(REPLICA).status().hashedSequence, copies.set(PRIMARY).status().applied);
+});

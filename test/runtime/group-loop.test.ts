@@ -229,6 +229,23 @@ test('a silent leader is missed at the election timeout, also between two ticks'
   }
 });
 
+test('a busy follower is compared at its commit index', () => {
+  const world = new World();
+  world.clock.advance(1_000);
+  const leader = world.leader();
+  const follower = world.group(IDS.find((id) => id !== leader) ?? assert.fail());
+  for (let sent = 0; follower.status().applied === follower.status().commit; sent++) {
+    assert.ok(sent < 100, 'the follower applied each entry at once');
+    world.propose(leader, 1);
+    world.clock.advance(10);
+  }
+  const { commit } = follower.status();
+  const found: number[] = [];
+  follower.inspectInPieces?.(({ applied }) => found.push(applied));
+  world.clock.advance(100);
+  assert.deepEqual(found, [commit]);
+});
+
 test('a leader that is cut off answers `uncertain` when it steps down', () => {
   const world = new World();
   world.clock.advance(1_000);
