@@ -11,10 +11,13 @@ export const BURST_MS = 100;
 export const BURST_ENTRIES_MAX = 32;
 /** A copy is busy once it has had new entries in so many ticks in a row. */
 export const BUSY_TICKS = 3;
+/** A burst takes at most this share of the lag that makes a copy unhealthy. */
+const LAG_SHARE: number = 1 / 3;
 
 export class ApplyBursts {
   readonly #clock: Clock;
   readonly #wake: () => void;
+  readonly #entriesMax: number;
   /** The last tick with new entries ends then. */
   #tickEndsMs = Number.NEGATIVE_INFINITY;
   #busyTicks = 0;
@@ -26,16 +29,17 @@ export class ApplyBursts {
   #state: 'none' | 'waiting' | 'due' = 'none';
 
   /** `wake` must make the copy call `holdsBack` again. */
-  constructor(clock: Clock, wake: () => void) {
+  constructor(clock: Clock, wake: () => void, lagEntriesMax: number = Infinity) {
     this.#clock = clock;
     this.#wake = wake;
+    this.#entriesMax = Math.min(BURST_ENTRIES_MAX, lagEntriesMax * LAG_SHARE);
   }
 
   /** Returns whether the entries after `applied`, up to `applicable`, should wait. */
   holdsBack(applied: number, applicable: number): boolean {
     if (applied >= applicable || applied < this.#released) return false;
     if (applicable !== this.#seen) this.#noteEntries(applicable);
-    if (this.#state === 'due' || this.#busyTicks < BUSY_TICKS || applicable - applied >= BURST_ENTRIES_MAX) {
+    if (this.#state === 'due' || this.#busyTicks < BUSY_TICKS || applicable - applied >= this.#entriesMax) {
       if (this.#state === 'due') this.#state = 'none';
       this.#released = applicable;
       return false;

@@ -169,7 +169,7 @@ export class ReplicaSet implements Group, RuledLog {
       applied: () => this.#state.applied,
       applicable: () => this.#copy.applicable,
     });
-    this.#bursts = new ApplyBursts(clock, () => this.#loop.wake());
+    this.#bursts = new ApplyBursts(clock, () => this.#loop.wake(), options.timing?.lagEntriesMax);
     this.#playerReads = new WorkLine(clock, guarded);
     this.#afterFlush = new AfterFlush({
       journal: storage.journal,

@@ -89,3 +89,14 @@ test("an operator's checkpoint at a busy replica has each acknowledged entry", (
   copies.clock.advance(BURST_MS);
   assert.equal(copies.set(REPLICA).status().hashedSequence, copies.set(PRIMARY).status().applied);
 });
+
+test('a busy replica stays healthy under a small `lagEntriesMax`', () => {
+  const { copies, add } = region();
+  copies.kill(REPLICA);
+  const replica = copies.restart(REPLICA, { timing: { lagEntriesMax: 6 } });
+  copies.clock.advance(1_000);
+  for (let ms = 0; ms < (BUSY_TICKS + 2) * BURST_MS; ms += STEP_MS) {
+    add();
+    assert.equal(replica.status().isHealthy, true);
+  }
+});

@@ -43,7 +43,7 @@ export function summing(): StateMachine {
   };
 }
 
-type Listeners = Pick<ReplicaSetOptions, 'auditLog' | 'onProgress' | 'onInstall'>;
+type OwnOptions = Pick<ReplicaSetOptions, 'timing' | 'auditLog' | 'onProgress' | 'onInstall'>;
 
 interface Running {
   readonly set: ReplicaSet;
@@ -77,7 +77,7 @@ export class Copies {
     this.clock.advance(500);
   }
 
-  start(id: NodeId, machine: StateMachine = this.#machineOf(id), listeners: Listeners = {}): ReplicaSet {
+  start(id: NodeId, machine: StateMachine = this.#machineOf(id), options: OwnOptions = {}): ReplicaSet {
     const disk = this.disks.get(id) as VirtualDisk;
     const peers = this.network.join(id);
     const failures: unknown[] = [];
@@ -96,7 +96,7 @@ export class Copies {
       life: ++this.#life,
       limits: this.limits,
       lease: 'always',
-      ...listeners,
+      ...options,
       ...(this.#shown && { shown: this.#shown }),
       onNotices: (notices) => this.reported.push(...notices.map(({ value }) => value)),
       fail: (cause) => failures.push(cause),
@@ -128,8 +128,8 @@ export class Copies {
     this.running.delete(id);
   }
 
-  restart(id: NodeId, listeners: Listeners = {}): ReplicaSet {
-    const set = this.start(id, undefined, listeners);
+  restart(id: NodeId, options: OwnOptions = {}): ReplicaSet {
+    const set = this.start(id, undefined, options);
     for (const other of COPIES) if (other !== id) this.network.mend(id, other);
     return set;
   }
