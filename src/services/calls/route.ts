@@ -348,7 +348,8 @@ export class Route {
     home.term = term;
     const nowMs = this.#o.clock.monotonicMs();
     for (const open of this.#open.values()) {
-      if (open.home !== home || open.target === leader) continue;
+      // A forwarded ask waits at the former leader, even if its forwarder leads now.
+      if (open.home !== home || (open.target === leader && !open.needsForwarding)) continue;
       this.#unanswered(open);
       open.hops = 0;
       this.#attempt(open, nowMs);

@@ -483,3 +483,20 @@ test('where nobody is known to lead, who is doubted is asked only if there is no
   world.clock.advance(10);
   assert.equal(answers.length, 1);
 });
+
+test('an ask that a member has forwarded is repeated at once when that member is elected', () => {
+  const world = RouteWorld.askedOnce(THREE);
+  world.network.cut(GATEWAY, THREE);
+  // The second attempt asks for forwarding, and the silent leader never answers it.
+  let attempts = 0;
+  for (const member of [ONE, TWO])
+    world.conduct.set(member, () => (++attempts === 1 ? { kind: 'moved', leader: THREE, term: 1 } : undefined));
+  const answers = world.ask();
+  world.clock.advance(10);
+  assert.equal(attempts, 2);
+  const forwarder = world.asked.at(-1) ?? assert.fail();
+  world.lead(forwarder);
+  world.announce(forwarder, 2);
+  world.clock.advance(10);
+  assert.deepEqual(answers, [answeredBy(forwarder)]);
+});
