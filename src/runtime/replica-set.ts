@@ -263,7 +263,7 @@ export class ReplicaSet implements Group, RuledLog {
   /** Who was appointed; what a later promise or appointment has overtaken is ignored. */
   appoint(appointment: Appointment): void {
     // A primary sends the pushes of all that it applies, and the former one has sent these.
-    this.#finishBurst();
+    if (appointment.primary === this.#options.self) this.#finishBurst();
     this.#loop.guarded(() => this.#copy.appoint(appointment, this.#now()));
     this.#loop.wake();
   }

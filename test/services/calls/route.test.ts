@@ -410,7 +410,10 @@ test('where any member answers queries they go to the members in turn, and comma
   const answers = [...queries].map(() => world.ask(3_000, 'query'));
   world.clock.advance(10);
   assert.deepEqual(world.asked.toSorted(), MEMBERS);
-  assert.deepEqual(answers, world.asked.map((member) => [answeredBy(member)]));
+  assert.deepEqual(
+    answers,
+    world.asked.map((member) => [answeredBy(member)]),
+  );
   world.asked.length = 0;
   const command = world.ask();
   world.clock.advance(10);
