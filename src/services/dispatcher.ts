@@ -14,7 +14,7 @@ import type { Clock } from '../runtime/ports.ts';
 import { decodeReply } from '../wire/calls/command.ts';
 import type { AckLevel } from '../wire/calls/levels.ts';
 import type { GroupAnswer } from '../wire/peers/peer.ts';
-import type { GroupMachine } from '../world/group-machine.ts';
+import type { VersionedMachine } from '../world/group-machine.ts';
 import { Timers } from './timers.ts';
 
 /** An election or a promotion is over by then, and players wait for it. */
@@ -36,7 +36,7 @@ export interface LedLog {
   leadership(): { readonly term: number; readonly committed: number } | undefined;
   read(request: Uint8Array): Uint8Array;
   /** Lets an outbox see without a query that it has nothing to send. */
-  readonly parts?: GroupMachine['parts'];
+  readonly parts?: VersionedMachine['parts'];
   propose(command: Uint8Array, answer: (answer: GroupAnswer) => void, level?: AckLevel): void;
 }
 
