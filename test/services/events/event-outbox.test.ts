@@ -82,6 +82,7 @@ test('what is emitted arrives soon, and is then forgotten', () => {
   for (let count = 0; count < 3; count++) bench.say();
   bench.clock.advance(70);
   assert.deepEqual(bench.heard(), ['1', '2', '3']);
+  bench.clock.advance(100);
   assert.equal(bench.forAsia.length, 1);
   assert.equal(bench.logs.pending(EU, ASIA), undefined);
 });
