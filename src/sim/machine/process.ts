@@ -173,7 +173,8 @@ export class VirtualProcess {
     let cancelled = false;
     let scheduled = { cancelled };
     const arm = (): void => {
-      const dueUs = machine.reachedAtUs(this.#originUs + atMs * 1_000);
+      // The clock shows whole milliseconds, so a deadline between two is reached at the later one.
+      const dueUs = machine.reachedAtUs(this.#originUs + Math.ceil(atMs) * 1_000);
       const lateUs = timerLateUsMax === 0 ? 0 : random.integer(0, timerLateUsMax);
       scheduled = queue.at(dueUs + lateUs, () => this.take('timer', fire));
     };

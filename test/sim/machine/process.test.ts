@@ -82,3 +82,12 @@ test('a cancelled timer does not fire, also while the process stands still', () 
   });
   while (queue.step(50_000));
 });
+
+test('a timer between two milliseconds fires at the later one', () => {
+  const { queue, process } = bench();
+  const beganMs = process.clock.monotonicMs();
+  const firedMs: number[] = [];
+  process.clock.wakeAt(beganMs + 5.5, () => firedMs.push(process.clock.monotonicMs() - beganMs));
+  for (let step = 0; step < 10; step++) queue.step(60_000);
+  assert.deepEqual(firedMs, [6]);
+});
