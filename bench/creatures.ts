@@ -123,7 +123,7 @@ class Wilderness {
       this.#counts.turns += decodeWith((call.endsWith(WIDE_TURN) ? wideTurn : turn).args, args).turns.length;
       answer({ kind: 'answered', reply: this.#apply(command) } as never);
     };
-    if (primary !== undefined) this.#turns.add({ number: 1, propose }, primary);
+    if (primary !== undefined) this.#turns.add({ number: 1, propose, timeMs: () => this.#clock.wallMs() }, primary);
     this.#places = ground.fill({ apply: (command) => this.#apply(command), terrain: () => this.#terrain });
   }
 

@@ -313,6 +313,11 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#copy.wentBack === undefined || this.#copy.standing.role !== 'blank';
   }
 
+  /** Returns the time that an entry would get now. After a wrong clock, it may be ahead of the wall clock. */
+  timeMs(): number {
+    return this.#copy.timeMs(this.#now());
+  }
+
   get standing(): CopySummary {
     return this.#copy.standing;
   }

@@ -53,7 +53,7 @@ export interface SeenSpace extends PlayerPlaces {
 }
 
 interface TurningLog {
-  readonly set: Pick<ReplicaSet, 'number' | 'propose'>;
+  readonly set: Pick<ReplicaSet, 'number' | 'propose' | 'timeMs'>;
   readonly machine: Pick<VersionedMachine, 'space'>;
   /** By feature. */
   readonly turning: Map<string, Turning>;
@@ -126,7 +126,7 @@ export class Turns {
     const isOverloaded = this.#space.isOverloaded?.(log.set.number) === true;
     if (isOverloaded && this.#nowMs < log.restsUntilMs) return;
     log.restsUntilMs = nextTickMs(this.#nowMs, OVERLOADED_LOOK_MS);
-    for (const { feature, rules, due, wants } of log.machine.space.looking(this.#clock.wallMs())) {
+    for (const { feature, rules, due, wants } of log.machine.space.looking(log.set.timeMs())) {
       const turning = log.turning.get(feature) ?? {
         feature,
         isUnderWay: false,
@@ -139,7 +139,7 @@ export class Turns {
       turning.isUnderWay = true;
       const rows = isOverloaded ? inRotation(due, turning.skipped) : byPlace(due, due[0]);
       this.#turn(log, turning, {
-        rows: [...this.#meetings(log.set.number, turning, rules.met), ...rows],
+        rows: [...this.#meetings(log.set, turning, rules.met), ...rows],
         untilMs,
         wants,
       });
@@ -148,7 +148,7 @@ export class Turns {
 
   /** Has the log give these rows their turns, as many at once as an entry has room for. */
   #turn(log: TurningLog, turning: Turning, { rows, untilMs, wants }: Round): void {
-    const nowMs = this.#clock.wallMs();
+    const nowMs = log.set.timeMs();
     const asked = rows.slice(0, TURNS_MAX);
     const looked = asked.flatMap((row): readonly LookedRow[] => {
       const { at, key, place, metres } = row;
@@ -179,8 +179,8 @@ export class Turns {
   }
 
   /** Things that somebody has come near since their rules ran. */
-  #meetings(region: number, turning: Turning, rules: readonly MetRule[]): readonly Meeting[] {
-    const nowMs = this.#clock.wallMs();
+  #meetings(set: TurningLog['set'], turning: Turning, rules: readonly MetRule[]): readonly Meeting[] {
+    const [region, nowMs] = [set.number, set.timeMs()];
     if (rules.length === 0 || this.#nowMs - turning.lookedForMeetingsAtMs < MEET_MS) return [];
     const people = this.#space.people(region);
     const farthest = Math.max(...rules.map(({ metres }) => metres));

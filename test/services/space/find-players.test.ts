@@ -108,7 +108,11 @@ test('max lets one rule see 256 of 300 players, and a locates that throws stops 
   apply(serviceCommand(callOf(features[0] as Feature, 'fill'), null));
   const turns = new Turns(clock, { ...places, people: () => [], thingsNear: () => [] });
   turns.add(
-    { number: 1, propose: (command, answer) => answer({ kind: 'answered', reply: apply(command).reply }) },
+    {
+      number: 1,
+      timeMs: () => clock.wallMs(),
+      propose: (command, answer) => answer({ kind: 'answered', reply: apply(command).reply }),
+    },
     log,
   );
   turns.start();

@@ -35,6 +35,8 @@ class Region {
   isOverloaded = false;
   /** How long the log works on each entry. */
   entryMs = 0;
+  /** A wrong clock has moved the log's time this far ahead. */
+  aheadMs = 0;
   readonly #features: readonly Feature[];
   readonly #log;
   #index = 0;
@@ -65,6 +67,7 @@ class Region {
     turns.add(
       {
         number: 1,
+        timeMs: () => this.clock.wallMs() + this.aheadMs,
         propose: (command, answer) => {
           this.clock.spend(this.entryMs);
           answer({ kind: 'answered', reply: this.#apply(command) });
@@ -93,7 +96,7 @@ class Region {
 
   #apply(command: Uint8Array): Uint8Array {
     this.#index += 1;
-    return this.#log.machine.apply({ index: this.#index, timeMs: this.clock.wallMs(), command }).reply;
+    return this.#log.machine.apply({ index: this.#index, timeMs: this.clock.wallMs() + this.aheadMs, command }).reply;
   }
 }
 
@@ -144,6 +147,24 @@ test('an overloaded primary gives each creature its turn, whichever rule it wait
   region.clock.advance(4_000);
   const times = region.times as readonly number[];
   assert.ok(Math.min(...times) >= 1 && Math.max(...times) - Math.min(...times) <= 1, [...new Set(times)].join());
+});
+
+test("creatures get their turns while the log's time is an hour ahead of the clock", async () => {
+  const deer = feature('regional', {
+    all: table({ id: t.id, place: t.place, times: t.int.seen, turnsAt: t.time.optional }),
+  })
+    .at('all.turnsAt', ({ all }, { id }) => void all.update(id, { times: 1, turnsAt: null }), { sees: 20 })
+    .commandsBy('service', {
+      appear: takes(
+        { count: t.int },
+        ({ all, now }) => void all.insert({ place: PARIS, times: 0, turnsAt: now + 500 }),
+      ),
+    });
+  const region = new Region(world({ deer }));
+  region.aheadMs = 3_600_000;
+  region.appear(1);
+  await region.clock.live(1_000);
+  assert.deepEqual(region.times, [1]);
 });
 
 test('creatures of two features in one region wake alike', async () => {
