@@ -4,8 +4,8 @@
 // So news gets the room that heartbeats leave, and a change that finds none comes with the next heartbeat.
 import { TICK_AVATARS_MAX } from '../../wire/space/motion.ts';
 
-/** News and heartbeats together get this many avatars in an average tick. At the default tick, that's 16 kB a second. */
-const TICK_AVATARS = 100;
+/** News and heartbeats together get this many avatars in an average tick. At the default tick, that's 32 kB a second. */
+const TICK_AVATARS = 200;
 /** News keeps this much room in any crowd, so each cell in sight gets some in each tick. */
 const TICK_NEWS_MIN = 20;
 /** The default tick gives this number. A world with faster ticks wants more news, and gets it. */

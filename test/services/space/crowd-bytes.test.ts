@@ -90,14 +90,14 @@ function town(size: number) {
   return { clock, ann, bob, health, show, fight, assertPlaces };
 }
 
-for (const size of [200, 800]) {
-  test(`a player among ${size} fighters gets 48 kB a second, keeps seeing everybody, and ends with the true state`, () => {
+for (const size of [300, 800]) {
+  test(`a player among ${size} fighters gets 64 kB a second, keeps seeing everybody, and ends with the true state`, () => {
     const { clock, ann, bob, health, fight, assertPlaces } = town(size);
     fight(15);
     ann.bytes = { motion: 0, things: 0 };
     fight(20, () => assert.ok(clock.monotonicMs() - Math.min(...ann.seen.values()) <= 1_300));
     const [motion, things] = [ann.bytes.motion / 2, ann.bytes.things / 2];
-    assert.ok(motion > 14_000 && motion < 16_100 && things > 28_000 && things < 32_000, `${motion} and ${things}`);
+    assert.ok(motion > 28_000 && motion < 32_200 && things > 28_000 && things < 32_000, `${motion} and ${things}`);
     assert.equal(ann.lastThings, bob.lastThings, 'the gateway encodes a frame once');
     assert.deepEqual([ann.seen.size, ann.health.size], [size, health.size]);
     clock.advance(1_300);
@@ -107,8 +107,8 @@ for (const size of [200, 800]) {
   });
 }
 
-test('a player among 90 learns of each step within a tick', () => {
-  const { fight, assertPlaces } = town(90);
+test('a player among 180 learns of each step within a tick', () => {
+  const { fight, assertPlaces } = town(180);
   fight(50, assertPlaces);
 });
 
