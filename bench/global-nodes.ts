@@ -10,7 +10,7 @@ import { type Child, signalProcess, startChild } from '../src/adapters/node/proc
 import { systemClock } from '../src/adapters/node/clock.ts';
 import { FaultGate } from '../src/adapters/node/peers/fault-gate.ts';
 import { openPeers } from '../src/adapters/node/peers/peers.ts';
-import { loadOrCreateWorldKey } from '../src/adapters/node/keys/world-key.ts';
+import { loadOrCreateWorldKey, sharedHalfOf } from '../src/adapters/node/keys/world-key.ts';
 import type { Outcome } from '../src/base/errors.ts';
 import { nodeId } from '../src/base/id.ts';
 import { buildShims, type Shims } from '../src/chaos/native-faults.ts';
@@ -135,7 +135,7 @@ export class GlobalNodes {
     const peers = await openPeers({
       self: SELF,
       world: topology.world,
-      key,
+      key: sharedHalfOf(key),
       listen: { host: own.host, port: own.peerPort },
       nodes,
       dial: topology.nodes.filter(({ kind }) => kind === 'global').map(({ id }) => id),

@@ -38,6 +38,7 @@ function stepsFrom(seed: number): readonly Step[] {
     { words: `${chaos} --for 180s --grow` },
     { words: `${chaos} --for 180s --grow ${quest}` },
     { words: 'run bench -- csharp 10 faults' },
+    { words: 'run bench -- failover 1 kill' },
   ];
 }
 
