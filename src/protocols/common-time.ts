@@ -12,7 +12,7 @@ export const CLOCK_ERROR_MS_MAX = 1_000;
 /** What took longer says too little about the other clock: one of the two processes stood still. */
 const ROUND_TRIP_MS_MAX: number = 2 * CLOCK_ERROR_MS_MAX;
 /** A clock that was not heard for so long is forgotten: this machine may have slept meanwhile. */
-const READING_MS_MAX = 60_000;
+export const READING_MS_MAX = 60_000;
 
 interface Reading {
   /** Its wall clock less our monotonic one. */

@@ -4,16 +4,20 @@
 // each new entry. Who leads a group or a region is linked with another node at least, so that two clocks must
 // be ahead before the log may be.
 // Invariant: the bound itself never runs back, for a log that was rightly ahead once stays so.
+import { READING_MS_MAX } from '../../protocols/common-time.ts';
 import type { EventQueue, MachineClock } from '../machine/queue.ts';
 import type { Verdicts } from './violation.ts';
 
 /** What was heard of a clock may be a minute old, and clocks run apart by up to a third here. */
 const AHEAD_MS_MAX = 20_000;
+/** Among so few clocks, one wrong clock and the old reading of another are a majority. */
+const FEW_CLOCKS = 3;
 
 export class LogClocks {
   readonly #queue: EventQueue;
   readonly #verdicts: Verdicts;
   readonly #machines: MachineClock[] = [];
+  readonly #peaks = new Map<MachineClock, { readonly aheadMs: number; readonly atMs: number }>();
   /** The furthest that the second of all clocks was ever ahead of virtual time. */
   #secondMs = Number.NEGATIVE_INFINITY;
 
@@ -29,11 +33,22 @@ export class LogClocks {
   look(): void {
     let first = Number.NEGATIVE_INFINITY;
     let second = first;
-    for (const { wallMs } of this.#machines) {
+    for (const machine of this.#machines) {
+      const wallMs = this.#machines.length > FEW_CLOCKS ? machine.wallMs : this.#rememberedMs(machine);
       if (wallMs > first) [first, second] = [wallMs, first];
       else if (wallMs > second) second = wallMs;
     }
     this.#secondMs = Math.max(this.#secondMs, second - this.#queue.nowMs);
+  }
+
+  /** Returns the latest time that another node may still believe this clock to show. */
+  #rememberedMs(machine: MachineClock): number {
+    const { nowMs } = this.#queue;
+    const [aheadMs, peak] = [machine.wallMs - nowMs, this.#peaks.get(machine)];
+    if (peak !== undefined && peak.aheadMs > aheadMs && nowMs - peak.atMs <= READING_MS_MAX)
+      return nowMs + peak.aheadMs;
+    this.#peaks.set(machine, { aheadMs, atMs: nowMs });
+    return machine.wallMs;
   }
 
   /** A new entry of a log bears this time. */
