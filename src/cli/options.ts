@@ -103,14 +103,18 @@ export function names(text: string): readonly string[] {
 
 /** Bytes, by a number and a unit. */
 export function size(text: string): number {
+  return bytesOf(text, 'a size');
+}
+
+function bytesOf(text: string, expected: string): number {
   const [, number, unit = ''] = /^(\d{1,12}(?:\.\d{1,3})?)(MB|GB|TB)$/.exec(text) ?? [];
   if (number !== undefined) return Number(number) * (BYTES_OF[unit] ?? 1);
-  throw new InvalidArgumentError('It must be a size such as 500MB, 20GB or 1TB.');
+  throw new InvalidArgumentError(`It must be ${expected} such as 500MB, 20GB or 1TB.`);
 }
 
 /** Reads a size, or `all` as `Infinity`. */
 export function sizeOrAll(text: string): number {
-  return text === 'all' ? Infinity : size(text);
+  return text === 'all' ? Infinity : bytesOf(text, '`all`, or a size');
 }
 
 /** Returns the option by which a command chooses the topology of a new world. */
