@@ -22,7 +22,7 @@ export async function askWhatIsArchived(
   return { kind: 'done', value };
 }
 
-/** Whether the archive has passed this file, and won't ask for it again. */
+/** Returns whether the archive has passed this file, and won't ask for it again. */
 export function isSafelyArchived(
   { upTo, writtenAtMs }: FullAuditFile,
   standing: Pick<ArchivedLog, 'place'> | undefined,
@@ -31,7 +31,7 @@ export function isSafelyArchived(
   return standing !== undefined && upTo <= standing.place && nowMs - writtenAtMs >= SURE_AFTER_MS;
 }
 
-/** Whether the file has lines that the archive has skipped. */
+/** Returns whether the file has lines that the archive has skipped. */
 function fillsGap(file: FullAuditFile, gap: ArchiveGap): boolean {
   if (file.log !== gap.log || file.upTo <= gap.after || file.from > gap.upTo) return false;
   for (const { order, call } of linesBeyond(file, gap.after)) {

@@ -59,7 +59,7 @@ export class HangingQueries {
     }
   }
 
-  /** Whether the query may have stopped another member. A repeat at the same member can't stop a second one. */
+  /** Returns whether the query may have stopped another member. A repeat at the same member can't stop a second one. */
   isSuspected(query: AskedQuery, asked: NodeId): boolean {
     return this.#suspects.size > 0 && this.#silencedBy(keyOf(query)).some((member) => member !== asked);
   }

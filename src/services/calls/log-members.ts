@@ -99,7 +99,7 @@ export class LogMembers {
     return this.#all.every((member) => this.#o.peers.connected(member));
   }
 
-  /** Whether other members are missing, and this one would take the majority with it. */
+  /** Returns whether other members are missing, and this one would take the majority with it. */
   cannotSpare(asked: NodeId): boolean {
     let usable = 0;
     for (const member of this.#all) if (member === asked || this.isUsable(member)) usable += 1;
