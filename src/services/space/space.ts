@@ -369,8 +369,8 @@ export class Space {
     return (found ? (found.kept ?? found.spawn) : (keptAt?.(player, wanted) ?? spawnFor?.(wanted))) ?? wanted;
   }
 
+  /** A region without zones says it too, because it may get one before the wait ends. */
   #withUnseen(reply: Extract<SpaceMessage, { kind: 'entered' }>): SpaceMessage {
-    if (this.#edges === undefined) return reply;
     const seen = this.#region.seenAt(playerId(reply.player), this.#nowMs);
     return { ...reply, unseenMs: seen !== undefined && 'inMs' in seen ? Math.ceil(seen.inMs) : 0 };
   }

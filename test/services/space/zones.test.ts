@@ -144,6 +144,20 @@ test('a leap stays unseen for ten seconds, also if the player then crosses an ed
   assertSeenNear(planet, ZONE, ann);
 });
 
+test("a failover doesn't hide a player who entered just before their region's first zone", () => {
+  const planet = new ZonedPlanet(1, (options) => ({ ...options, spawnFor: (_, place) => place }));
+  for (const spaces of planet.nodes.values()) spaces.adopt({ regions: planet.regions });
+  const ann = planet.arrive(ANN, east(-900));
+  planet.clock.advance(100);
+  assertSeenNear(planet, planet.eu, ann);
+  planet.publish();
+  planet.open(ZONE);
+  planet.publish();
+  planet.failOver(planet.eu, NA_EAST);
+  planet.walk(ann, 20);
+  assertSeenNear(planet, planet.eu, ann);
+});
+
 test('a newcomer appears at the spawn point of the region in any zone, and a leap there is no shortcut', () => {
   const spawn = east(900);
   const spawning = (options: SpacesOptions): SpacesOptions => ({
