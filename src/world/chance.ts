@@ -36,9 +36,17 @@ export interface DrawingEntry {
 /** Of a log that nobody gives a secret: tests, and tools that replay. */
 const NO_SECRET: Uint8Array = new Uint8Array(KEY_BYTES);
 
+/** Work that may run several times, or in several logs, draws the same numbers from the same seed. */
+export interface Seed {
+  /** Every log that may run the work has this secret. */
+  readonly secret: Uint8Array | undefined;
+  /** No other work has this name. */
+  readonly name: string;
+}
+
 export class EntryChance implements Chance {
-  readonly #entry: DrawingEntry;
-  readonly #scope: string;
+  #entry: DrawingEntry;
+  #scope: string;
   /** How often it was asked. Who undoes what has drawn sets it back, as if that had never been. */
   drawn = 0;
 
@@ -46,6 +54,17 @@ export class EntryChance implements Chance {
   constructor(entry: DrawingEntry, scope: string) {
     this.#entry = entry;
     this.#scope = scope;
+  }
+
+  /** Runs work whose draws depend on the seed alone. The entry's own draws continue afterwards. */
+  seeded<Result>({ secret, name }: Seed, work: () => Result): Result {
+    const [entry, scope, drawn] = [this.#entry, this.#scope, this.drawn];
+    [this.#entry, this.#scope, this.drawn] = [{ index: 0, timeMs: 0, secret }, name, 0];
+    try {
+      return work();
+    } finally {
+      [this.#entry, this.#scope, this.drawn] = [entry, scope, drawn];
+    }
   }
 
   int(min: number, max: number): number {
