@@ -42,7 +42,9 @@ export function* savedInSlices<Item>(
   for (const item of items) {
     write(writer, item);
     if (writer.length < SLICE_BYTES) continue;
-    parts.push(writer.finish());
+    // A view would keep the writer's spare room, which doubles the memory of a save.
+    parts.push(writer.view().slice());
+    writer.reset();
     yield undefined;
   }
   parts.push(writer.finish());
@@ -71,7 +73,8 @@ export function* savedTogether(works: readonly Slices[]): Slices {
   for (const { work, first } of begun) {
     let step = first;
     for (; step.done !== true; step = work.next()) yield undefined;
-    parts.push(...step.value);
+    // A large state has more parts than a call may have arguments.
+    for (const part of step.value) parts.push(part);
   }
   return parts;
 }

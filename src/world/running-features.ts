@@ -245,11 +245,11 @@ export class RunningFeatures {
       const bytes = step.value.reduce((sum, each) => sum + each.length, 0);
       const partHead = new ByteWriter();
       this.#savePartHead(part, partHead);
-      parts.push(partHead.u32(bytes).finish(), ...step.value);
+      parts.push(partHead.u32(bytes).finish());
+      for (const piece of step.value) parts.push(piece);
       each(part, step.value);
     }
-    parts.push(...(yield* this.#sleeping()));
-    return parts;
+    return parts.concat(yield* this.#sleeping());
   }
 
   /** `each` is told where in the bytes the state of each stands. */
@@ -378,7 +378,7 @@ export class RunningFeatures {
     if (this.#isFounded) return [];
     const parts = [new ByteWriter().varint(this.#disabled.length).finish()];
     for (const sleeper of this.#disabled) {
-      parts.push(...(yield* sleeper.slices()));
+      for (const piece of yield* sleeper.slices()) parts.push(piece);
     }
     return parts;
   }

@@ -29,7 +29,7 @@ function world() {
 
 const LIMITS: Record<string, (percent: number) => Partial<NodeSizes>> = {
   heap: (percent) => ({ heap: { liveBytes: percent * 10 * MIB, limitBytes: 1_000 * MIB } }),
-  'state of auth': (percent) => ({ states: [{ name: 'auth', bytes: percent * 10.24 * MIB }] }),
+  'state of auth': (percent) => ({ states: [{ name: 'auth', bytes: percent * 40.96 * MIB }] }),
 };
 
 for (const [what, at] of Object.entries(LIMITS)) {

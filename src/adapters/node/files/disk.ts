@@ -46,7 +46,7 @@ export function lookInto(folder: string): ReadDisk {
   return {
     names: () => (fs.existsSync(folder) ? filesIn(folder) : []),
     path: (name) => join(folder, name),
-    read: (name) => readWhole(join(folder, name)),
+    read: (name) => readFirst(join(folder, name)),
   };
 }
 
@@ -95,13 +95,11 @@ class FolderDisk implements Disk {
   }
 
   read(name: string, bytesMax?: number): Uint8Array {
-    return this.#attempt('read', name, () =>
-      bytesMax === undefined ? readWhole(this.path(name)) : readFirst(this.path(name), bytesMax),
-    );
+    return this.#attempt('read', name, () => readFirst(this.path(name), bytesMax));
   }
 
   publish(name: string, parts: readonly Uint8Array[]): void {
-    this.#attempt('publish', name, () => publishFile(this.path(name), parts));
+    this.#attempt('publish', name, () => publishFile(this.path(name), pieces(parts)));
   }
 
   publishSoon(name: string, parts: readonly Uint8Array[], published: () => void): void {
@@ -152,8 +150,12 @@ class FolderDisk implements Disk {
   async #publishSoon(name: string, parts: Iterable<Uint8Array>): Promise<void> {
     const temporary = this.path(name + DRAFT);
     const file = await open(temporary, 'w');
+    let unsyncedBytes = 0;
     for (const part of parts) {
       await file.appendFile(part);
+      unsyncedBytes += part.length;
+      if (unsyncedBytes < PIECE_BYTES) continue;
+      unsyncedBytes = 0;
       // Bit by bit: one sync of the whole file would hold up the commits that happen meanwhile.
       await file.datasync();
     }
@@ -191,17 +193,18 @@ function filesIn(folder: string): readonly string[] {
     .map((entry) => entry.name);
 }
 
-function readWhole(file: string): Uint8Array {
-  const bytes = fs.readFileSync(file);
-  // Not a `Buffer`, whose `slice` shares memory where that of others copies.
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
-}
-
-function readFirst(file: string, bytesMax: number): Uint8Array {
+/** It reads in pieces, because Node.js reads at most 2 GiB in one call. */
+function readFirst(file: string, bytesMax: number = Infinity): Uint8Array {
   const descriptor = fs.openSync(file, 'r');
   try {
-    const bytes = new Uint8Array(bytesMax);
-    return bytes.subarray(0, fs.readSync(descriptor, bytes, 0, bytesMax, 0));
+    const bytes = new Uint8Array(Math.min(bytesMax, fs.fstatSync(descriptor).size));
+    let length = 0;
+    while (length < bytes.length) {
+      const count = fs.readSync(descriptor, bytes.subarray(length, length + PIECE_BYTES));
+      if (count === 0) break;
+      length += count;
+    }
+    return bytes.subarray(0, length);
   } finally {
     fs.closeSync(descriptor);
   }
