@@ -1,63 +1,82 @@
-// Measures an account with a device: its memory, its bytes in a checkpoint, and the time to restore it.
+// Measures the logs that grow with the number of accounts: their memory, their checkpoints, and the time to load them.
 //
-// One state machine alone, without disk or network. Its words are numbers of accounts.
-import { createHash } from 'node:crypto';
-import type { StateMachine } from '../src/protocols/state-machine.ts';
-import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/calls/command.ts';
-import { decodeWith, encodeWith } from '../src/wire/schema.ts';
-import { enterAsGuest, proofsOf } from '../src/system/proofs.ts';
-import { heapBytes } from './heap.ts';
-import { mustApply, mustBeDone, prove } from './proof.ts';
-import { realLog } from './real-log.ts';
+// Each state machine runs alone. It's filled, saved to a real disk as a node saves it, loaded, and checked.
+// The words are numbers of accounts, and names of logs in `account-logs.ts`.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openDisk } from '../src/adapters/node/files/disk.ts';
+import { atOnce } from '../src/base/slices.ts';
+import { SNAPSHOT_BYTES_MAX, type SnapshotMark } from '../src/protocols/raft/messages.ts';
+import { slicesOf } from '../src/protocols/state-machine.ts';
+import { Checkpoints } from '../src/runtime/checkpoints.ts';
+import { ACCOUNT_LOGS, type AccountLog, CalledLog } from './account-logs.ts';
+import { collectGarbage, heapBytes } from './heap.ts';
+import { prove } from './proof.ts';
 import { table } from './spread.ts';
 
-const BEGAN_MS = 1_790_000_000_000;
+const MEMBERSHIP = { incoming: [], outgoing: [], learners: [], retiring: [] };
+const MARK: SnapshotMark = { index: 1, term: 1, timeMs: 0, digest: 0, membership: MEMBERSHIP };
+/** The check reads about this many players, evenly spread. A prime number avoids a pattern. */
+const CHECKED_PLAYERS = 9_973;
 
 export async function benchAccounts(_rounds: number, words: readonly string[]): Promise<void> {
-  const counts = words.length === 0 ? [100_000, 1_000_000] : words.map(Number);
-  process.stdout.write(table(counts.map(measure), 'CPU time of the process, garbage collection included'));
+  const counts = words.filter((word) => !ACCOUNT_LOGS.has(word)).map(Number);
+  prove(
+    counts.every((count) => Number.isInteger(count) && count > 0),
+    `each word must be a number of accounts, or one of ${[...ACCOUNT_LOGS.keys()].join(', ')}`,
+  );
+  const logs = [...ACCOUNT_LOGS].filter(([name]) => counts.length === words.length || words.includes(name));
+  const rows = [];
+  for (const accounts of counts.length === 0 ? [100_000] : counts)
+    for (const [name, log] of logs) rows.push({ log: name, ...(await measure(log, Math.ceil(accounts * log.share))) });
+  process.stdout.write(table(rows, 'CPU time of the process, garbage collection included'));
+  process.stdout.write(`The process took at most ${megabytes(process.resourceUsage().maxRSS * 1_024)} MB.\n`);
 }
 
-function measure(count: number): Record<string, string> {
-  const { snapshot, bytes } = fill(count);
-  const machine = realLog('auth');
-  const beganMs = cpuMs();
-  machine.restore(snapshot);
-  const restoreMs = cpuMs() - beganMs;
-  for (const player of [1, count]) mustHaveDevice(machine, player);
-  return {
-    accounts: String(count),
-    'bytes of memory each': (bytes / count).toFixed(0),
-    'bytes in a checkpoint': (snapshot.length / count).toFixed(0),
-    'restore, s for a million': ((restoreMs * 1_000) / count).toFixed(1),
-  };
-}
-
-function fill(count: number): { readonly snapshot: Uint8Array; readonly bytes: number } {
-  const before = heapBytes();
-  const machine = realLog('auth');
-  for (let index = 1; index <= count; index++) {
-    const device = { device: digest(`device ${index}`), key: digest(`key ${index}`), name: 'Pixel 9', isKept: true };
-    const args = encodeWith(enterAsGuest.args, device);
-    const command = encodeCommand({ ...OF_A_SERVICE, call: 'proofs.enterAsGuest', args });
-    mustApply(machine, { index, timeMs: BEGAN_MS + index, command });
+async function measure(log: AccountLog, players: number): Promise<Record<string, string>> {
+  const folder = mkdtempSync(join(tmpdir(), 'bluemarble-accounts-'));
+  try {
+    const checkpoints = new Checkpoints(openDisk(folder));
+    const filled = await fillAndSave(log, players, checkpoints);
+    collectGarbage();
+    return { players: String(players), ...filled, ...loadAndCheck(log, players, checkpoints) };
+  } finally {
+    rmSync(folder, { recursive: true });
   }
-  const bytes = heapBytes() - before;
-  return { snapshot: machine.snapshot(), bytes };
 }
 
-function mustHaveDevice(machine: StateMachine, player: number): void {
-  const query = encodeQuery({ player: 0, call: 'proofs.of', args: encodeWith(proofsOf.args, { player }) });
-  const value = mustBeDone('proofs.of', decodeReply(machine.query(query, 0, BEGAN_MS)));
-  const [device] = decodeWith(proofsOf.value, value).devices;
-  prove(device?.device === digest(`device ${player}`), `player ${player} lost their device in the restore`);
+async function fillAndSave(log: AccountLog, players: number, into: Checkpoints): Promise<Record<string, string>> {
+  // The last log stays reachable until another one has applied an entry.
+  const called = new CalledLog(log.group);
+  log.add(called, 1);
+  const before = memoryUse();
+  for (let player = 2; player <= players; player++) log.add(called, player);
+  const after = memoryUse();
+  const draft = into.draft(log.group, MARK);
+  for (const part of atOnce(slicesOf(called.machine))) draft.add(part);
+  await new Promise<void>((published) => draft.publishSoon(published));
+  return { 'memory, MB': megabytes(after.all - before.all), 'of it heap': megabytes(after.heap - before.heap) };
 }
 
-function digest(text: string): string {
-  return createHash('sha256').update(text).digest('base64url');
+function loadAndCheck(log: AccountLog, players: number, from: Checkpoints): Record<string, string> {
+  const began = process.cpuUsage();
+  const state = from.usable(log.group, MARK)?.state;
+  prove(state !== undefined, 'the checkpoint is damaged');
+  prove(state.length <= SNAPSHOT_BYTES_MAX, `no member would accept a snapshot of ${state.length} bytes`);
+  const called = new CalledLog(log.group);
+  called.machine.restore(state);
+  const { user, system } = process.cpuUsage(began);
+  for (let player = players; player > 0; player -= Math.ceil(players / CHECKED_PLAYERS)) log.check(called, player);
+  return { 'checkpoint, MB': megabytes(state.length), 'load, s': ((user + system) / 1e6).toFixed(1) };
 }
 
-function cpuMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
+function memoryUse(): { readonly all: number; readonly heap: number } {
+  // Buffers count as free only after a second collection.
+  collectGarbage();
+  return { all: heapBytes(), heap: process.memoryUsage().heapUsed };
+}
+
+function megabytes(bytes: number): string {
+  return (bytes / 1e6).toFixed(1);
 }

@@ -81,7 +81,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     accounts: {
       measures: 'the memory of accounts',
       rounds: 1,
-      words: 'numbers of accounts',
+      words: 'numbers of accounts, and any of auth, names, hub and home',
       run: asNode(benchAccounts),
     },
     archive: { measures: 'entries a second into the archive', rounds: 3, run: benchArchive },
