@@ -80,6 +80,22 @@ export class DueRows implements DueWork, MovingTimers {
     }
   }
 
+  /** Takes a postponed row before its time. `key` is its key as JSON. */
+  takeEarly(at: string, key: string): DueRow | undefined {
+    const again = this.#postponed(at, key);
+    return again && this.#takeAgain(again);
+  }
+
+  /** Whether a postponed row is gone by now, or waits for another time. */
+  isCancelled(at: string, key: string): boolean {
+    const again = this.#postponed(at, key);
+    return again !== undefined && this.#dueOf(again) === undefined;
+  }
+
+  #postponed(at: string, key: string): AgainRow | undefined {
+    return this.#again.get(this.#again.keyOf({ at, key, atMs: 0, forMs: 0 }));
+  }
+
   /** Makes the row due again at `atMs`. */
   postpone({ at, key, forMs }: DueRow, atMs: number): void {
     this.#again.put({ at, key: JSON.stringify(key), atMs, forMs });
@@ -164,8 +180,11 @@ export class DueRows implements DueWork, MovingTimers {
 
   /** `undefined` where the row is gone, or waits for another time. */
   #takeAgain(again: AgainRow): DueRow | undefined {
-    const { at, key: text, forMs } = again;
     this.#again.delete(this.#again.keyOf(again));
+    return this.#dueOf(again);
+  }
+
+  #dueOf({ at, key: text, forMs }: AgainRow): DueRow | undefined {
     const column = this.#columns.find(({ names }) => names.includes(at));
     const key = JSON.parse(text) as Value;
     const row = column?.table.get(key);

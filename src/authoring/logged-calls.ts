@@ -19,11 +19,15 @@ import {
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
+import { isRevised } from '../world/revision.ts';
 import { waitsForSpending } from '../world/shards/event-spending.ts';
-import { ABSENT_MS } from '../world/zones/zone-guard.ts';
+import { rowId } from '../world/zones/pointers.ts';
+import { keyText } from '../world/zones/table-zoning.ts';
+import { ABSENT_MS, attempt, zoneHooksOf } from '../world/zones/zone-guard.ts';
+import type { ZoneGuard } from '../world/zones/zoning.ts';
 import { answerOf, asDescribed, shapeOf } from './arguments.ts';
 import { applyAsking } from './ask.ts';
-import type { DueRow, DueWork } from './due-rows.ts';
+import { type DueRow, DueRows, type DueWork } from './due-rows.ts';
 import { type Entry, type RuleOptions, runRule } from './entry.ts';
 import { routeTo, type Taker } from './event-routes.ts';
 import type { FeatureState } from './feature-state.ts';
@@ -147,14 +151,23 @@ export function dueWork(o: Described): (state: FeatureState, entry: EntryContext
 
 interface DueRule extends DueRun {
   readonly options: RuleOptions;
+  /** Its rows travel under this name. */
+  readonly table: string;
+}
+
+interface DueTask {
+  readonly due: DueRow;
+  readonly rule: DueRule;
+  readonly work: Pick<DueWork, 'done' | 'postpone'>;
 }
 
 /** By the column or place that they wait for. Of two for the same one, the first runs: logs are replayed by it. */
 export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
   return new Map(
-    o.plan.due
-      .toReversed()
-      .map((rule) => [rule.at, { ...rule, options: { ...optionsOf(o, `${o.name}.${rule.at}`), staysHere: true } }]),
+    o.plan.due.toReversed().map((rule) => {
+      const options = { ...optionsOf(o, `${o.name}.${rule.at}`), staysHere: true } as const;
+      return [rule.at, { ...rule, options, table: `${o.name}.${rule.at.split('.')[0]}` }];
+    }),
   );
 }
 
@@ -162,19 +175,44 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
  * Runs a rule with its row. Afterwards the row has another time: that of the rule, or a later one where it failed.
  * Returns `false` if the rule was undone, because another zone has rows of a player that it needs.
  */
-export function seeTo(
-  state: FeatureState,
-  entry: Entry,
-  {
-    due,
-    rule,
-    work,
-  }: { readonly due: DueRow; readonly rule: DueRule; readonly work: Pick<DueWork, 'done' | 'postpone'> },
-): boolean {
+export function seeTo(state: FeatureState, entry: Entry, task: DueTask): boolean {
+  const { zoned } = state.call;
+  const guard = zoned?.follow(entry, true);
+  if (zoned === undefined || guard === undefined || !isRevised(entry.here)) return runDue(state, entry, task, guard);
+  const { due, rule, work } = task;
+  // A turn waits for its primary's look in any log, so calls may come before it.
+  const isTimer = work instanceof DueRows;
+  return attempt(entry, { subject: rowId(rule.table, keyText(due.key)), rule: rule.options.at, isTimer }, () => {
+    zoned.runsFor(rule.table, due.row);
+    return runDue(state, entry, task, guard);
+  });
+}
+
+/** Runs the timers that have waited for another zone, in the order in which they came due. */
+export function waitingWork(o: Described): (state: FeatureState, entry: EntryContext) => void {
+  const rules = new Map(Array.from(dueRules(o).values(), (rule) => [rule.options.at, rule]));
+  return (state, entry) => {
+    const [work, reruns] = [state.due, zoneHooksOf(entry)?.reruns];
+    if (reruns === undefined || !(work instanceof DueRows)) return;
+    let room = DUE_PER_ENTRY_MAX;
+    for (const timer of reruns.waitingTimers()) {
+      const rule = rules.get(timer.rule);
+      if (rule === undefined) continue;
+      const key = timer.subject.slice(rowId(rule.table, '').length);
+      // An empty try ends the holds of a timer that an older one has cancelled.
+      if (work.isCancelled(rule.at, key)) reruns.attempt(timer, () => true);
+      const due = timer.isReady ? work.takeEarly(rule.at, key) : undefined;
+      if (due === undefined) continue;
+      seeTo(state, entry, { due, rule, work });
+      if (--room === 0) return;
+    }
+  };
+}
+
+function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask, guard?: ZoneGuard): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
-  const guard = state.call.zoned?.follow(entry, true);
   const waitForRows = (): false => {
     takeBack();
     work.postpone(due, entry.nowMs + ABSENT_MS);

@@ -10,7 +10,7 @@ import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
-import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf } from './logged-calls.ts';
+import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf, waitingWork } from './logged-calls.ts';
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
@@ -28,7 +28,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const { name, plan, names } = o;
   const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
-  const workOff = dueWork(o);
+  const [catchUp, workOff] = [waitingWork(o), dueWork(o)];
   const shown = new ShownParts(name, parts);
   const looking = lookingRules(o);
   const ofState = ofTables<FeatureState>((needed) => {
@@ -72,7 +72,9 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     removed: Object.entries(parts).flatMap(([part, { kind }]) => (kind === 'removed' ? [`${name}.${part}`] : [])),
     // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
     advance(state, nowMs, _tell, _here, context) {
-      if (context !== undefined && (state.due.nextMs ?? Infinity) <= nowMs) workOff(state, context);
+      if (context === undefined || (state.due.nextMs ?? Infinity) > nowMs) return;
+      catchUp(state, context);
+      workOff(state, context);
     },
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,

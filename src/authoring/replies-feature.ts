@@ -116,7 +116,7 @@ export function repliesFeature(
   askers: readonly string[],
   rules: readonly ReplyRule[],
 ): Feature<State> {
-  const finish = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
+  const runRules = (state: State, open: OpenRequest, answer: Reply, context: EventContext): void => {
     close(state, open);
     const outcome = outcomeOf(answer);
     const asker = partNamed(open.feature, context);
@@ -129,6 +129,12 @@ export function repliesFeature(
     const { session, number } = answer;
     nestedContextOf(context).answerLate({ session, number, reply, isUndone: false });
     zoneHooksOf(context)?.answerLate({ feature: REPLIES, player: open.player, session, number, reply });
+  };
+  // A passed reply is a new event, so the request names the seed.
+  const finish: typeof runRules = (state, open, answer, context) => {
+    const reruns = zoneHooksOf(context)?.reruns;
+    if (reruns === undefined) runRules(state, open, answer, context);
+    else reruns.seeded(`reply ${open.player} ${idOf(answer)}`, () => runRules(state, open, answer, context));
   };
   const take = (state: State, answer: Answer, context: EventContext): void => {
     const open = openWith(state, idOf(answer));

@@ -67,7 +67,7 @@ export class ReadRows {
 
   by(column: string, value: Value, part?: PartOfRows<Row>): readonly Row[] {
     this.watch?.searches(column, value);
-    if (this.table.plan.compound?.has(column) !== true) return listed(this.table.by(column, value, part));
+    if (this.table.plan.compound?.has(column) !== true) return this.listed(this.table.by(column, value, part));
     throw new InvalidInputError(`${this.table.name}.${column} is a compound index: use range('${column}', { where })`);
   }
 
@@ -105,12 +105,12 @@ export class ReadRows {
     const rows = this.table.inOrder(ranking.index, ranking.bounds({ where, offset, around, max, descending }));
     // Without `where` and `around`, the list has the whole index, so all rows compete.
     const rivals = { where: around === undefined ? (where ?? {}) : where, descending };
-    return listed(rows).map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
+    return this.listed(rows).map((row) => ({ ...row, rank: ranking.rank(row, rivals) }));
   }
 
   newest(max: number): readonly Row[] {
     this.watch?.scans('by age');
-    return listed(this.table.newest(max));
+    return this.listed(this.table.newest(max));
   }
 
   oldest(max: number): readonly Row[] {
@@ -120,7 +120,7 @@ export class ReadRows {
       if (rows.length >= max) break;
       rows.push(row);
     }
-    return listed(rows);
+    return this.listed(rows);
   }
 
   /** Of the moment when it begins. */
@@ -149,10 +149,20 @@ export class ReadRows {
 
   protected read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
     const { max = this.table.unwatchedSize } = bounds;
-    if (Math.min(max, this.table.unwatchedSize) <= ANSWER_ROWS_MAX) return listed(this.table.inOrder(column, bounds));
+    if (Math.min(max, this.table.unwatchedSize) <= ANSWER_ROWS_MAX)
+      return this.listed(this.table.inOrder(column, bounds));
     // Without `max`, a watch also depends on rows that come behind the last one.
     const most = bounds.max ?? (watching.reader === undefined ? max : Infinity);
-    return longList(ANSWER_ROWS_MAX, (first = most) => listed(this.table.inOrder(column, { ...bounds, max: first })));
+    return longList(ANSWER_ROWS_MAX, (first = most) =>
+      this.listed(this.table.inOrder(column, { ...bounds, max: first })),
+    );
+  }
+
+  /** Counts the rows as steps of the running rule. */
+  protected listed(rows: readonly Row[]): readonly Row[] {
+    addSteps(STEPS_OF.read + rows.length);
+    this.watch?.lists(rows);
+    return rows;
   }
 
   /** `isNeeded` is false for a key that only marks a place in the order. */
@@ -175,12 +185,6 @@ export class ReadRows {
   #refused(): InvalidInputError {
     return new InvalidInputError(`${this.table.name} can't be changed here: ${this.#refusal}`);
   }
-}
-
-/** Counts the rows as steps of the running rule. */
-function listed(rows: readonly Row[]): readonly Row[] {
-  addSteps(STEPS_OF.read + rows.length);
-  return rows;
 }
 
 /** What follows from a written row. */
@@ -241,12 +245,12 @@ export class WrittenRows extends ReadRows {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
     this.watch?.looksAround(placeAt(place, this.#following.nowMs()));
-    return listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
+    return this.listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
   }
 
   /** A command may change rows that it goes through. */
   protected override read(column: string | undefined, bounds: FoundBounds): readonly Row[] {
-    return listed(this.table.inOrder(column, bounds));
+    return this.listed(this.table.inOrder(column, bounds));
   }
 
   override insert(row: Row): Row {
@@ -262,6 +266,8 @@ export class WrittenRows extends ReadRows {
   #update(found: Value, changes: Row): Row {
     addSteps(STEPS_OF.write);
     this.watch?.writes(changes);
+    // An exception would end this try at its first absent player, and the log would fetch them one by one.
+    if (this.watch?.isGathering === true && !this.table.has(found)) return changes;
     if (this.#following.written === undefined) return this.table.update(found, changes);
     const former = this.table.get(found);
     const row = this.table.update(found, changes);

@@ -9,14 +9,13 @@
 // 4. If a `joined` may use holdings, a new player's `joined` waits for their `holdings.open`. Only that command can
 //    open them, because its session tells whether the player may give goods away (`system/restrictions.ts`).
 // This feature is written by hand. A studio's feature can't call others' rules, or continue its work in later entries.
-import { ByteWriter } from '../base/bytes.ts';
 import { done } from '../base/errors.ts';
-import { firstOf, type Loading, savedTogether } from '../base/slices.ts';
+import { firstOf } from '../base/slices.ts';
 import { boolean, integer, list, oneOf } from '../wire/schema.ts';
 import { JOINED, LEFT, tellVisits, VISITS, type VisitNews } from '../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
-import { createTable, ofTables } from '../world/tables/of-tables.ts';
+import { createTable, ofTables, withLaterTables } from '../world/tables/of-tables.ts';
 import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
@@ -110,12 +109,7 @@ function create() {
 }
 type State = ReturnType<typeof create>;
 
-/**
- * Begins the saved bytes if they end with `opening`. It reads as an impossible number of stays. An empty `opening` takes
- * no bytes, so an unrevised log saves the same bytes in every release.
- */
-const WITH_OPENING = new ByteWriter().varint(2 ** 40).finish();
-const stored = ofTables<State>(create);
+const stored = withLaterTables(ofTables<State>(create), ({ opening }) => [opening]);
 
 export const visits: Feature<State> = visitsBy(SILENT_MS);
 
@@ -123,21 +117,6 @@ export const visits: Feature<State> = visitsBy(SILENT_MS);
 export function visitsBy(silentMs: number): Feature<State> {
   return vouched<Feature<State>>({
     ...stored,
-    save(state, writer) {
-      if (state.opening.size > 0) writer.raw(WITH_OPENING);
-      stored.save(state, writer);
-      if (state.opening.size > 0) state.opening.save(writer);
-    },
-    *slices(state) {
-      if (state.opening.size === 0) return yield* stored.slices(state);
-      return [WITH_OPENING, ...(yield* savedTogether([stored.slices(state), state.opening.slices()]))];
-    },
-    *load(reader, needed) {
-      const hasOpening = reader.skipIfNext(WITH_OPENING);
-      const state = yield* stored.load(reader, needed) as Loading<State>;
-      if (hasOpening) yield* state.opening.load(reader);
-      return state;
-    },
     name: VISITS,
     promise: 'linearizable',
     version: 1,

@@ -12,7 +12,7 @@ import { encodeWith, nothing, octets } from '../wire/schema.ts';
 /** A command that no feature can have: their names have a dot. */
 export const NEW_SECRET = 'secret';
 /** By the log's time. */
-const RENEWED_AFTER_MS = 86_400_000;
+export const RENEWED_AFTER_MS = 86_400_000;
 /** So far a draw of 53 bits spreads evenly. */
 const RANGE_MAX: number = 2 ** 40;
 /** Of the 64 bits of a hash, a number holds the upper 53. */

@@ -130,7 +130,11 @@ export class EntryWork {
   };
 
   /** What `$zones` needs of the entry under way. */
-  readonly means = { ...this.#within, context: (): CommandContext => this.#contextOf(this.#step as Step, NO_COMMAND) };
+  readonly means = {
+    ...this.#within,
+    context: (): CommandContext => this.#contextOf(this.#step as Step, NO_COMMAND),
+    chance: (): EntryChance => this.#chanceOf(this.#step as Step),
+  };
 
   constructor(options: EntryWorkOptions) {
     this.#o = options;
@@ -492,18 +496,21 @@ export class EntryWork {
     );
   }
 
+  #chanceOf(step: Step): EntryChance {
+    return (this.#marks.chance ??= new EntryChance(step, this.#parts[0]?.featureVersion.name ?? ''));
+  }
+
   #contextOf(
     step: Step,
     { player, session, number, at, others }: Pick<CommandEnvelope, 'player' | 'session' | 'number' | 'at' | 'others'>,
     place = 0,
   ): CommandContext {
     const { here } = this.#o;
-    this.#marks.chance ??= new EntryChance(step, this.#parts[0]?.featureVersion.name ?? '');
     const context: CommandContext & { readonly within: NestedCommandContext } = {
       order: numberOf(here.shard ?? 0, step.index, place),
       nowMs: step.timeMs,
       here,
-      chance: this.#marks.chance,
+      chance: this.#chanceOf(step),
       tell: this.#notify,
       tellRegion: this.#notifyRegion,
       emit: this.#emit,

@@ -32,7 +32,8 @@ import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { callHandler } from './visit-handler.ts';
 import { playerTable, TableZoning } from './zones/table-zoning.ts';
-import { ABSENT_MS, zoneGuardOf } from './zones/zone-guard.ts';
+import { playerSubject } from './zones/waiting-rules.ts';
+import { ABSENT_MS, attempt, zoneGuardOf } from './zones/zone-guard.ts';
 
 /** A player may be missing for this long before they count as gone. */
 export const RETURN_MS = 5_000;
@@ -93,7 +94,7 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
       for (const { player, isHere } of changes) {
         if (room === 0) break;
         if (!isHere) miss(state, player, context);
-        if (!isHere || orNothing(player, context, () => arrive(state, player, hearers, context))) room -= 1;
+        if (!isHere || orNothing(JOINED, player, context, () => arrive(state, player, hearers, context))) room -= 1;
         else absent += 1;
       }
       sendNews(state, context);
@@ -181,17 +182,19 @@ function isAmong(told: readonly string[], { name, formerly }: Named): boolean {
  * Runs `work` for a player. Returns `false`, and leaves nothing of it, if another zone has rows that it needs. The log
  * then fetches them.
  */
-function orNothing(player: number, context: EntryContext, work: () => boolean): boolean {
+function orNothing(rule: string, player: number, context: EntryContext, work: () => boolean): boolean {
   const guard = zoneGuardOf(context);
   if (guard === undefined) return work();
   guard.touches(player);
   if (guard.wasAbsent()) return false;
   // A handler may need other players too, and the log must fetch them together with this one.
   guard.touches(player);
-  const takeBack = nestedContextOf(context).mark();
-  if (work()) return true;
-  takeBack();
-  return false;
+  return attempt(context, { subject: playerSubject(player), rule }, () => {
+    const takeBack = nestedContextOf(context).mark();
+    if (work()) return true;
+    takeBack();
+    return false;
+  });
 }
 
 /** A feature that was published while the player stood here gets its `joined` now, too. */
@@ -232,7 +235,7 @@ function letGo({ players, unsent }: Visitors, context: EntryContext): void {
       if (zoneGuardOf(context) !== undefined) unsent.put({ player, atMs: nowMs });
       return hearers.every(({ feature }) => !isAmong(told, feature) || notify(feature, LEFT, player, context));
     };
-    if (!orNothing(player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
+    if (!orNothing(LEFT, player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
   }
 }
 

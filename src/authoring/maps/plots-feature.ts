@@ -20,7 +20,7 @@ import { PLOTS, saveStays } from '../../world/maps/terrain.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { Visitors } from '../../world/region-visits.ts';
 import { isRevised } from '../../world/revision.ts';
-import { ABSENT_MS, zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
+import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { OpenedRun } from '../plan.ts';
@@ -104,13 +104,22 @@ function openMaps({ register, copies }: Plots, hearers: readonly OpenedRules[], 
     room -= 1;
     const wasTold = ({ feature, formerly }: OpenedRules): boolean =>
       row.told.some((name) => name === feature || name === formerly);
-    const ends = hearers.map((each) => (wasTold(each) ? 'done' : runOpened(each, map, context)));
+    const ends = hearers.map((each) => (wasTold(each) ? 'done' : tryOpened(each, map, context)));
     const told = hearers.filter((_, at) => ends[at] === 'done');
     // A rule may have closed the instance.
     const isOwed = told.length < hearers.length && register.open(row.id) !== undefined;
     const opensAtMs = isOwed ? context.nowMs + (ends.includes('absent') ? ABSENT_MS : AGAIN_MS) : null;
     register.rows.update(row.id, { told: told.map(({ feature }) => feature), opensAtMs });
   }
+}
+
+function tryOpened(rules: OpenedRules, map: LaidMap, context: EntryContext): ReturnType<typeof runOpened> {
+  let end: ReturnType<typeof runOpened> = 'absent';
+  attempt(context, { subject: `map ${map.id}`, rule: rules.options.at }, () => {
+    end = runOpened(rules, map, context);
+    return end !== 'absent';
+  });
+  return end;
 }
 
 /** With `done`, all rules of the feature have taken effect, and otherwise none. `absent` ones needed a player of another zone. */

@@ -14,6 +14,8 @@ import type { ZoneGuard } from '../../world/zones/zoning.ts';
 /** Holds the guard of the rule under way. */
 export interface Guarded {
   guard: Pick<ZoneGuard, 'touches' | 'missed' | 'found' | 'looked'> | undefined;
+  /** Unlike `guard`, it hears the same from every kind of rule. */
+  waits?: Pick<ZoneGuard, 'reaches' | 'hasHolds' | 'isGathering'> | undefined;
   /** Only a studio's test sets it. */
   readonly onScan: ((table: string, how: string) => void) | undefined;
 }
@@ -74,6 +76,18 @@ export class RowWatch {
     else this.scans('by place');
   }
 
+  /** The rule gets these rows in a list. */
+  lists(rows: readonly AnyRow[]): void {
+    const { waits } = this.#rule;
+    const { name, stored } = this.#table;
+    if (waits?.hasHolds() === true) for (const row of rows) waits.reaches(name, stored.keyOf(row), 'list');
+  }
+
+  /** Whether the rule will be undone, and should run on without a player's row. */
+  get isGathering(): boolean {
+    return this.#table.home.kind === 'player' && this.#rule.waits?.isGathering() === true;
+  }
+
   /** `value` is that of the column which decides the partition. */
   #needsPartition(value: unknown): void {
     const { home, anchors } = this.#table;
@@ -90,6 +104,7 @@ export class RowWatch {
   }
 
   #looksUp(name: string, table: Table<AnyRow> | undefined, key: Value): void {
+    this.#rule.waits?.reaches(name, key, 'key');
     if (table?.has(key) === true) this.#rule.guard?.found();
     else this.#rule.guard?.missed(name, keyText(key));
   }

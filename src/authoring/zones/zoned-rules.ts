@@ -7,8 +7,8 @@ import type { RunningFeature } from '../../world/running-features.ts';
 import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
-import type { ReadRows } from '../rows.ts';
-import { type Guarded, RowWatch, type WatchedTable } from './row-watch.ts';
+import type { ReadRows, Row } from '../rows.ts';
+import { type Guarded, RowWatch, touch, type WatchedTable } from './row-watch.ts';
 
 export interface ViewedTable extends WatchedTable {
   /** The objects by which rules reach the table. */
@@ -25,6 +25,7 @@ function playersOnly(guard: ZoneGuard): Guarded['guard'] {
 
 export class ZonedRules implements Guarded {
   guard: Guarded['guard'];
+  waits: Guarded['waits'];
   onScan: Guarded['onScan'];
   readonly #feature: string;
   readonly #tables: readonly ViewedTable[];
@@ -50,9 +51,19 @@ export class ZonedRules implements Guarded {
     if (found === undefined && this.guard === undefined) return undefined;
     const guard = found !== undefined && this.#isZonedIn(context) ? found : undefined;
     const heard = guard && staysHere === true ? playersOnly(guard) : guard;
-    this.#tell(heard);
-    for (const other of this.#needed) other.#tell(heard);
+    this.#tell(heard, guard);
+    for (const other of this.#needed) other.#tell(heard, guard);
     return guard;
+  }
+
+  /** Reports the row of a timer or turn, and its owner. The rule has the row without asking for it. */
+  runsFor(name: string, row: Row): void {
+    const table = this.#tables.find((each) => each.name === name);
+    if (table === undefined) return;
+    const { home, stored } = table;
+    this.waits?.reaches(name, stored.keyOf(row), 'key');
+    if (home.kind === 'player') touch(this, row[home.column]);
+    else if (home.kind === 'row') this.waits?.reaches(home.of, row[home.column], 'key');
   }
 
   /** Reports each scan of the feature's tables from now on, also in a log without zones. */
@@ -70,7 +81,8 @@ export class ZonedRules implements Guarded {
     return this.#isZoned;
   }
 
-  #tell(guard: Guarded['guard']): void {
+  #tell(guard: Guarded['guard'], waits: Guarded['waits']): void {
+    this.waits = waits;
     this.guard = guard;
     if (guard !== undefined) this.#watch();
   }

@@ -65,6 +65,17 @@ export const eventFields = { origin: count, taker: anyText, body: anyBytes, hops
 const event = object(eventFields);
 export type MovingEvent = Infer<typeof event>;
 
+/** These fields describe a rule that will run again for a row or a player, its `subject`. */
+export const ruleFields = {
+  id: anyText,
+  subject: anyText,
+  rule: anyText,
+  seed: anyText,
+  /** Other rules wait if they reach one of these rows or players. Only a timer holds any. */
+  holds: list(anyText, ANY),
+  players: counts,
+};
+
 const stamped = list(object({ id: anyText, stamp: count }), ANY);
 
 const bodies = {
@@ -92,6 +103,12 @@ const bodies = {
   outdated: outdatedVersions,
   /** A feature has changed rows of which every log keeps a copy. */
   news: object({ feature: anyText, news: anyText }),
+  // Only revised logs send the following kinds.
+  /** The logs of the region draw from this secret. */
+  secret: anyBytes,
+  /** These rules wait for rows or players of the next letter. */
+  rules: list(object(ruleFields), ANY),
+  seededEvent: object({ event, seed: anyText }),
 };
 
 export type LetterKind = keyof typeof bodies;

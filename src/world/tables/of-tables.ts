@@ -57,6 +57,39 @@ export function ofTables<State extends TablesState>(create: (needed: NeededState
   };
 }
 
+/** Begins the saved bytes if they end with later tables. It reads as an impossible count. */
+const WITH_LATER: Uint8Array = new ByteWriter().varint(2 ** 40).finish();
+
+/**
+ * Adds tables to a released feature whose saved bytes begin with a count. They take no bytes while they're empty, so
+ * an unrevised log saves the same bytes in every release.
+ */
+export function withLaterTables<State>(
+  stored: OfTables<State>,
+  laterOf: (state: State) => readonly Pick<Table, 'save' | 'slices' | 'load' | 'size'>[],
+): OfTables<State> {
+  const isUsed = (state: State): boolean => laterOf(state).some(({ size }) => size > 0);
+  return {
+    ...stored,
+    save(state, writer) {
+      if (!isUsed(state)) return stored.save(state, writer);
+      stored.save(state, writer.raw(WITH_LATER));
+      for (const table of laterOf(state)) table.save(writer);
+    },
+    *slices(state) {
+      if (!isUsed(state)) return yield* stored.slices(state);
+      const later = laterOf(state).map((table) => table.slices());
+      return [WITH_LATER, ...(yield* savedTogether([stored.slices(state), ...later]))];
+    },
+    *load(reader, needed) {
+      const hasLater = reader.skipIfNext(WITH_LATER);
+      const state = yield* stored.load(reader, needed) as Loading<State>;
+      if (hasLater) for (const table of laterOf(state)) yield* table.load(reader);
+      return state;
+    },
+  };
+}
+
 /** What the archive has of changed rows. */
 export function factsOf(
   changed: readonly Changed[],

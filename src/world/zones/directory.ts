@@ -8,6 +8,7 @@ import { introduce } from './copied-news.ts';
 import { post } from './letters.ts';
 import { SENT_ROWS_PER_ENTRY_MAX } from './moving-rows.ts';
 import { HOLD_MS, pointAfter, SENT_PER_ENTRY_MAX, takePartitions } from './player-moves.ts';
+import { sendRules } from './waiting-rules.ts';
 import type { Claim } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 
@@ -93,6 +94,7 @@ function grant(zone: Zone, log: number, ready: readonly Claim[], room: number): 
   }
   if (granted.length === 0) return count;
   const [keys, players] = [granted.map(({ key }) => key), granted.flatMap((claim) => claim.players)];
+  sendRules(zone, log, partitions);
   const stamp = post(zone, log, 'granted', { keys, held: players, slots: partitions });
   for (const { player } of partitions) away.insert({ player, at: log, stamp, isRecalled: false });
   pointAfter(zone, partitions, log, stamp);

@@ -4,6 +4,7 @@
 // A letter is read whole or not at all. One that throws stays, holds back later letters of its sender, and is tried again.
 import { decodeLetter, type LetterBody, type LetterKind } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
+import { isRevised } from '../revision.ts';
 import { answerAskEarlier, expireSessions, takeEarlier } from './answers.ts';
 import { expireEnded } from './birth-logs.ts';
 import { takeNews } from './copied-news.ts';
@@ -14,8 +15,10 @@ import { putPlaced, retryKept, sendStrays } from './moving-rows.ts';
 import { claim, holdLonger, letGo, queueClaims, returnPlayers, takeGranted, takeReturned } from './player-moves.ts';
 import { answerAskRows, checkPointers, dropGone, noteDeleted } from './pointers.ts';
 import type { RuleWatch } from './rule-watch.ts';
+import { noteSecret, shareSecret } from './shared-secret.ts';
 import { open } from './tile-moves.ts';
 import { takeSentOn, type WaitingEvents } from './waiting-events.ts';
+import { expireRules, takeRules } from './waiting-rules.ts';
 import { withOutdated } from './zoned-rule-changes.ts';
 import type { Zone } from './zone.ts';
 
@@ -29,7 +32,10 @@ const READERS: { readonly [Kind in LetterKind]: (zone: Zone, body: LetterBody<Ki
   rows: putPlaced,
   granted: takeGranted,
   returned: takeReturned,
-  event: takeSentOn,
+  event: (zone, event) => takeSentOn(zone, event),
+  seededEvent: (zone, { event, seed }) => takeSentOn(zone, event, seed),
+  rules: takeRules,
+  secret: (zone, bytes) => noteSecret(zone, zone.number, bytes),
   confirmed: (zone, confirmed, origin) => zone.setPeer(origin, { confirmed }),
   claims: queueClaims,
   recalled: (zone, players) => letGo(zone, players, 0),
@@ -59,7 +65,9 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   // Rows that only pass through must leave before a waiting event can change them here.
   if (hasLetters || isPut) sendStrays(zone);
   if (zone.isRegion) serveClaims(zone);
-  events.retry();
+  expireRules(zone);
+  // A row may arrive with a timer that is due. The next entry runs that timer before the events.
+  if (!(hasLetters || isPut) || !hasDueTimers(zone)) events.retry();
   if (watch.claims.length > 0) claim(zone, watch.claims.splice(0));
   if (!zone.isRegion) returnPlayers(zone);
   sendStrays(zone);
@@ -67,7 +75,13 @@ export function endEntry(zone: Zone, watch: RuleWatch, events: WaitingEvents): v
   noteDeleted(zone);
   expireEnded(zone);
   expireSessions(zone);
+  // A new zone runs rules once its greeting is confirmed, so the secret goes first.
+  shareSecret(zone);
   if (hasLetters) confirm(zone);
+}
+
+function hasDueTimers({ here, zoned, nowMs }: Zone): boolean {
+  return isRevised(here) && zoned.some(({ feature, state }) => (feature.due?.(state) ?? Infinity) <= nowMs);
 }
 
 function readLetters(zone: Zone): void {

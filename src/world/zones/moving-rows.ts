@@ -11,6 +11,7 @@ import type { Feature } from '../feature.ts';
 import { hasCopies } from './copied-news.ts';
 import { post } from './letters.ts';
 import { point, rowId, unpoint } from './pointers.ts';
+import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
 import type { Partition } from './zoning.ts';
 
@@ -130,5 +131,6 @@ export function sendStrays(zone: Zone): void {
 }
 
 export function sendRows(zone: Zone, to: number, rows: readonly MovingRow[]): void {
+  sendRules(zone, to, rows);
   point(zone, rows, to, post(zone, to, 'rows', rows));
 }

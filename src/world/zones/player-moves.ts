@@ -11,6 +11,7 @@ import { putSessions, takeSessions } from './answers.ts';
 import { post } from './letters.ts';
 import { putOrKeep, SENT_ROWS_PER_ENTRY_MAX, setAside, takeRows } from './moving-rows.ts';
 import { point } from './pointers.ts';
+import { sendRules } from './waiting-rules.ts';
 import { firstDueMs } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 
@@ -119,6 +120,7 @@ export function returnPlayers(zone: Zone): void {
   }
   if (returned.length === 0) return;
   const partitions = returned.map(({ slot: partition }) => partition);
+  sendRules(zone, zone.region, partitions);
   pointAfter(zone, partitions, zone.region, post(zone, zone.region, 'returned', returned));
 }
 

@@ -2,6 +2,7 @@
 //
 // `restore` calls it. It never passes a move, so both states have the same players and tiles.
 import type { Table } from '../tables/table.ts';
+import { eventSubject } from './waiting-rules.ts';
 import type { WaitingEvent, ZoneState } from './zone-state.ts';
 
 /** `isKept` says whether the log keeps the newest cursor for an origin. Nobody sends those events again. */
@@ -21,6 +22,11 @@ export function continueZone(restored: ZoneState, newest: ZoneState, isKept: (or
     ...[...restored.waiting].filter(({ origin }) => !isKept(origin)),
     ...[...newest.waiting].filter(({ origin }) => isKept(origin)),
   ];
+  // The notes of events have no time, and go with their events.
+  const notes = waiting.flatMap(
+    ({ id, origin }) => (isKept(origin) ? newest : restored).rules.get(eventSubject(id)) ?? [],
+  );
+  replace(restored.rules, [...[...restored.rules].filter(({ dueMs }) => dueMs !== null), ...notes]);
   replace(restored.sessions, newest.sessions);
   replace(restored.earlier, newest.earlier);
   replace(restored.waiting, waiting);

@@ -5,9 +5,13 @@ import type { LatLon } from '../../base/earth.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused } from './letters.ts';
 import { rowId } from './pointers.ts';
-import type { Pointer } from './zone-state.ts';
+import { hasWaitingTimers, holderOf, playerSubject } from './waiting-rules.ts';
+import type { Pointer, WaitingRule } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 import type { ZoneGuard } from './zoning.ts';
+
+/** A try runs on without absent rows until it has named this many players. That ends a loop that waits for an exception. */
+const GATHERED_MAX = 256;
 
 /** Says what a rule has needed. */
 export interface Needs {
@@ -26,6 +30,8 @@ export interface Needs {
   readonly unknownRow: string | undefined;
   /** The log that knows of that row, if the call must go there. */
   readonly knownAt: number | undefined;
+  /** This waiting timer must run first. */
+  readonly awaits: string | undefined;
 }
 
 /** A call that can be sent to another log. `caller` is the player whose partition a command needs. */
@@ -34,8 +40,8 @@ export interface MovableCall {
   readonly caller?: number;
 }
 
-export function isLacking({ lacksPlayers, pointer, placeAt, knownAt }: Needs): boolean {
-  return lacksPlayers || pointer !== undefined || placeAt !== undefined || knownAt !== undefined;
+export function isLacking({ lacksPlayers, pointer, placeAt, knownAt, awaits }: Needs): boolean {
+  return lacksPlayers || (pointer ?? placeAt ?? knownAt ?? awaits) !== undefined;
 }
 
 export class RuleWatch implements ZoneGuard {
@@ -52,6 +58,14 @@ export class RuleWatch implements ZoneGuard {
   #call: MovableCall | undefined;
   /** Whether the key of the unknown row may come from a player's row. */
   #hasReadPlayer = false;
+  /** Only a rule within `behindTimers` waits for timers. */
+  #heedsTimers = false;
+  /** A timer has this place among those that wait. Other rules have none. */
+  #timer: number | undefined;
+  readonly #holds = new Set<string>();
+  #awaits: string | undefined;
+  /** Describes the last rule for which `wasAbsent` returned `true`. */
+  undone: Pick<WaitingRule, 'holds' | 'players' | 'awaits'> = { holds: [], players: [], awaits: '' };
 
   begin(zone: Zone, call?: MovableCall): void {
     this.#zone = zone;
@@ -68,6 +82,7 @@ export class RuleWatch implements ZoneGuard {
 
   stop(): void {
     this.#zone = undefined;
+    this.#call = undefined;
     this.#reset();
   }
 
@@ -76,7 +91,42 @@ export class RuleWatch implements ZoneGuard {
     return this.#zone !== undefined && isLacking(this.#needs);
   }
 
+  get isReading(): boolean {
+    return this.#call?.mode === 'query';
+  }
+
+  /** Runs a rule that must not overtake waiting timers. A timer passes its own place among them. */
+  behindTimers<Result>(timer: number | undefined, run: () => Result): Result {
+    const [heeded, outer] = [this.#heedsTimers, this.#timer];
+    [this.#heedsTimers, this.#timer] = [true, timer];
+    try {
+      return run();
+    } finally {
+      [this.#heedsTimers, this.#timer] = [heeded, outer];
+    }
+  }
+
+  hasHolds(): boolean {
+    return this.#heedsTimers && this.#zone !== undefined && hasWaitingTimers(this.#zone);
+  }
+
+  isGathering(): boolean {
+    return this.#heedsTimers && this.#lacksPlayers && this.#players.size <= GATHERED_MAX;
+  }
+
+  reaches(table: string, key: unknown, how: 'key' | 'list'): void {
+    if (this.#timer !== undefined || this.hasHolds()) this.#reach(rowId(table, JSON.stringify(key)), how);
+  }
+
+  /** A timer doesn't hold the rows of a list, because it may have looked at a whole crowd. */
+  #reach(subject: string, how: 'key' | 'list'): void {
+    if (this.#zone === undefined) return;
+    if (this.#timer !== undefined && how === 'key') this.#holds.add(subject);
+    if (this.hasHolds()) this.#awaits ??= holderOf(this.#zone, subject, this.#timer ?? Infinity);
+  }
+
   touches(player: number): void {
+    if (this.#timer !== undefined || this.hasHolds()) this.#reach(playerSubject(player), 'key');
     this.#hasReadPlayer ||= this.#unknownRow === undefined;
     this.#need(player);
   }
@@ -105,7 +155,8 @@ export class RuleWatch implements ZoneGuard {
   wasAbsent(): boolean {
     const zone = this.#zone;
     if (zone === undefined) return false;
-    const isAbsent = this.#lacksPlayers || this.#pointer !== undefined || isPaused(zone);
+    const isAbsent = this.#lacksPlayers || (this.#pointer ?? this.#awaits) !== undefined || isPaused(zone);
+    if (isAbsent) this.undone = { holds: [...this.#holds], players: [...this.#players], awaits: this.#awaits ?? '' };
     if (this.#lacksPlayers) this.claims.push([...this.#players]);
     this.#reset();
     return isAbsent;
@@ -127,6 +178,7 @@ export class RuleWatch implements ZoneGuard {
       placeAt: owner === this.#zone?.number ? undefined : owner,
       unknownRow: this.#unknownRow,
       knownAt: this.#knownAt,
+      awaits: this.#awaits,
     };
   }
 
@@ -141,6 +193,8 @@ export class RuleWatch implements ZoneGuard {
 
   #reset(): void {
     if (this.#players.size > 0) this.#players.clear();
+    if (this.#holds.size > 0) this.#holds.clear();
+    this.#awaits = undefined;
     this.#lacksPlayers = false;
     this.#pointer = undefined;
     this.#hasFound = false;

@@ -12,6 +12,7 @@ import { isBehind, post } from './letters.ts';
 import { putPlaced, takeRows } from './moving-rows.ts';
 import { sendAlong } from './player-moves.ts';
 import { point } from './pointers.ts';
+import { sendRules } from './waiting-rules.ts';
 import type { Zone } from './zone.ts';
 
 /** The target puts all rows of a tile in one entry, which may change 100,000 rows. */
@@ -63,6 +64,7 @@ function send(zone: Zone, owner: TileOwner): SealRefusal | undefined {
   const rows = rowsIn(zone, owner);
   if (rows === undefined || rows.length > TILE_ROWS_MAX || bytesOf(rows) > TILE_BYTES_MAX) return 'too-many-rows';
   beforeSeal(zone, owner, owner.log);
+  sendRules(zone, owner.log, rows);
   const stamp = post(zone, owner.log, 'tile', { owner, rows });
   zone.setPeer(owner.log, { tile: stamp });
   point(zone, rows, owner.log, stamp);

@@ -14,7 +14,9 @@ import { birthLog } from './birth-logs.ts';
 import { isPaused, post } from './letters.ts';
 import { claim } from './player-moves.ts';
 import { doubt } from './pointers.ts';
+import type { Reruns } from './reruns.ts';
 import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
+import { eventSubject, noteEvent } from './waiting-rules.ts';
 import type { WaitingEvent } from './zone-state.ts';
 import type { Zone } from './zone.ts';
 
@@ -37,10 +39,12 @@ export function hasRoomForEvents(zone: Zone, origin: number): boolean {
 export class WaitingEvents {
   readonly #zone: Zone;
   readonly #watch: RuleWatch;
+  readonly #reruns: Reruns;
   /** The listed event that runs now. */
-  #retried: WaitingEvent | undefined;
+  #retried: (WaitingEvent & { readonly seed: string | undefined }) | undefined;
 
-  constructor(zone: Zone, watch: RuleWatch) {
+  constructor(zone: Zone, watch: RuleWatch, reruns: Reruns) {
+    this.#reruns = reruns;
     this.#zone = zone;
     this.#watch = watch;
   }
@@ -54,11 +58,12 @@ export class WaitingEvents {
   take<Result>(part: RunningFeature, origin: number, body: Uint8Array, run: () => Result): Result | undefined {
     const zone = this.#zone;
     const retried = this.#retried;
+    const seed = retried?.seed ?? this.#reruns.newSeed(part.feature.name);
     const takeBack = zone.means.mark();
     const hops = retried?.hops ?? 0;
     // A handler may throw for want of a row that another log has made. That is no fault, because the event goes there.
     this.#watch.begin(zone, hops === 0 ? { mode: 'command' } : undefined);
-    const result = run();
+    const result = this.#reruns.seeded(seed, run);
     const needs = this.#watch.end();
     const to = hops === 0 ? (nextLog(zone, needs) ?? logOfUnknown(zone, needs)) : nextLog(zone, needs);
     const id = retried?.id ?? Infinity;
@@ -67,15 +72,15 @@ export class WaitingEvents {
     takeBack();
     const event = { origin, taker: part.feature.name, body, hops };
     if (hops >= HOPS_MAX) skip(zone, event, 'it needs things that lie in two zones');
-    else if (to !== undefined && !isPaused(zone)) post(zone, to, 'event', { ...event, hops: hops + 1 });
-    else wait(zone, { ...event, id: retried?.id ?? zone.nextId(), players: needs.players }, needs);
+    else if (to !== undefined && !isPaused(zone)) sendOn(zone, to, { ...event, hops: hops + 1 }, seed);
+    else wait(zone, { ...event, id: retried?.id ?? zone.nextId(), players: needs.players }, needs, seed);
     return undefined;
   }
 
   /** Runs the listed events whose players are here, oldest first. */
   retry(): void {
     const zone = this.#zone;
-    const { waiting } = zone.state;
+    const { waiting, rules } = zone.state;
     if (!zone.takeDue('eventsMs') || waiting.size === 0) return;
     const events = zone.parts.all.find(({ feature }) => feature.name === EVENTS)?.feature as EventsFeature;
     let room = RETRIED_PER_ENTRY_MAX;
@@ -85,9 +90,12 @@ export class WaitingEvents {
         continue;
       }
       if (!canRun(zone, event) || isBehindOthers(zone, event.players, event.id)) continue;
+      const note = rules.get(eventSubject(event.id));
+      if (note !== undefined && rules.has(note.awaits)) continue;
       if (room-- === 0) return zone.wake('eventsMs');
       waiting.delete(event.id);
-      this.#retried = event;
+      if (note !== undefined) rules.delete(note.id);
+      this.#retried = { ...event, seed: note?.seed };
       events.takeAgain(zone.events, event, zone.means.context());
       this.#retried = undefined;
     }
@@ -95,10 +103,16 @@ export class WaitingEvents {
   }
 }
 
+function sendOn(zone: Zone, to: number, event: MovingEvent, seed: string | undefined): void {
+  if (seed === undefined) post(zone, to, 'event', event);
+  else post(zone, to, 'seededEvent', { event, seed });
+}
+
 /** Lists an event that another log has sent on. It runs at the end of this entry. */
-export function takeSentOn(zone: Zone, event: MovingEvent): void {
+export function takeSentOn(zone: Zone, event: MovingEvent, seed?: string): void {
   if (zone.state.waiting.size >= WAITING_FROM_REGION_MAX) return skip(zone, event, 'too many events wait for players');
-  zone.state.waiting.insert({ ...event, id: zone.nextId(), players: [] });
+  const { id } = zone.state.waiting.insert({ ...event, id: zone.nextId(), players: [] });
+  if (seed !== undefined) noteEvent(zone, id, seed);
   zone.wake('eventsMs');
 }
 
@@ -122,13 +136,15 @@ function canRun({ events }: Zone, { origin }: WaitingEvent): boolean {
   return events.outboxes.hasRoom(origin, ANSWERED_EVENTS_MAX) && events.skipped.size < SKIPPED_EVENTS_MAX / 2;
 }
 
-function wait(zone: Zone, event: WaitingEvent, { pointer, hasFound, lacksPlayers }: Needs): void {
+function wait(zone: Zone, event: WaitingEvent, needs: Needs, seed: string | undefined): void {
+  const { pointer, hasFound, lacksPlayers, awaits } = needs;
   const { waiting } = zone.state;
   if (waiting.size >= WAITING_FROM_REGION_MAX) return skip(zone, event, 'too many events wait for players');
   const isTorn = pointer !== undefined && hasFound;
   if (isTorn) doubt(zone, pointer);
   // The body may be a view of a whole batch.
   waiting.insert({ ...event, body: Uint8Array.from(event.body), hops: event.hops + Number(isTorn) });
+  if (seed !== undefined) noteEvent(zone, event.id, seed, awaits);
   if (lacksPlayers) claim(zone, [event.players]);
   zone.wake('eventsMs', zone.nowMs + WAITING_AGAIN_MS);
 }

@@ -22,12 +22,31 @@ export interface LateReply {
   readonly reply: Uint8Array;
 }
 
+/** Names a rule that runs for one row, player or map, and runs again if it lacked something. */
+export interface RepeatedWork {
+  readonly subject: string;
+  readonly rule: string;
+  /** While a timer waits, so do other rules that reach its rows or players. */
+  readonly isTimer?: boolean;
+}
+
+/** `reruns.ts` implements these. */
+export interface RerunHooks {
+  /** Runs work that draws from the seed with this name, and that waits for timers. */
+  seeded<Result>(name: string, run: () => Result): Result;
+  /** Makes one try. `run` returns `false` if it has undone itself after `wasAbsent`. The next try then draws the same. */
+  attempt(work: RepeatedWork, run: () => boolean): boolean;
+  /** Yields the waiting timers, oldest first. One is ready if it has all that its last try lacked. */
+  waitingTimers(): Iterable<RepeatedWork & { readonly isReady: boolean }>;
+}
+
 /** What `zone-log.ts` offers to the engine's features. */
 export interface ZoneHooks {
   /** The log's `Zone`. Only `$zones` knows its type, which depends on all of the engine. */
   readonly zone: unknown;
   readonly owners: TileOwners;
   readonly link: ZoneLink;
+  readonly reruns: RerunHooks;
   /** The last entry that sent or read a letter. */
   readonly movedAt: number;
   /** Of the tables that say which players and things are here. */
@@ -69,4 +88,9 @@ export function zoneHooksOf(context: {
   readonly here?: (Surroundings & WithGuard) | undefined;
 }): ZoneHooks | undefined {
   return context.here?.[HOLDER]?.hooks;
+}
+
+/** Makes one try of the work, as `RerunHooks.attempt` does. A log without `$zones` simply runs it. */
+export function attempt(context: Parameters<typeof zoneHooksOf>[0], work: RepeatedWork, run: () => boolean): boolean {
+  return zoneHooksOf(context)?.reruns.attempt(work, run) ?? run();
 }

@@ -19,6 +19,7 @@ import { endEntry } from './entry-end.ts';
 import { absentPlayer, pointerOfEdits } from './moving-erasures.ts';
 import { ownersNotice } from './owner-notices.ts';
 import { isConfirmed, rowId } from './pointers.ts';
+import { Reruns } from './reruns.ts';
 import { isLacking, RuleWatch } from './rule-watch.ts';
 import { hasRoomForEvents, WaitingEvents } from './waiting-events.ts';
 import type { GuardHolder, LateReply, ZoneHooks } from './zone-guard.ts';
@@ -50,6 +51,7 @@ export class ZoneHolder implements GuardHolder {
 export class ZoneLog implements ZoneHooks {
   readonly zone: Zone;
   readonly link: ZoneLink;
+  readonly reruns: Reruns;
   readonly #watch: RuleWatch;
   readonly #events: WaitingEvents;
   /** The last entry whose command got `UNDER_WAY`. */
@@ -61,7 +63,8 @@ export class ZoneLog implements ZoneHooks {
     this.zone = zone;
     this.link = linkOf(zone);
     this.#watch = watch;
-    this.#events = new WaitingEvents(zone, watch);
+    this.reruns = new Reruns(zone, watch);
+    this.#events = new WaitingEvents(zone, watch, this.reruns);
   }
 
   get feature(): Feature {
@@ -91,11 +94,12 @@ export class ZoneLog implements ZoneHooks {
   }
 
   /** An attempt at a step begins. Returns `undefined` for a scope without `$zones`. */
-  enter(scope: RollbackScope, { index, timeMs }: Step): ZoneLog | undefined {
+  enter(scope: RollbackScope, { index, timeMs, secret }: Step): ZoneLog | undefined {
     this.#watch.stop();
     if (!scope.parts.includes(this.zone.own)) return undefined;
     this.zone.index = index;
     this.zone.nowMs = timeMs;
+    this.zone.secret = secret;
     this.#watch.claims = [];
     this.#events.reset();
     this.#underWayAt = -1;
@@ -123,7 +127,8 @@ export class ZoneLog implements ZoneHooks {
 
   answer({ part, call }: LocatedCall<Command>, command: CommandEnvelope, run: () => Uint8Array): Uint8Array {
     if (!this.zone.zoned.includes(part)) return run();
-    const outcome = runCommand(this.zone, this.#watch, { command, value: call.value, run });
+    const seeded = (): Uint8Array => this.reruns.command(command, run);
+    const outcome = runCommand(this.zone, this.#watch, { command, value: call.value, run: seeded });
     if (outcome instanceof Uint8Array) return outcome;
     if (outcome === undefined) this.#underWayAt = this.zone.index;
     return replyFor(outcome, this.zone.index);

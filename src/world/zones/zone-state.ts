@@ -8,6 +8,7 @@ import {
   counts,
   eventFields,
   movingRows,
+  ruleFields,
   sessionFields,
   outdatedVersions,
 } from '../../wire/zones/zone-letters.ts';
@@ -89,6 +90,27 @@ export type WaitingEvent = RowOf<typeof waiting>;
 const claim = { id: count, log: count, key: anyText, players: counts };
 export type Claim = RowOf<typeof claim>;
 
+/** `awaits` is the ID of the timer that held up the last try, or is empty. */
+const rule = { ...ruleFields, awaits: anyText, serial: count, dueMs: time };
+export type WaitingRule = RowOf<typeof rule>;
+/** The index `hold` lists all waiting timers under this value. */
+export const ANY_HOLD = '';
+
+/** Only a revised region fills these tables. */
+function laterTablesWith(undoLog: UndoLog) {
+  const own = { told: [], isFrozen: false } as const;
+  const many = { hold: ({ holds }: WaitingRule) => (holds.length === 0 ? holds : [ANY_HOLD, ...holds]) };
+  const secret = { log: count, bytes: anyBytes, untilMs: count };
+  return {
+    rules: createTable(
+      { ...own, name: '$zones.rules', columns: rule, key: 'id', by: ['subject'], ordered: ['dueMs'], many },
+      undoLog,
+    ),
+    /** Each log has a row for itself. The region's log also notes the secret that it has sent to each zone. */
+    secrets: createTable({ ...own, name: '$zones.secrets', columns: secret, key: 'log' }, undoLog),
+  };
+}
+
 function tablesWith(undoLog: UndoLog) {
   const table = <Columns extends Fields, Key extends keyof Columns>(
     name: string,
@@ -150,6 +172,7 @@ function create() {
     singles: [head],
     tables: Object.values(named) as readonly unknown[] as readonly Table[],
     ...named,
+    ...laterTablesWith(undoLog),
   };
 }
 

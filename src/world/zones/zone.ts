@@ -3,6 +3,7 @@
 // `zone-log.ts` makes one for each set of rules. All files of the protocol work on it. It stores nothing itself.
 import type { LatLon } from '../../base/earth.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
+import type { EntryChance } from '../chance.ts';
 import type { EventState } from '../events.ts';
 import type { CommandContext, Surroundings } from '../feature.ts';
 import type { RunningFeature, RunningFeatures } from '../running-features.ts';
@@ -24,6 +25,7 @@ export interface EntryMeans {
   /** Has the node report a fault. The entry goes on. */
   failed(at: string, cause: unknown): void;
   context(): CommandContext;
+  chance(): EntryChance;
 }
 
 export class Zone {
@@ -40,6 +42,8 @@ export class Zone {
   /** Of the entry under way. */
   index = 0;
   nowMs = 0;
+  /** This is the log's own secret. Rules draw from that of `shared-secret.ts`. */
+  secret: Uint8Array | undefined;
   #owners: TileOwners;
 
   constructor(here: Surroundings, parts: RunningFeatures, own: RunningFeature, means: EntryMeans) {

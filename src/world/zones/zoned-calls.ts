@@ -62,6 +62,7 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   const needs = watch.end();
   if (session === undefined || isLacking(needs)) {
     takeBack();
+    if (needs.awaits !== undefined) return undefined;
     if (needs.knownAt !== undefined) return needs.knownAt;
     const isForThing = needs.pointer !== undefined || needs.placeAt !== undefined;
     if (isForThing && mayBounce(zone, command, needs)) return wayToThing(zone, needs);
@@ -86,6 +87,7 @@ function runForService(zone: Zone, watch: RuleWatch, asked: ZonedCommand): Uint8
   const needs = watch.end();
   if (!isLacking(needs)) return reply;
   takeBack();
+  if (needs.awaits !== undefined) return undefined;
   if (needs.knownAt !== undefined) return needs.knownAt;
   if (needs.pointer === undefined && needs.placeAt === undefined) return void claim(zone, [needs.players]);
   // Later calls of staff wait behind one that is repeated for ever.

@@ -7,7 +7,7 @@ import { letterPiece } from '../../wire/zones/zone-letters.ts';
 import * as calls from '../../wire/zones/zones.ts';
 import { command, type Feature, query, type QueryContext, taker } from '../feature.ts';
 import { isIdle } from '../idle-promise.ts';
-import { ofTables } from '../tables/of-tables.ts';
+import { ofTables, withLaterTables } from '../tables/of-tables.ts';
 import { takePiece } from './letters.ts';
 import { noteErased } from './moving-erasures.ts';
 import { claim, claimEach } from './player-moves.ts';
@@ -20,7 +20,8 @@ import type { Zone } from './zone.ts';
 /** A sentence may quote a row's key, which can be long. */
 const SENTENCE_MAX = 250;
 
-const { create, save, slices, load, undoLog } = ofTables<ZoneState>(createZoneState);
+const stored = withLaterTables(ofTables<ZoneState>(createZoneState), ({ rules, secrets }) => [rules, secrets]);
+const { create, save, slices, load, undoLog } = stored;
 
 export const zonesFeature: Feature<ZoneState> = {
   name: calls.ZONES,

@@ -85,6 +85,12 @@ export interface ZoneGuard {
   missed(table: string, key: string): void;
   /** The rule found such a row by its key. It's then about a thing of this log, wherever its caller stands. */
   found(): void;
+  /** The rule asks for this row by its key, or has it in a list. It must wait if a timer holds the row. */
+  reaches(table: string, key: unknown, how: 'key' | 'list'): void;
+  /** Whether a timer waits in this log. Otherwise nobody needs to report the rows of lists. */
+  hasHolds(): boolean;
+  /** Whether the rule will be undone for an absent player, and should run on to name its other players. */
+  isGathering(): boolean;
   /** The rule asks for the rows around a place. Unless it finds a row by its key, the first such place decides its log. */
   looked(place: LatLon): void;
   /**

@@ -16,10 +16,12 @@ import {
 import { deliverEvents, type EventBatch, pendingEvents, trimEvents } from '../../../../src/wire/events/events.ts';
 import { decodeWith, encodeWith } from '../../../../src/wire/schema.ts';
 import { ZONES } from '../../../../src/wire/zones/zones.ts';
+import { NEW_SECRET, newSecret } from '../../../../src/world/chance.ts';
 import { changeRules, onlyThese, RULES_CHANGE, versionOfFeature } from '../../../../src/world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../../../src/world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../../../src/world/group-machine.ts';
 import { joinRules, RULES_JOIN } from '../../../../src/world/joined-features.ts';
+import { REVISION } from '../../../../src/world/revision.ts';
 import { zonedFeatures } from '../../../../src/world/zones/zoned-features.ts';
 
 export const [GROUP, REGION, EAST, WEST] = [2, 101, 102, 103] as const;
@@ -52,7 +54,7 @@ export class TailedLog {
     this.#world = world;
     const find = ({ name, version }: Pick<Feature, 'name' | 'version'>): Feature | undefined =>
       world.code.find((each) => each.name === name && each.version === version);
-    const rules = { founding: onlyThese(features).founding, find };
+    const rules = { founding: onlyThese(features).founding, find, foundingRevision: world.revision };
     this.primary = createVersionedMachine(rules, here, ({ at, cause }) => world.faults.push(`${at}: ${String(cause)}`));
     this.copy = createVersionedMachine(rules, here);
   }
@@ -155,6 +157,7 @@ export class ZonedRegion {
   /** The calls that need no search among a log's features. */
   readonly shapes = new Map<string, Shape<unknown, unknown>>([
     [RULES_JOIN, joinRules],
+    [NEW_SECRET, newSecret],
     [RULES_CHANGE, changeRules],
     ['events.pending', pendingEvents],
     ['events.deliver', deliverEvents],
@@ -165,7 +168,11 @@ export class ZonedRegion {
   /** The region's own log, and its two zones. */
   readonly logs: readonly TailedLog[];
 
-  constructor(features: readonly Feature[]) {
+  /** The logs begin with this revision. */
+  readonly revision: number;
+
+  constructor(features: readonly Feature[], revision: number = REVISION) {
+    this.revision = revision;
     this.code = [...features];
     const shared = features.filter(({ promise }) => promise === 'linearizable');
     const regional = features.filter(({ promise }) => promise === 'regional');
