@@ -79,6 +79,7 @@ export function openGlobalNode(setting: NodeSetting, probe: GlobalProbe = {}): N
     groups: statuses,
     audit: (fresh) => auditor.audit(fresh),
     read: (log, query) => [...groups.values()].find(({ name }) => name === log)?.read(query),
+    partsOf: held.partsOf,
     seesMajority: () => witness.seesMajority,
     handOver: () => handOverGroups(groups, setting),
     worldEnds: () => witness.stop(),

@@ -53,6 +53,7 @@ import type { TopologyLog } from './changes/topology-log.ts';
 import type { LogStep, LogStepDone } from './calls/operation.ts';
 import type { OutcomeChecks } from './outcome-checks.ts';
 import type { PlayerRoom } from './player-room.ts';
+import type { RunningFeature } from '../world/running-features.ts';
 import type { Preparations } from './preparations.ts';
 import type { Releases } from './releases.ts';
 import type { WorkTimes } from './space/overload.ts';
@@ -241,6 +242,8 @@ export interface NodeRole {
   maps?(question: MapsQuestion): MapViews | undefined;
   /** Asks this node's own copy of a log, by the log's name, a query; `undefined` where it has none. */
   read?(log: string, query: Uint8Array): Uint8Array | undefined;
+  /** Returns the features of a group with their states, or none if this node lacks the group. */
+  partsOf?(group: number): readonly RunningFeature[];
   /** Makes a call for an operator or a studio's service; only where players connect. */
   call?(asked: OutsideCall): Promise<StaffAnswer>;
   /** Answers a browser whose player logs in by another service; only where players connect. */

@@ -2,8 +2,8 @@
 import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../wire/schema.ts';
 import type { Feature } from '../world/feature.ts';
-import { accounts } from '../system/accounts.ts';
-import { HOLDERS_MAX } from '../world/ledger/ledger.ts';
+import { accounts, ACCOUNTS_MAX } from '../system/accounts.ts';
+import { Ledger } from '../world/ledger/ledger.ts';
 import { callOf } from '../world/named-calls.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import type { NodeSizes } from './player-room.ts';
@@ -19,7 +19,10 @@ export function nodeSizes({ ports, topology }: NodeSetting, role: NodeRole): Nod
   return {
     heap: ports.machine.heap?.(),
     states: role.groups().map(({ group, stateBytes = 0 }) => ({ name: group, bytes: stateBytes })),
-    // The economy's first log opens the holdings of every player, so it sets the limit whatever the shards.
-    players: count === undefined ? undefined : { count, max: HOLDERS_MAX },
+    players: count === undefined ? undefined : { count, max: ACCOUNTS_MAX },
+    holders: topology.groups.flatMap(({ name, number }) => {
+      const ledger = role.partsOf?.(number).find(({ state }) => state instanceof Ledger)?.state;
+      return ledger instanceof Ledger ? [{ name, ...ledger.occupancy }] : [];
+    }),
   };
 }

@@ -24,7 +24,14 @@ export interface NodeSizes {
   /** The size of each log's state, by the log's name. */
   readonly states: readonly { readonly name: string; readonly bytes: number }[];
   /** Absent unless this node holds the accounts. */
-  readonly players: { readonly count: number; readonly max: number } | undefined;
+  readonly players: Count | undefined;
+  /** Counts the holdings in each shard of this node. A new player may be sent to any shard, so each needs room. */
+  readonly holders: readonly (Count & { readonly name: string })[];
+}
+
+interface Count {
+  readonly count: number;
+  readonly max: number;
 }
 
 export interface PlayerRoomOptions {
@@ -82,15 +89,15 @@ export class PlayerRoom {
   }
 }
 
-function usesOf({ heap, states, players }: NodeSizes): readonly Use[] {
+function usesOf({ heap, states, players, holders }: NodeSizes): readonly Use[] {
   const uses = states.map(({ name, bytes }) => bytesUse(`The state of ${name}`, bytes, SNAPSHOT_BYTES_MAX));
   if (heap !== undefined) uses.push(bytesUse('The heap', heap.liveBytes, heap.limitBytes));
-  if (players === undefined) return uses;
-  const { count, max } = players;
-  return [
-    ...uses,
-    { text: `The world has ${count} of ${max} players`, percent: (100 * count) / max, isFull: count >= max },
-  ];
+  if (players !== undefined) uses.push(countUse('The world has', players));
+  return [...uses, ...holders.map((each) => countUse(`The shard ${each.name} has the goods of`, each))];
+}
+
+function countUse(start: string, { count, max }: Count): Use {
+  return { text: `${start} ${count} of ${max} players`, percent: (100 * count) / max, isFull: count >= max };
 }
 
 function bytesUse(what: string, bytes: number, bytesMax: number): Use {

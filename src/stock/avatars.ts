@@ -3,9 +3,10 @@
 // Guarantee: regional. Calls change heights and poses, because these rarely change. Positions travel in their own
 // frames.
 import { call, feature, reject, type StockFeature, stockFeature, t, table } from '../authoring/index.ts';
+import { isRevised } from '../world/revision.ts';
 
-/** This limit applies to one region. */
-const AVATARS_MAX = 1_000_000;
+/** An unrevised region has this limit. Otherwise the limit of accounts bounds the rows. */
+const UNREVISED_AVATARS_MAX = 1_000_000;
 const look = {
   /** The game defines what the numbers for clothing mean. */
   cloak: t.int(0, 65_535).default(0),
@@ -31,8 +32,9 @@ const calls = feature('regional', {
 })
   .commands({
     /** Sets the player's look. Omitted fields get their defaults. */
-    look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player }, looks) => {
-      if (avatars.count >= AVATARS_MAX && avatars.get(player) === undefined) return reject('region-full');
+    look: call({ takes: look, refuses: ['region-full'], ack: 'one' }, ({ avatars, player, here }, looks) => {
+      const isFull = !isRevised(here) && avatars.count >= UNREVISED_AVATARS_MAX;
+      if (isFull && avatars.get(player) === undefined) return reject('region-full');
       avatars.put({ player, ...looks });
     }),
   })

@@ -504,7 +504,8 @@ function* stateIn(
 ): Loading<unknown> {
   const after = reader.remaining - length;
   const state = yield* feature.load(reader, neededBy(feature, states));
-  if (reader.remaining !== after) {
+  // The saved length has 32 bits. A state that has outgrown them must still load.
+  if ((reader.remaining - after) % 2 ** 32 !== 0) {
     throw new CorruptionError(`the state of ${feature.name} is not ${length} bytes long`);
   }
   return state;

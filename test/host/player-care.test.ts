@@ -64,7 +64,7 @@ test('an erasure keeps the reason of a call for several players', () => {
   assert.deepEqual([blanked([1]), blanked([1, 2])], [{ why: '' }, {}]);
 });
 
-test('a lone person waits an hour, a reset binds goods for a day, and a world has room for 4,000,000', () => {
+test('a lone person waits an hour, a reset binds goods for a day, and a shard has room for 4,000,000', () => {
   // The tests of these rules take their numbers from the same constants.
   assert.deepEqual([SELF_CONFIRM_AFTER_MS, RESET_RESTRICTION_MS, HOLDERS_MAX], [HOUR_MS, DAY_MS, 4_000_000]);
 });

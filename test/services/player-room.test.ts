@@ -1,16 +1,29 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { nodeId } from '../../src/base/id.ts';
+import { done } from '../../src/base/errors.ts';
+import { nodeId, playerId } from '../../src/base/id.ts';
 import { Troubles } from '../../src/runtime/troubles.ts';
 import { CLOSED_MS, LOOK_EVERY_MS, type NodeSizes, PlayerRoom } from '../../src/services/player-room.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodePeerMessage } from '../../src/wire/peers/peer.ts';
+import { nodeSizes } from '../../src/services/node-sizes.ts';
+import { shardsOf, withShards } from '../../src/services/topology/shards.ts';
+import { accounts } from '../../src/system/accounts.ts';
+import type { Feature } from '../../src/world/feature.ts';
+import { Ledger } from '../../src/world/ledger/ledger.ts';
+import { callOf } from '../../src/world/named-calls.ts';
+import { valueReply } from '../../src/world/replies.ts';
 import { SeedWorld } from '../support/seed-world.ts';
 import { VirtualClock } from '../support/virtual-clock.ts';
 
 const MIB = 2 ** 20;
-const SMALL: NodeSizes = { heap: { liveBytes: 50 * MIB, limitBytes: 1_000 * MIB }, states: [], players: undefined };
+const SMALL: NodeSizes = {
+  heap: { liveBytes: 50 * MIB, limitBytes: 1_000 * MIB },
+  states: [],
+  players: undefined,
+  holders: [],
+};
 
 /** A global node and a gateway that hears it. */
 function world() {
@@ -46,12 +59,29 @@ for (const [what, at] of Object.entries(LIMITS)) {
   });
 }
 
-test('a world takes players up to the last one who can hold goods, and warns long before', () => {
+test('a world takes players up to its last account, and warns long before', () => {
   const look = world();
   const nearly = look({ players: { count: 3_999_999, max: 4_000_000 } });
   assert.match(nearly.said, /3999999 of 4000000 players/);
   assert.equal(nearly.isClosed, false);
   assert.equal(look({ players: { count: 4_000_000, max: 4_000_000 } }).isClosed, true);
+});
+
+test('a world takes ten million accounts, and closes sooner only if one shard is full', () => {
+  const topology = withShards(withAllFeatures(seedTopology({ world: 'seed' }), []), 2);
+  const ledgers = new Map(shardsOf(topology).map(({ number }) => [number, new Ledger(2)]));
+  const sizesWith = (players: number): NodeSizes => {
+    const read = () => valueReply(callOf(accounts as Feature, 'count').shape.value, done({ players }), 1);
+    const role = { groups: () => [], read, partsOf: (log: number) => [{ state: ledgers.get(log) }] };
+    return nodeSizes({ topology, ports: { machine: {} } } as never, role as never);
+  };
+  for (const ledger of ledgers.values()) ledger.open(playerId(1));
+  assert.deepEqual(
+    [9_999_999, 10_000_000].map((players) => world()(sizesWith(players)).isClosed),
+    [false, true],
+  );
+  [...ledgers.values()].at(-1)?.open(playerId(2));
+  assert.match(world()(sizesWith(3)).said, /economy-2 has the goods of 2 of 2 players. New players are refused/);
 });
 
 test('while one global node is nearly full, newcomers are refused and players with an account get in', async () => {

@@ -53,7 +53,8 @@ export function onSnapshot(s: RaftState, from: NodeId, message: Extract<Message,
     return;
   }
   followLeader(s, from, term);
-  if (s.installing !== undefined) return;
+  // A large state takes minutes to install. A reply that names no snapshot makes the leader keep its log meanwhile.
+  if (s.installing !== undefined) return replyOffset(s, from, round, 0);
   if (mark.index <= s.commit) {
     // What is committed here is the leader's own log: a snapshot of it brings nothing.
     s.incoming = undefined;

@@ -39,7 +39,7 @@ export { roomRefusals, stakeRefusals } from './stake.ts';
 
 /** No player has this number. Its locked gold belongs to the guilds. */
 const VAULT: PlayerId = playerId(0);
-/** This many holders with a few items each take about 2 GB. */
+/** The limit applies to each log. This many holders with a few items each take about 2 GB. */
 export const HOLDERS_MAX = 4_000_000;
 const NOTHING = { gold: 0, items: 0 } as const;
 /** Every answer and event has room for an item kind of this many characters. */
@@ -115,6 +115,11 @@ export class Ledger {
         return 0 - minted.get().gold;
       },
     };
+  }
+
+  /** Counts the holdings that `full` counts, which include the vault. */
+  get occupancy(): { readonly count: number; readonly max: number } {
+    return { count: this.#balances.size, max: this.#holdersMax };
   }
 
   get full(): boolean {

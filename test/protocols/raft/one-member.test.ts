@@ -188,6 +188,18 @@ test('row 42: chunks of another snapshot begin anew, and an older one changes no
   assert.equal(follower.commit, 9);
 });
 
+test('a member that installs a state stays heard, and acknowledges nothing', () => {
+  const follower = member([], 1);
+  const whole = { mark: mark(5, 1), offset: 0, totalBytes: 1, chunk: Uint8Array.of(5) };
+  follower.receive(B, { kind: 'snapshot', term: 1, round: 0, ...whole }, 1);
+  assert.notEqual(follower.collect().install, undefined);
+  follower.receive(B, { kind: 'snapshot', term: 1, round: 0, ...whole }, 60_000);
+  assert.deepEqual(
+    follower.collect().sendNow.map(({ message }) => message),
+    [{ kind: 'snapshot-reply', term: 1, round: 0, index: 0, nextOffset: 0 }],
+  );
+});
+
 test('row 42: a snapshot of what is committed here already replaces nothing', () => {
   const follower = member([], 1);
   follower.receive(B, append(1, [0, 0], { commit: 9, entries: entries(1, 9, 1) }), 1);

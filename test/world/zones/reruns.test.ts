@@ -57,11 +57,15 @@ const field = feature('regional', {
     curses.delete(player);
     purses.add(SELLER, { gold: 1 });
   })
-  .at('wolves.bitesAt', ({ wolves, purses, random }, { id }) => {
-    draw(random);
-    wolves.delete(id);
-    purses.add(SELLER, { gold: 1 });
-  }, { sees: 20 });
+  .at(
+    'wolves.bitesAt',
+    ({ wolves, purses, random }, { id }) => {
+      draw(random);
+      wolves.delete(id);
+      purses.add(SELLER, { gold: 1 });
+    },
+    { sees: 20 },
+  );
 const gate = feature('regional', { purses: table({ player: t.player.key, gold: t.counter }) }).joined(
   ({ purses, random }) => (draw(random), void purses.add(SELLER, { gold: 1 })),
 );
