@@ -44,6 +44,9 @@ export interface DueWork {
   postpone(due: DueRow, atMs: number): void;
   /** To be called when the rule has seen to a row. */
   done(due: DueRow): void;
+  /** Takes a row that has waited for slots. Returns `undefined` if its rule has run, or it has another time now. */
+  resume(due: Omit<DueRow, 'row'>): DueRow | undefined;
+  tableOf(at: string): Table<Row>;
 }
 
 interface Next {
@@ -103,6 +106,15 @@ export class DueRows implements DueWork, MovingTimers {
 
   /** It counts as seen to since it was taken. */
   done(): void {}
+
+  resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
+    const again = this.#again.get(this.#again.keyOf({ at, key: JSON.stringify(key), atMs: 0, forMs }));
+    return again?.forMs === forMs ? this.#takeAgain(again) : undefined;
+  }
+
+  tableOf(at: string): Table<Row> {
+    return (this.#columns.find(({ names }) => names[0] === at) as DueColumn).table;
+  }
 
   /** To be called after a row was written. */
   written(
@@ -284,6 +296,14 @@ export class TimedRows implements DueWork {
   take(nowMs: number): DueRow | undefined {
     const first = this.#first();
     return first === undefined || first.forMs > nowMs ? undefined : first;
+  }
+
+  resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
+    return this.find(at, key, forMs);
+  }
+
+  tableOf(at: string): Table<Row> {
+    return this.#columnOf(at).table;
   }
 
   postpone({ at, key }: DueRow, atMs: number): void {

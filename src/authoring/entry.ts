@@ -20,6 +20,7 @@ import { isRejection, TOO_BUSY } from './reject.ts';
 import { decide } from './rule.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 export interface RuleOptions {
   /** `feature.call`, for messages. */
@@ -259,6 +260,8 @@ export class Call implements CallUnderWay {
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     addSteps(STEPS_OF.message);
     const { emit, here, origin } = this.#now;
+    // The economy's events keep one order, because only the hub sends them.
+    homeHooksOf(this.#now)?.guard.needsHub(`send('${event}')`);
     const { name, shape, to, aimed, keep, columns } = this.#rule.events(event);
     const args =
       columns === undefined ? askedBy(this.#now, value as object) : shape.args.parse(picked(columns, value), name);

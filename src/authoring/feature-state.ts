@@ -169,9 +169,14 @@ export class TablePlans {
     return supports({ apiLevel }, 'held-goods') && saved === undefined && setsAside;
   }
 
+  /** Lists the plans of the author's tables. */
+  get authored(): readonly Plan<Fields>[] {
+    return this.#of.map(({ plan }) => plan);
+  }
+
   /** All but the record of goods, in the order in which they are saved. */
   get #otherPlans(): readonly Plan<Fields>[] {
-    return [...this.#of.map(({ plan }) => plan), this.#reached, this.#again];
+    return [...this.authored, this.#reached, this.#again];
   }
 
   create(needed: NeededStates): FeatureState {

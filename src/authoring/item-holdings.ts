@@ -96,8 +96,8 @@ type Reading = Pick<ItemHoldings, 'of' | 'has' | 'kindsOf' | 'kind' | 'item' | '
 export function readItems(ledger: ItemLedger): Reading {
   const { rows } = ledger;
   const item: Reading['item'] = (player, id) => {
-    const row = rows.item(id);
-    if (row?.owner !== player) return undefined;
+    const row = ledger.itemOf(player, id);
+    if (row === undefined) return undefined;
     const slot = ledger.equipment.slotOf(id) ?? null;
     return { id, kind: row.kind, props: ledger.propsOf(id), slot, locked: row.lockedIn !== 0 };
   };
@@ -159,7 +159,7 @@ function reading({ ledger, absent }: Tools): Reading {
     ...read,
     of: (player) => absent.guarded(read.of(player), player),
     item(player, item) {
-      if (ledger.rows.item(item) === undefined) absent.noteRead('holdings.item', player);
+      if (ledger.guard === undefined && ledger.rows.item(item) === undefined) absent.noteRead('holdings.item', player);
       return read.item(player, item);
     },
     equipped(player) {
@@ -229,7 +229,7 @@ function wearing({ ledger, call, absent }: Tools): Pick<ItemHoldings, 'equip' | 
     unequip(player, item) {
       const holder = ledger.holder(player);
       if (holder === undefined) return call.refuse('holdings.unequip', 'not-open');
-      if (ledger.rows.item(item)?.owner !== player) return absent.refuse('holdings.unequip', 'not-yours', player);
+      if (ledger.itemOf(player, item) === undefined) return absent.refuse('holdings.unequip', 'not-yours', player);
       if (ledger.equipment.slotOf(item) === undefined) return call.refuse('holdings.unequip', 'not-equipped');
       if (ledger.bagRefusal(holder, { items: 1 }) === 'bag-full') return call.refuse('holdings.unequip', 'bag-full');
       ledger.equipment.takeOff(item);

@@ -140,13 +140,17 @@ export function takerOf(
 export function dueWork(o: Described): (state: FeatureState, entry: EntryContext) => void {
   const rules = dueRules(o);
   return (state, entry) => {
-    for (let count = o.plan.saved?.duePerEntry ?? DUE_PER_ENTRY_MAX; count > 0; count--) {
+    for (let count = duePerEntry(o); count > 0; count--) {
       const due = state.due.take(entry.nowMs);
       const rule = due && rules.get(due.at);
       if (due === undefined || rule === undefined) return;
       seeTo(state, entry, { due, rule, work: state.due });
     }
   };
+}
+
+export function duePerEntry({ plan }: Described): number {
+  return plan.saved?.duePerEntry ?? DUE_PER_ENTRY_MAX;
 }
 
 interface DueRule extends DueRun {

@@ -21,6 +21,9 @@ import { shownTables, tablesShown } from './shown-tables.ts';
 import { lookingRules, turnCommands } from './turns.ts';
 import { forVisitors, hearing, outsideTest, visitNeeds } from './visits.ts';
 import { watchedQueries } from './watched.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { rowTimers } from './homes/row-timers.ts';
+import { tableSlots } from './homes/table-slots.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -28,7 +31,6 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const { name, plan, names } = o;
   const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
-  const [catchUp, workOff] = [waitingWork(o), dueWork(o)];
   const shown = new ShownParts(name, parts);
   const looking = lookingRules(o);
   const ofState = ofTables<FeatureState>((needed) => {
@@ -70,12 +72,8 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     editFault: (edit) => editFaultIn(parts, edit),
     playersIn: (table, row) => playersIn(parts, table, row),
     removed: Object.entries(parts).flatMap(([part, { kind }]) => (kind === 'removed' ? [`${name}.${part}`] : [])),
-    // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
-    advance(state, nowMs, _tell, _here, context) {
-      if (context === undefined || (state.due.nextMs ?? Infinity) > nowMs) return;
-      catchUp(state, context);
-      workOff(state, context);
-    },
+    ...timedWork(o),
+    ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored) } : {}),
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
     facts({ undoLog, tables: all, last }) {
@@ -85,6 +83,19 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+}
+
+function timedWork(o: Described): Pick<Feature<FeatureState>, 'advance' | 'timers'> {
+  const [catchUp, workOff, { submit, ...timers }] = [waitingWork(o), dueWork(o), rowTimers(o)];
+  // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
+  const advance: Feature<FeatureState>['advance'] = (state, nowMs, _tell, _here, context) => {
+    if (context === undefined || (state.due.nextMs ?? Infinity) > nowMs) return;
+    const homes = homeHooksOf(context);
+    if (homes?.watches(o.name) === true) return submit(state, context, homes);
+    catchUp(state, context);
+    workOff(state, context);
+  };
+  return { advance, timers: { ...timers, advance } };
 }
 
 function hasEvents({ taken, parts }: Described['plan']): boolean {

@@ -93,7 +93,7 @@ export interface SavedState {
 }
 
 /** How a stock feature keeps a table in memory. This changes neither its answers nor its saved bytes. */
-export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered'>;
+export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered' | 'owner'>;
 
 export interface FeaturePlan {
   /** By table. Only stock features have it. */

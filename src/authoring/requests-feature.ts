@@ -3,7 +3,7 @@
 // `world()` adds this feature to a world with requests. It shares the log of the features that answer them.
 // 1. A request is decided once, because its event is taken once.
 // 2. Each request gets one reply, also if its rule throws or a publish has removed it.
-// 3. With shards, a request with `spends` travels like a player's command, and the player's shard replies.
+// 3. With homes, a request is a job of its player. With older shards, one with `spends` travels like their command.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
 import { type Request, requested, REQUESTS } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, encodeWith, nothing } from '../wire/schema.ts';
@@ -17,6 +17,7 @@ import { UndoLog } from '../world/tables/undo-log.ts';
 import { anything, plain } from './answer.ts';
 import type { FeatureState } from './feature-state.ts';
 import { fittingJson, readArgs, type Requests } from './requests.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 export function requestsFeature(requests: Requests): Feature<TablesState> {
   const isUnderstood = (request: Request): boolean => {
@@ -38,6 +39,7 @@ export function requestsFeature(requests: Requests): Feature<TablesState> {
     promise: 'linearizable',
     version: 1,
     needs: requests.answering,
+    slots: { owned: [], watch() {} },
     commands: {},
     queries: {},
     events: [{ ...taker({ ...requested, isUnderstood }, take), spoiled }],
@@ -52,7 +54,8 @@ function decide(requests: Requests, request: Request, context: EventContext): vo
   const args = readArgs(known, request.args);
   if (args instanceof InvalidInputError) return answerRequest(request, refused('invalid-input', args.message), context);
   const command = { ...request, call: known.call, args: encodeWith(known.args, args) };
-  if (known.run.spends !== undefined && context.here.hub !== undefined) return carryRequest(command, context);
+  if (known.run.spends !== undefined && context.here.hub !== undefined && homeHooksOf(context) === undefined)
+    return carryRequest(command, context);
   answerRequest(request, nestedContextOf(context).decide(command), context);
 }
 

@@ -24,6 +24,7 @@ import { Ledger } from '../world/ledger/ledger.ts';
 import { runningFeaturesOf } from '../world/log-features.ts';
 import { isRevised } from '../world/revision.ts';
 import { type AwaitingHoldings, callHandler } from '../world/visit-handler.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 /** A gateway has missed three heartbeats after this time. */
 export const SILENT_MS = 15_000;
@@ -102,8 +103,7 @@ function create() {
     opening.delete(player);
     players.update(player, { isTold: true });
     if (players.get(player)?.stays.length === 0) owed.insert({ player });
-    const within = nestedContextOf(context);
-    for (const call of within.commandsNamed(JOINED)) callHandler(within, call, player);
+    for (const call of nestedContextOf(context).commandsNamed(JOINED)) handle(context, call, player);
   };
   return { undoLog, tables, stays, players, owed, opening, endWait };
 }
@@ -221,14 +221,19 @@ function notifyFeatures({ players, owed, opening, endWait }: State, context: Ent
   for (const { player } of [...firstOf(owed, room)]) {
     const isHere = (players.get(player)?.stays.length ?? 0) > 0;
     owed.delete(player);
-    if (isHere && ledger !== undefined && ledger.holder(player) === undefined) {
+    if (isHere && ledger !== undefined && !(homeHooksOf(context)?.hasHoldings(player) ?? ledger.holder(player))) {
       opening.insert({ player, untilMs: nowMs + OPENING_MS });
       continue;
     }
     if (isHere) players.update(player, { isTold: true });
     else players.delete(player);
-    for (const call of isHere ? hearers.joined : hearers.left) callHandler(within, call, player);
+    for (const call of isHere ? hearers.joined : hearers.left) handle(context, call, player);
   }
+}
+
+/** With homes, the rule may run a little later, when the slots that it needs have arrived. */
+function handle(context: EntryContext, call: string, player: number): void {
+  if (homeHooksOf(context)?.handles(call, player) !== true) callHandler(nestedContextOf(context), call, player);
 }
 
 /** Returns the ledger, if a feature with `joined` has `holdings`. Entries before the revision wait for none. */

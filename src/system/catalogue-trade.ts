@@ -42,6 +42,7 @@ import {
   type Trade,
   trade,
 } from './trade.ts';
+import { offerSlots } from './offer-slots.ts';
 
 /** `asOffered` describes the wanted items at the time of the offer. It's empty if the offer predates the catalogue. */
 type Wanted = Stake & { readonly asOffered?: string };
@@ -110,6 +111,7 @@ export function catalogueTrade(catalogue?: Catalogue): Feature<Trade> {
   return vouched<Feature<Trade>>({
     ...trade,
     version: 2,
+    slots: offerSlots(withStacks),
     commands: { ...trade.commands, ...commands },
     queries: { offers: { ...query('player', myOffers, listOffers), isGathered: true } },
     pushes: { ...trade.pushes, received: schemaOf(shown.received), offered },
@@ -136,7 +138,7 @@ function acceptWithStacks(
   args: ObjectOf<typeof accepting>,
   context: CommandContext,
 ): Decision<{ readonly gold: number }, (typeof acceptStacks.refusals)[number]> {
-  const offer = openOffer(state.offers, args.offer, context.nowMs);
+  const offer = openOffer(state, args.offer, context);
   if (offer?.to === context.player) {
     const want: Wanted = offer.want;
     if (!areSame(args.stacks, want.stacks)) return rejected('stacks-differ', 'repeat the stacks that the offer wants');
@@ -189,9 +191,12 @@ function termsOf(ledger: ItemLedger): Terms {
 /** The log saves the result and loads it again, so only its offers count. */
 function withEmptyStacks(former: Trade): Trade {
   const offers = createOffers(new UndoLog(), KEPT);
-  for (const offer of former.offers) {
-    const want: Wanted = { ...offer.want, stacks: NO_STACKS, asOffered: '' };
-    offers.insert({ ...offer, give: { ...offer.give, stacks: NO_STACKS }, want } satisfies KeptOffer);
-  }
+  for (const offer of former.offers) offers.insert(withStacks(offer));
   return { ...former, offers };
+}
+
+/** Adds the fields that an offer from before the catalogue lacks. */
+function withStacks(offer: KeptOffer): KeptOffer {
+  const want: Wanted = { stacks: NO_STACKS, asOffered: '', ...offer.want };
+  return { ...offer, give: { stacks: NO_STACKS, ...offer.give }, want };
 }

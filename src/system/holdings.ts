@@ -78,6 +78,7 @@ export const holdings: Feature<Ledger> = vouched<Feature<Ledger>>({
   promise: 'linearizable',
   version: 3,
   isSharded: true,
+  slots: { owned: [], watch: (ledger, guard) => void (ledger.guard = guard) },
   needs: [],
   commands: {
     open: travelling(() => ({ isFirst: true }), command('player', openHoldings, applyOpen)),

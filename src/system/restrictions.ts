@@ -11,6 +11,7 @@ import { isBoundSession, sessionPlace } from '../wire/calls/command.ts';
 import { type BoundOwners, noteSession, RESTRICTIONS, sessionNote } from '../wire/economy/restriction-calls.ts';
 import { SESSION_OPEN_MS } from './accounts.ts';
 import { vouched } from '../world/idle-promise.ts';
+import { storedAs } from '../authoring/stock-feature.ts';
 
 /** Staff may remove a guest. Their row is then deleted within this time. */
 const GUEST_CHECK_MS: number = 30 * SESSION_OPEN_MS;
@@ -37,9 +38,13 @@ const calls = feature('linearizable', {
     else owners.delete(player);
   });
 
-const made = stockFeature(RESTRICTIONS, calls, ({ owners }): BoundOwners => ({
-  sessionOf: (player) => owners.get(player)?.session,
-}));
+const made = stockFeature(
+  RESTRICTIONS,
+  storedAs(calls, { owners: { owner: 'player' } }),
+  ({ owners }): BoundOwners => ({
+    sessionOf: (player) => owners.get(player)?.session,
+  }),
+);
 
 export const restrictions: StockFeature<typeof calls> = vouched<StockFeature<typeof calls>>({
   ...made,

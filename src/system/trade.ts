@@ -46,6 +46,7 @@ import {
 import { isIntact, stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';
 import { isRevised } from '../world/revision.ts';
+import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -172,7 +173,7 @@ export const applyAccept: Rule<typeof acceptOffer> = (
   { offer: number },
   { player, nowMs, tell, here },
 ) => {
-  const offer = openOffer(offers, number, nowMs);
+  const offer = openOffer({ ledger, offers }, number, { player, nowMs });
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.to !== player) return rejected('not-for-you');
   if (!isIntact(lockOf(offer), offer.from, here)) return rejected('no-such-offer', 'its goods are no longer set aside');
@@ -195,7 +196,7 @@ export const applyAccept: Rule<typeof acceptOffer> = (
 };
 
 const applyWithdraw: Rule<typeof withdrawOffer> = (state, { offer: number }, { player, nowMs, tell, here }) => {
-  const offer = openOffer(state.offers, number, nowMs);
+  const offer = openOffer(state, number, { player, nowMs });
   if (offer === undefined) return rejected('no-such-offer');
   if (offer.from !== player && offer.to !== player) return rejected('not-for-you');
   returnStake(state, offer, here);
@@ -222,6 +223,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   promise: 'linearizable',
   version: 1,
   isSharded: true,
+  slots: offerSlots((kept: KeptOffer) => kept),
   needs: ['holdings'],
   commands: {
     give: travelling(({ to, gold, items }) => ({ to, gold, items }), command('player', give, applyGive)),
@@ -242,7 +244,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   },
   create,
   advance: expireOffers,
-  due: ({ offers }) => offers.oldest?.expiresAtMs,
+  due: (state) => nextToExpire(state)?.expiresAtMs,
   [isIdle]: () => true,
   undoLog: ({ ledger }) => ledger.undoLog,
   save: ({ offers }, writer) => offers.save(writer),
@@ -269,7 +271,15 @@ export function createOffers(
   const stake = { gold: column(id), items: column(list(id, TRADE_ITEMS_MAX)) };
   const side = (fields: Columns | undefined): Schema<Stake> => schemaOf<typeof stake>({ ...stake, ...fields });
   const columns = { offer: id, from: id, to: id, expiresAtMs: id, give: side(more.give), want: side(more.want) };
-  const plan = { name: 'offers', columns, key: 'offer', by: ['from', 'to'], told: [], isFrozen: false } as const;
+  const plan = {
+    name: 'offers',
+    columns,
+    key: 'offer',
+    by: ['from', 'to'],
+    ordered: ['expiresAtMs'],
+    told: [],
+    isFrozen: false,
+  } as const;
   return createTable(plan, undoLog);
 }
 
@@ -281,10 +291,12 @@ export function* loadOffers(state: Trade, reader: ByteReader): Loading<Trade> {
 
 function expireOffers(state: Trade, nowMs: number, tell: Tell, here?: Surroundings): void {
   for (let count = 0; count < EXPIRED_PER_COMMAND_MAX; count++) {
-    const offer = state.offers.oldest;
+    const offer = nextToExpire(state);
     if (offer === undefined || offer.expiresAtMs > nowMs) return;
-    returnStake(state, offer, here);
-    for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
+    if (isHere(state.ledger, offer.from)) returnStake(state, offer, here);
+    else forgetOffer(state, offer);
+    for (const player of [offer.from, offer.to])
+      if (isHere(state.ledger, player)) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
   }
 }
 
@@ -326,9 +338,21 @@ function partnersOf(
 }
 
 /** An offer that is due is no longer open, even if it is not settled yet. */
-export function openOffer(offers: Trade['offers'], number: number, nowMs: number): KeptOffer | undefined {
+export function openOffer(
+  { ledger, offers }: Omit<Trade, 'terms'>,
+  number: number,
+  { player, nowMs }: Pick<QueryContext, 'player' | 'nowMs'>,
+): KeptOffer | undefined {
+  ledger.touched(player);
   const offer = offers.get(number);
-  return offer !== undefined && offer.expiresAtMs > nowMs ? offer : undefined;
+  if (offer === undefined || offer.expiresAtMs <= nowMs) return undefined;
+  if (player === offer.from || player === offer.to) ledger.touched(player === offer.from ? offer.to : offer.from);
+  return offer;
+}
+
+/** Offers arrive with slots in any order. Without homes, the oldest expires first. */
+function nextToExpire({ ledger, offers }: Trade): KeptOffer | undefined {
+  return ledger.guard === undefined ? offers.oldest : offers.first('expiresAtMs');
 }
 
 function holderOf(ledger: Ledger, player: number): Holder {
@@ -337,15 +361,17 @@ function holderOf(ledger: Ledger, player: number): Holder {
   return holder;
 }
 
-/** Checks the holders, not the items. A studio's rule may have freed those, and every reachable state must load. */
+/** Every reachable state must load. A studio's rule may have freed the items, and one player may be in another shard. */
 function mustHaveHolders(ledger: Ledger, { offer, from, to }: Offer): void {
-  if (ledger.holder(from) === undefined || ledger.holder(to) === undefined) {
+  if (ledger.holder(from) === undefined && ledger.holder(to) === undefined) {
     throw new CorruptionError(`offer ${offer} is of players who have no holdings`);
   }
 }
 
-function offersOf({ offers, terms }: Trade, player: number): readonly Offer[] {
-  const kept = [...offers.by('from', player), ...offers.by('to', player)];
+function offersOf({ ledger, offers, terms }: Trade, player: number): readonly Offer[] {
+  const kept = ['from', 'to'].flatMap((side) =>
+    offers.by(side, ledger.touched(player)).toSorted((a, b) => a.expiresAtMs - b.expiresAtMs),
+  );
   return terms.showOffer === undefined ? kept : kept.map(terms.showOffer);
 }
 

@@ -13,6 +13,7 @@ import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import type { StockTraits } from './stock-traits.ts';
 import type { Zoning } from './zones/zoning.ts';
+import type { RowTimers, SlotPart } from './homes/slot-part.ts';
 
 /** BlueMarble fills these in. Leave them out of your features. */
 export interface EngineHooks<State> {
@@ -35,6 +36,10 @@ export interface EngineHooks<State> {
   readonly placesNothing?: boolean;
   /** Divides the rows among the zones of a region. BlueMarble fills it in for features with tables. */
   readonly zoning?: Zoning<State>;
+  /** Lets the feature run in every shard of the economy, and moves its players' rows there. */
+  readonly slots?: SlotPart<State>;
+  /** Lets the feature's due rows wait for slots one by one. */
+  readonly timers?: RowTimers<State>;
   /** The rules that need to know which players are near their rows. */
   readonly looking?: LookingRules<State>;
   /**

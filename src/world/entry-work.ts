@@ -42,6 +42,10 @@ import type { Table } from './tables/table.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
 import { enterCall, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
+import type { HomeHolder } from './homes/home-holder.ts';
+import type { HomeLog } from './homes/home-log.ts';
+import type { HomeMeans } from './homes/shard.ts';
+import { HOMES } from '../wire/economy/homes.ts';
 
 const NONE: ReadonlySet<never> = new Set<never>();
 const SHOWN_CAUSE_MAX = 400;
@@ -74,6 +78,7 @@ export interface EntryWorkOptions {
   /** The sanctions that the log knows; `undefined` while there are none. */
   readonly sanctions: () => SanctionList | undefined;
   readonly zones: { readonly hooks: ZoneLog | undefined };
+  readonly homes: HomeHolder;
 }
 
 const HOLDINGS = 'holdings';
@@ -94,6 +99,8 @@ export class EntryWork {
   #scope: RollbackScope | undefined;
   /** It's set while the scope has `$zones`. */
   #zones: ZoneLog | undefined;
+  /** It's set while the scope has `$homes`, and homes are on. */
+  #homes: HomeLog | undefined;
   #eventsTaken = 0;
   #nestedFault: Pick<Fault, 'at' | 'cause'> | undefined;
   /** Earlier entries are done again: what threw in them was left out then. */
@@ -125,7 +132,9 @@ export class EntryWork {
     emitSurely: (event, args, to) =>
       invariant(this.#put(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
     mark: () => this.#marks.mark().takeBack,
-    failed: (at, cause) => this.#o.failed({ log: this.#o.here.name, at, cause }),
+    failed: (at, cause) => {
+      if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause });
+    },
     restrictionOf: (owner) => this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
   };
 
@@ -134,6 +143,17 @@ export class EntryWork {
     ...this.#within,
     context: (): CommandContext => this.#contextOf(this.#step as Step, NO_COMMAND),
     chance: (): EntryChance => this.#chanceOf(this.#step as Step),
+  };
+
+  /** `$homes` needs these of the entry under way. */
+  readonly homeMeans: HomeMeans = {
+    ...this.means,
+    answer: (command) => this.#answerJob(command),
+    countFault: (command) =>
+      this.#isAgain ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
+    seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
+    decided: () => this.#marks.decidedWithin,
+    timePassed: () => this.effects.attribution.timePassed(this.#moved()),
   };
 
   constructor(options: EntryWorkOptions) {
@@ -231,7 +251,7 @@ export class EntryWork {
     return Object.create(rules, { find: { value: find } }) as FeatureRegistry;
   }
 
-  #through({ event, take, spoiled }: EventTaker, feature: Feature): EventTaker {
+  #through({ event, take, spoiled, ownerOf }: EventTaker, feature: Feature): EventTaker {
     const name = isOwnFeature(feature) ? event.name : '';
     const handler = `${feature.name} on ${event.name}`;
     const failed = (...words: Parameters<typeof take>): TakerFailure | undefined => {
@@ -241,6 +261,7 @@ export class EntryWork {
     };
     return {
       event,
+      ...(ownerOf === undefined ? {} : { ownerOf }),
       take: (...words) => {
         this.#eventsTaken += 1;
         const [place, outer] = [this.#eventsTaken, this.#blame.taking];
@@ -274,19 +295,26 @@ export class EntryWork {
   #attempt(scope: RollbackScope, step: Step): Uint8Array {
     this.#begin(step);
     this.#zones = this.#o.zones.hooks?.enter(scope, step);
+    this.#homes = this.#o.homes.enter(scope, step);
     if (scope.wakeMs <= step.timeMs || scope.changedCount > 0) this.#advanceAll(scope, step);
     const { asked, command } = step;
     const reply = asked === undefined || command === undefined ? NO_REPLY : this.#reply(step, asked, command);
     if (step.edits !== undefined) this.#edit(step.edits);
     this.#blame.finishing = this.#zones?.feature;
     this.#zones?.finish(step);
+    if (this.#homes !== undefined && step.unfinished?.has(HOMES) !== true) {
+      this.#blame.finishing = this.#o.homes.part?.feature;
+      this.#homes.finish();
+    }
     for (let at = 0; at < scope.finishing.length; at++) {
       const { part, wakeMs, watched } = scope.finishing[at] as Duties;
       if ((wakeMs > step.timeMs && watched?.changedAt === -1) || step.unfinished?.has(part.feature.name) === true)
         continue;
       this.#blame.finishing = part.feature;
       this.#enter(part.feature, part.feature.name, NO_CALLER);
-      finish(part, this.#contextOf(step, NO_COMMAND));
+      const context = this.#contextOf(step, NO_COMMAND);
+      if (this.#homes === undefined) finish(part, context);
+      else this.#homes.runHook(part.feature, 'after', finish.bind(undefined, part, context));
     }
     return reply;
   }
@@ -325,12 +353,23 @@ export class EntryWork {
     this.#enter(feature, feature.name, NO_CALLER);
     if (!isRolledBack) this.#marks.notUndone += 1;
     const context = takesContext ? this.#contextOf(step, NO_COMMAND) : undefined;
-    if (this.#zones === undefined) feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
+    if (this.#homes !== undefined) this.#advanceAtHome(this.#homes, { feature, state }, context);
+    else if (this.#zones === undefined) feature.advance(state, step.timeMs, this.#notify, this.#o.here, context);
     else
       this.#zones.advance(
         feature,
         feature.advance.bind(feature, state, step.timeMs, this.#notify, this.#o.here, context),
       );
+  }
+
+  #advanceAtHome(
+    homes: HomeLog,
+    { feature, state }: Pick<RunningFeature, 'feature' | 'state'>,
+    context?: CommandContext,
+  ): void {
+    homes.runHook(feature, 'advance', (nowMs) =>
+      feature.advance(state, nowMs, this.#notify, this.#o.here, context && { ...context, nowMs }),
+    );
   }
 
   /** Names the work for the watchdog. Throws if an operator has skipped it. */
@@ -356,16 +395,23 @@ export class EntryWork {
     }
   }
 
-  /** Work gets a mark of its own only where a studio's code runs for the first time. */
+  /** Work gets a mark of its own only where a studio's code runs for the first time, or as a job of `$homes`. */
   #guard(): Mark | undefined {
-    return this.#isChecked && !this.#isAgain ? this.#marks.mark() : undefined;
+    return (this.#isChecked && !this.#isAgain) || this.#homes?.tried !== undefined ? this.#marks.mark() : undefined;
   }
 
   #leaveOut(mark: Mark | undefined, cause: unknown): void {
     // The rule lacked rows of another zone. `$zones` undoes it, and it runs again.
     if (this.#o.zones.hooks?.isLacking === true) return;
+    if (this.#homes?.tried !== undefined) return this.#dropTry(this.#homes, mark, cause);
     if (this.#step === undefined || mark === undefined || !this.#marks.undo(mark)) throw cause;
     this.#blame.leaveOut(this.#step, cause);
+  }
+
+  /** A job that throws stays in its step, because the slots that it has touched count in a repeat too. */
+  #dropTry({ tried = '', isLacking }: HomeLog, mark: Mark | undefined, cause: unknown): void {
+    mark?.takeBack();
+    if (!isLacking && !this.#isAgain) this.#report(this.#blame.taking?.event ?? tried, cause);
   }
 
   /** A rule may have caught what interrupted a change, as an endless recursion does, and gone on. */
@@ -382,6 +428,8 @@ export class EntryWork {
   }
 
   #reply(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
+    if (!step.isFaulty && this.#homes?.takesOver(asked) === true)
+      return this.#homes.answer(command, this.#answer.bind(this, step, asked, command));
     if (this.#zones === undefined) return this.#answer(step, asked, command);
     return this.#zones.answer(asked, command, this.#answer.bind(this, step, asked, command));
   }
@@ -399,6 +447,21 @@ export class EntryWork {
       this.#leaveOut(mark, cause);
       return refusal('faulty-call', step.index);
     }
+  }
+
+  /** Decides the command of a job. One entry may decide many, and the audit log names each. */
+  #answerJob(command: NestedCommand): Uint8Array {
+    const step = this.#step as Step;
+    const asked = this.#o.command(command.call);
+    if (asked === undefined) return refusal('unknown-call', step.index);
+    if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
+    let reply = NO_REPLY;
+    const isDecided = this.#orNothing(() => {
+      this.#within.sends(command);
+      reply = this.#decide(step, asked, command, this.#marks.decidedWithin++);
+      this.effects.attribution.eventTaken(this.#moved(), '');
+    });
+    return isDecided ? reply : refusal('faulty-call', step.index);
   }
 
   /** Of a command that came with another, or with an event. */
@@ -435,7 +498,7 @@ export class EntryWork {
     const list = player > 0 ? this.#o.sanctions() : undefined;
     const barred = list && refusalBySanctions(list, asked, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
-    if (call.travels !== undefined && this.#isLater(step, asked, command, args))
+    if (call.travels !== undefined && this.#o.homes.hooks === undefined && this.#isLater(step, asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
     if (call.by !== 'player')
@@ -444,13 +507,19 @@ export class EntryWork {
     const isWatched = mayHaveToStay(goods);
     const parts = this.#parts;
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
-    this.#restrictions.note(parts, session, context);
+    this.#noteSession(session, context);
     const decision = isWatched
       ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
-    this.#restrictions.note(parts, session, context);
+    this.#noteSession(session, context);
     if (command.call === OPEN_HOLDINGS && decision.kind === 'done') welcomeOwner(parts, player, context);
     return sendable(replyOf(asked, decision, step.index), context.here);
+  }
+
+  #noteSession(session: number, context: CommandContext): void {
+    const [restrictions, homes] = [this.#restrictions, this.#o.homes.hooks];
+    if (homes === undefined) restrictions.note(this.#parts, session, context);
+    else homes.ifHere(context.player, restrictions.note.bind(restrictions, this.#parts, session, context));
   }
 
   /** Takes a command back by which goods leave that have to stay: here, or by what the player asks of the economy. */

@@ -11,6 +11,7 @@
 // 5. An event that can't be taken is skipped, and kept for an operator: `skipped-events.ts`.
 // 6. Several features may take one event, in the log's order. Each fails alone, and only those that failed get it again.
 // 7. In a log with zones, a handler may be undone. `zones/waiting-events.ts` then sends the event on, or runs it later.
+// 8. So may a handler in a shard with homes (`homes/jobs.ts`). Letters between shards wait only until homes are on.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import {
   addressedEvent,
@@ -45,6 +46,8 @@ import type { Table } from './tables/table.ts';
 import { UndoLog } from './tables/undo-log.ts';
 import { nestedContextOf, type Redeliver } from './nested-context.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
+import { isHomePiece } from '../wire/economy/home-letters.ts';
+import { homeHooksOf } from './homes/home-hooks.ts';
 
 export const EVENTS = 'events';
 
@@ -222,10 +225,15 @@ function takeAll(
   { origin, events }: Omit<EventBatch, 'to'>,
   max: number,
 ): Decision<EventCursor, never> {
-  const zones = zoneHooksOf(taking);
+  const [zones, homes] = [zoneHooksOf(taking), homeHooksOf(taking)];
   for (const { number, body } of events) {
     if (number <= cursorOf(state, origin)) continue;
-    if (!state.outboxes.hasRoom(origin, max)) break;
+    if (
+      isHomePiece(body)
+        ? homes === undefined
+        : !state.outboxes.hasRoom(origin, max) || homes?.takesFrom(origin) === false
+    )
+      break;
     // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
     if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
@@ -294,6 +302,11 @@ function takeAddressed({ byName }: Takers, { skipped }: EventState, { taker, bod
  * read doesn't get here before they apply: see `early-events.ts`. Each taker reads values of its own, which it may change.
  */
 function take(bound: BoundTaker, body: Uint8Array, context: Taking): TakerFailure | 'unread' | undefined {
+  const homes = homeHooksOf(context);
+  if (homes !== undefined) {
+    const event = { feature: bound.feature.name, taker: bound.taker, origin: context.origin, body };
+    return homes.take(event, takeHere.bind(undefined, bound, body, context));
+  }
   const zones = zoneHooksOf(context);
   return zones === undefined ? takeHere(bound, body, context) : takeInZone(zones, bound, body, context);
 }

@@ -31,6 +31,7 @@ import { homeElsewhere, type Shards } from './shards/state.ts';
 import { LocalLimits } from './step-limits.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
+import { homeHooksOf } from './homes/home-hooks.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -58,6 +59,8 @@ export class FeatureReads {
   answer(request: Uint8Array, index: number, timeMs: number): Uint8Array {
     const query = readable(request, decodeQuery);
     if (query === undefined) return refusal('unreadable-command', index);
+    const homes = homeHooksOf(this.#o);
+    if (homes !== undefined) return homes.read(query, this.#readOrRefuse.bind(this, query, index, timeMs), index);
     const zones = zoneHooksOf(this.#o);
     return zones === undefined
       ? this.#readOrRefuse(query, index, timeMs)
@@ -74,7 +77,7 @@ export class FeatureReads {
     try {
       return withinBudget(query.call, () => this.#read(query, index, timeMs));
     } catch (cause) {
-      if (zoneHooksOf(this.#o)?.isLacking === true) return refusal('faulty-call', index);
+      if ((zoneHooksOf(this.#o) ?? homeHooksOf(this.#o))?.isLacking === true) return refusal('faulty-call', index);
       this.#report(callerOf(query).call, cause, this.#o.parts().query(query.call)?.part);
       const lacksCode = [FIND_PERSONAL, FIND_PLAYED].includes(query.call) && cause instanceof ForeignDataError;
       return refusal('faulty-call', index, lacksCode ? cause.message : undefined);
@@ -111,7 +114,10 @@ export class FeatureReads {
   /** The earliest time at which a feature has work. `lastMs` is the time of the last entry. */
   dueMs(lastMs: number): number | undefined {
     const earliestMs = this.#o.faults().idle.size === 0 ? this.#dueOfAwake(lastMs) : this.#dueOfAll(lastMs);
-    return earliestMs === Infinity ? undefined : earliestMs;
+    // Overdue work may be waiting for slots, and then needs no entry.
+    const mayWait = earliestMs <= lastMs && homeHooksOf(this.#o) !== undefined;
+    const dueMs = mayWait ? this.#dueOfAll(lastMs) : earliestMs;
+    return dueMs === Infinity ? undefined : dueMs;
   }
 
   /** Idle features have told their times already. */
@@ -133,7 +139,7 @@ export class FeatureReads {
   /** The shard in which a player lives, unless it is this one. */
   #homeOf(player: number): number | undefined {
     const { here, parts } = this.#o;
-    if (here.hub === undefined) return undefined;
+    if (here.hub === undefined || homeHooksOf(this.#o) !== undefined) return undefined;
     const shards = parts().all.find(({ featureVersion }) => featureVersion.name === SHARDS);
     return shards === undefined ? undefined : homeElsewhere(shards.state as Shards, player, here);
   }
@@ -141,6 +147,7 @@ export class FeatureReads {
   /** An `advance` without parameters sees neither state nor time, so it never has work. */
   #dueOf(part: RunningFeature, lastMs: number): number | undefined {
     const { feature, state } = part;
+    if (homeHooksOf(this.#o)?.isPaused(feature) === true) return undefined;
     const idleUntilMs = this.#o.faults().idleUntilMs(feature.name);
     if (idleUntilMs !== undefined) return idleUntilMs;
     const unsaidMs = feature.advance.length === 0 ? undefined : lastMs + UNSAID_DUE_MS;

@@ -246,6 +246,8 @@ export interface EventTaker<State = unknown, Args = unknown> {
   take(state: State, args: Args, context: EventContext): void;
   /** Runs in place of `take` if `take` threw. Without it, the event then has no effect. */
   spoiled?(state: State, args: Args, context: EventContext): void;
+  /** Returns the player in whose home the handler runs. BlueMarble fills it in for `{ owner }`. */
+  ownerOf?(args: Args): number;
 }
 
 /** The states of the features that a feature lists in `needs`, by name. */

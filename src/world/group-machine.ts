@@ -79,6 +79,8 @@ import { withZonesFounded, ZoneHolder } from './zones/zone-log.ts';
 import { checkZonedChange, type OwnSessions, prepareZones } from './zones/zoned-rule-changes.ts';
 import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 import { SkippedRules } from './skipped-rules.ts';
+import { HomeHolder } from './homes/home-holder.ts';
+import { withHomeHooks } from './homes/home-hooks.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -184,6 +186,7 @@ class FeatureMachine implements StateMachine {
   readonly #auditLog: (line: AuditLine) => void;
   readonly #sessions: () => OwnSessions;
   readonly #zones = new ZoneHolder();
+  readonly #homes = new HomeHolder();
   readonly #work: EntryWork;
   readonly #reads: FeatureReads;
   readonly #skipped: SkippedRules | undefined;
@@ -230,7 +233,10 @@ class FeatureMachine implements StateMachine {
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
     const revised = withRevision({ ...here, homeOf }, () => this.#revision);
-    const decided = withRunningFeatures(withGuard(revised, this.#zones), () => this.#parts.all);
+    const decided = withRunningFeatures(
+      withHomeHooks(withGuard(revised, this.#zones), this.#homes),
+      () => this.#parts.all,
+    );
     this.#here = decided;
     this.#work = new EntryWork({
       here: decided,
@@ -240,6 +246,7 @@ class FeatureMachine implements StateMachine {
       failed,
       sanctions: () => this.#knownSanctions,
       zones: this.#zones,
+      homes: this.#homes,
     });
     const [parts, scopes] = [() => this.#parts, () => this.#scopes];
     this.#reads = new FeatureReads({ here: decided, work: this.#work, rules, parts, scopes, faults, failed });
@@ -318,7 +325,7 @@ class FeatureMachine implements StateMachine {
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
     if (wanted === undefined) return false;
-    const asked = readable<Pick<CommandEnvelope, 'call' | 'args'>>(
+    const asked = readable<Pick<CommandEnvelope, 'call' | 'args' | 'player'>>(
       request,
       kind === 'query' ? decodeQuery : decodeCommand,
     );
@@ -327,6 +334,8 @@ class FeatureMachine implements StateMachine {
     if (deliversEarly(asked, both, this.#rules)) return true;
     const isLong = this.#rules.mayChange?.() === false || (this.#isRefused && this.#isOfTables(asked.call));
     if (isLong) return !isAskedAlike(asked.call, both, this.#rules);
+    // A home can't tell whether the hub's features change too.
+    if (kind === 'command' && !this.#isRefused && this.#homes.relayFor(asked.player) !== undefined) return true;
     const [feature = ''] = asked.call.split('.');
     return !isRuledAlike(feature, both, this.#rules);
   }
@@ -357,6 +366,7 @@ class FeatureMachine implements StateMachine {
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {
       const applied = this.#apply(entry);
+      this.#homes.follow();
       return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
     } finally {
       endRun();
@@ -372,7 +382,8 @@ class FeatureMachine implements StateMachine {
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.
     if (recovery !== undefined) this.#revise(REVISION, index);
-    const asked = release ?? recovery ?? (command && this.#parts.command(command.call));
+    const asked =
+      release ?? recovery ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
     const wanted = command && editsIn(command);
     const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
     const edits = elsewhere === undefined ? wanted : undefined;
@@ -415,6 +426,7 @@ class FeatureMachine implements StateMachine {
   }
 
   query(request: Uint8Array, index: number, timeMs: number): Uint8Array {
+    this.#homes.follow();
     return this.#reads.answer(request, index, timeMs);
   }
 
@@ -574,6 +586,7 @@ class FeatureMachine implements StateMachine {
     this.space.settle();
     followHubMark(this.#here, this.features);
     this.#zones.settle(this.#here, this.#parts, this.#work.means);
+    this.#homes.settle(this.#here, this.#parts.all, this.#work.homeMeans);
     const code = this.featureVersions.find(
       (featureVersion) => featureVersion.code !== '' && !featureVersion.isAsleep,
     )?.code;

@@ -14,6 +14,7 @@ import { argsOf } from './replies.ts';
 import { hubMark } from './shards/hub-mark.ts';
 import { zonesFeature } from './zones/zones-feature.ts';
 import { issuedKeysFeature } from './issued-keys-feature.ts';
+import { homesFeature } from './homes/homes-feature.ts';
 
 export const RULES_JOIN = 'rules.join';
 
@@ -30,6 +31,7 @@ export const joinedFeatures: readonly Feature[] = [
   topologyFeature as Feature,
   zonesFeature as Feature,
   issuedKeysFeature as Feature,
+  homesFeature as Feature,
 ];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */

@@ -15,6 +15,8 @@ import { RollbackScope, type ScopeOwner, type Step } from './rollback-scope.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { catalogueOf } from './world-setup.ts';
 import { zonedFeatures } from './zones/zoned-features.ts';
+import { HOMES } from '../wire/economy/homes.ts';
+import { guardedFeatures } from './homes/home-features.ts';
 
 const NONE: readonly never[] = [];
 
@@ -131,10 +133,11 @@ function stepOf(entry: Step, isAsked: boolean, edits: readonly RowEdit[]): Step 
   };
 }
 
-/** Groups the features that can change each other's states: through `needs`, the log's events, or `$zones`. */
+/** Groups the features that can change each other's states: through `needs`, the log's events, `$zones` or `$homes`. */
 function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningFeature>[] {
   const sets: Set<RunningFeature>[] = [];
-  const zoned = withZones(parts.map(({ feature }) => feature));
+  const features = parts.map(({ feature }) => feature);
+  const zoned = [...withZones(features), ...withHomes(features)];
   const areMoved = (...both: readonly Feature[]): boolean => both.every((feature) => zoned.includes(feature));
   for (const part of parts) {
     const met = sets.filter((set) =>
@@ -150,6 +153,12 @@ function setsOf(parts: readonly RunningFeature[]): readonly ReadonlySet<RunningF
 function withZones(features: readonly Feature[]): readonly Feature[] {
   const zones = features.find(({ name }) => name === ZONES);
   return zones === undefined ? NONE : [zones, ...zonedFeatures(features).zoned];
+}
+
+/** Returns `$homes` and the features whose rules it runs. */
+function withHomes(features: readonly Feature[]): readonly Feature[] {
+  const homes = features.find(({ name }) => name === HOMES);
+  return homes === undefined ? NONE : [homes, ...guardedFeatures(features)];
 }
 
 function touches(later: Feature, earlier: Feature): boolean {

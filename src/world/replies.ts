@@ -27,7 +27,7 @@ export function mayAsk(by: Caller, isPlayer: boolean): boolean {
 }
 
 /** Our own services and operators come without player, and with no session or one of theirs; a mixture is neither. */
-export function mayCommand(by: Caller, command: CommandEnvelope): boolean {
+export function mayCommand(by: Caller, command: Pick<CommandEnvelope, 'player' | 'session'>): boolean {
   const isPlayer = command.player > 0;
   const isService = command.session === 0 || command.session >= SERVICE_SESSIONS;
   return isPlayer !== isService && mayAsk(by, isPlayer);

@@ -25,8 +25,11 @@ export class Equipment {
   readonly #changedUndo: Undoable = {
     undo: (count) => void (this.#changed.length = Math.min(count, this.#changed.length)),
   };
+  readonly #used: (player: number) => number;
 
-  constructor(undoLog: UndoLog, facts: RowChanges) {
+  /** `used` hears of each player whose equipment a rule reads, and returns them. */
+  constructor(undoLog: UndoLog, facts: RowChanges, used: (player: number) => number) {
+    this.#used = used;
     const columns = { item: id, player: id, slot: text(1, 32) };
     this.table = createTable(
       { name: 'worn', columns, key: 'item', by: ['player'], told: [], isFrozen: false },
@@ -42,11 +45,11 @@ export class Equipment {
   }
 
   of(player: number): readonly WornRow[] {
-    return this.table.by('player', player);
+    return this.table.by('player', this.#used(player));
   }
 
   countOf(player: number): number {
-    return this.table.count('player', player);
+    return this.table.count('player', this.#used(player));
   }
 
   /** Returns `undefined` unless the item is equipped. */

@@ -30,6 +30,7 @@ import { Equipment } from './equipment.ts';
 import { type HeldItem, type Holder, Ledger, ledgerOf, wireKind } from './ledger.ts';
 import { StackBook } from './stack-book.ts';
 import { type Purse, type RoomRefusal, roomRefusals, type Stake, type StakeRefusal, stakeRefusals } from './stake.ts';
+import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 
 /** A holder can't give a stake away for one of these reasons. */
 export const giveRefusals = [...stakeRefusals, 'unknown-kind', 'not-enough-items', 'item-equipped'] as const;
@@ -66,8 +67,12 @@ export const packedProps: Schema<string> = {
 
 export class ItemLedger extends Ledger {
   readonly #changes = new RowChanges(this.undoLog);
-  readonly stacks: StackBook = new StackBook(this.undoLog, (move) => this.book(move));
-  readonly equipment: Equipment = new Equipment(this.undoLog, this.#changes);
+  readonly stacks: StackBook = new StackBook(
+    this.undoLog,
+    (move) => this.book(move),
+    (player) => this.touched(player),
+  );
+  readonly equipment: Equipment = new Equipment(this.undoLog, this.#changes, (player) => this.touched(player));
   /** An item with default properties has no row. */
   readonly #props = createTable(
     {
@@ -90,7 +95,8 @@ export class ItemLedger extends Ledger {
   }
 
   propsOf(id: number, catalogue: CatalogueIndex['stored'] = this.catalogue): Props {
-    return catalogue.unpack(this.#packed(id));
+    const copy = this.slots.copies.unwatchedSize > 0 && !this.isHere(id) ? this.slots.copies.get(id) : undefined;
+    return catalogue.unpack(copy?.packed ?? this.packedOf(id));
   }
 
   described(ids: readonly number[]): readonly DescribedItem[] {
@@ -174,8 +180,8 @@ export class ItemLedger extends Ledger {
   /** Throws `InvalidInputError` for values that the catalogue doesn't allow. */
   setProps(id: number, changes: Partial<Props>, catalogue: CatalogueIndex['stored'] = this.catalogue): void {
     invariant(this.rows.item(id)?.lockedIn === 0, 'only a free item changes its properties');
-    const packed = catalogue.pack(changes, this.#packed(id));
-    if (packed !== this.#packed(id)) this.#changeProps(id, packed);
+    const packed = catalogue.pack(changes, this.packedOf(id));
+    if (packed !== this.packedOf(id)) this.#changeProps(id, packed);
   }
 
   override hasGoods(player: number): boolean {
@@ -207,7 +213,7 @@ export class ItemLedger extends Ledger {
   /** Returns these items as they travel to another shard. */
   packed(ids: readonly number[]): Purse['items'] {
     return super.told(ids).map(({ id, kind }) => {
-      return { id, kind, packed: this.#packed(id), slot: this.equipment.slotOf(id) ?? '' };
+      return { id, kind, packed: this.packedOf(id), slot: this.equipment.slotOf(id) ?? '' };
     });
   }
 
@@ -226,6 +232,26 @@ export class ItemLedger extends Ledger {
     super.release(holder, purse);
     this.stacks.release(holder.player, purse.stacks);
     for (const { id } of purse.items) this.#forget(id);
+  }
+
+  override takeSlot(player: number): SlotGoods {
+    const goods = super.takeSlot(player);
+    const worn = this.equipment.of(player).map(({ item, slot }) => ({ item, slot }));
+    for (const { id } of goods.items) this.#props.delete(id);
+    for (const { item } of worn) this.equipment.table.delete(item);
+    return { ...goods, worn, stacks: this.stacks.takeSlot(player) };
+  }
+
+  override putSlot(player: number, goods: SlotGoods): void {
+    super.putSlot(player, { ...goods, stacks: [] });
+    this.stacks.putSlot(player, goods.stacks);
+    for (const { id, packed } of goods.items) if (packed !== '') this.#props.insert({ id, packed });
+    for (const { item, slot } of goods.worn) {
+      this.equipment.table.insert({ item, player, slot });
+      // A publish may have given the kind another slot while the item was between two shards.
+      const kind = this.rows.item(item)?.kind ?? '';
+      if (this.catalogue.has(kind) && this.catalogue.slotOf(kind) !== slot) this.equipment.takeOff(item);
+    }
   }
 
   override audit(): ItemsAudit {
@@ -279,7 +305,7 @@ export class ItemLedger extends Ledger {
     return [...this.stacks.tables, this.#props, this.equipment.table];
   }
 
-  #packed(id: number): string {
+  protected override packedOf(id: number): string {
     return this.#props.get(id)?.packed ?? '';
   }
 

@@ -6,12 +6,13 @@
 // 2. Only the mint's balance is below zero.
 // 3. An item has one owner. IDs count from 1 and are never reused, even after an item is consumed.
 // 4. A consumed item becomes at most one other item, whatever the crafting region remembers.
+// 5. With homes, every read of a player's goods reports to the guard. Goods that move in a slot change no owner.
 // Three orders are part of the state: players by opening, their items by arrival, and items in work by consumption.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
 import { itemId, type PlayerId, playerId } from '../../base/id.ts';
 import { textWithin } from '../../base/reached-limits.ts';
-import { atOnce, loadedInSlices, type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
+import { atOnce, loadedInSlices, type Loading, savedInSlices, savedTogether, type Slices } from '../../base/slices.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
@@ -32,6 +33,9 @@ import {
   itemView,
 } from './holder-view.ts';
 import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
+import type { SlotGoods } from '../../wire/economy/home-letters.ts';
+import type { SlotGuard } from '../homes/slot-part.ts';
+import { ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
@@ -41,6 +45,9 @@ export { roomRefusals, stakeRefusals } from './stake.ts';
 const VAULT: PlayerId = playerId(0);
 /** The limit applies to each log. This many holders with a few items each take about 2 GB. */
 export const HOLDERS_MAX = 4_000_000;
+/** The hub opens and closes all holdings, so it knows who has some. */
+const OPENING = 'opening or closing holdings';
+const IN_WORK = 'items in work';
 const NOTHING = { gold: 0, items: 0 } as const;
 /** Every answer and event has room for an item kind of this many characters. */
 export const KIND_MAX = 32;
@@ -91,11 +98,14 @@ export class Ledger {
   ) as unknown as Table<HeldItem, number>;
   /** Read-only features use these rows. */
   readonly rows: HeldRows = {
-    balance: (player) => this.#balances.get(player),
-    item: (id) => this.#items.get(id),
-    itemsOf: (player) => this.#items.by('owner', player),
-    countOf: (player) => this.#items.count('owner', player),
+    balance: (player) => this.#balance(player),
+    item: (id) => this.#item(id),
+    itemsOf: (player) => this.#items.by('owner', this.touched(player)),
+    countOf: (player) => this.#items.count('owner', this.touched(player)),
   };
+  readonly slots: SlotBook = new SlotBook(this.undoLog);
+  /** Only a shard with homes has it. */
+  guard: SlotGuard | undefined = undefined;
   readonly #holdersMax: number;
   others: OtherShards | undefined;
   /** Holds only state that is older than the audit log. Moves describe the rest. */
@@ -123,21 +133,29 @@ export class Ledger {
   }
 
   get full(): boolean {
+    this.guard?.needsHub(OPENING);
     return this.#balances.size >= this.#holdersMax;
   }
 
   holder(player: number): Holder | undefined {
-    return this.#balances.has(player) ? new HolderView(playerId(player), this.rows) : undefined;
+    return this.#isOpen(player) ? new HolderView(playerId(player), this.rows) : undefined;
   }
 
   item(id: number): HeldItem | undefined {
-    const row = this.#items.get(id);
+    const row = this.#item(id);
     return row === undefined ? undefined : itemView(row, this.rows);
+  }
+
+  /** Returns the item's row if this player owns it. */
+  itemOf(player: number, id: number): HeldItem | undefined {
+    this.touched(player);
+    const row = this.#items.get(id);
+    return row?.owner === player ? row : undefined;
   }
 
   /** Returns whether a player has anything in this log, free or locked. */
   hasGoods(player: number): boolean {
-    const balance = this.#balances.get(player);
+    const balance = this.#balance(player);
     return balance !== undefined && sumOf(balance) + this.#items.count('owner', player) > 0;
   }
 
@@ -159,13 +177,15 @@ export class Ledger {
 
   /** Opens empty holdings; the player must not have any. */
   open(player: PlayerId): Holder {
-    invariant(!this.#balances.has(player), 'holdings are opened once');
+    this.guard?.needsHub(OPENING);
+    invariant(!this.#isOpen(player), 'holdings are opened once');
     this.#balances.insert({ player, gold: 0, goldLocked: 0 });
     return new HolderView(player, this.rows);
   }
 
   /** Removes holdings in which nothing is locked. Their gold and items leave the world. */
   close(player: number): void {
+    this.guard?.needsHub(OPENING);
     const holder = this.holder(player);
     invariant(holder?.goldLocked.balance === 0, 'holdings are closed only while nothing is locked');
     for (const id of this.rows.itemsOf(player).map((item) => item.id)) this.burn(id);
@@ -184,28 +204,32 @@ export class Ledger {
     if (this.others !== undefined && (kind.length > KIND_MAX || kind !== wireKind(kind))) {
       throw new InvalidInputError(`the kind of an item has 1 to ${KIND_MAX} characters, and not ${kind.length}`);
     }
-    const id = itemId(this.#totals.get().itemsMinted + 1);
-    this.#totals.update({ itemsMinted: id });
+    const shard = this.guard?.shard ?? 0;
+    const id = itemId(shard === 0 ? this.#totals.get().itemsMinted + 1 : shard * ITEM_SPAN + this.slots.add('made', 1));
+    if (shard === 0) this.#totals.update({ itemsMinted: id });
     return itemView(this.#put({ id, kind, owner: owner.player, lockedIn: 0 }, 0), this.rows);
   }
 
   /** Makes an item in place of one that is in work. */
   makeOf(consumed: number, kind: string, owner: Holder): HeldItem {
+    this.guard?.needsHub(IN_WORK);
     invariant(this.#inWork.delete(consumed), 'an item that was consumed becomes another once');
     return this.mintItem(kind, owner);
   }
 
   /** Returns the items with these IDs, and their kinds. */
   told(ids: readonly number[]): Purse['items'] {
-    return ids.map((id) => ({ id, kind: wireKind(this.#items.get(id)?.kind ?? '') }));
+    return ids.map((id) => ({ id, kind: wireKind(this.#shown(id)?.kind ?? '') }));
   }
 
   isInWork(id: number): boolean {
+    this.guard?.needsHub(IN_WORK);
     return this.#inWork.has(id);
   }
 
   /** Takes an item that is not locked out of the world, to make another of it. */
   consume(id: number): void {
+    this.guard?.needsHub(IN_WORK);
     this.burn(id);
     this.#inWork.insert({ id });
   }
@@ -235,6 +259,54 @@ export class Ledger {
     for (const { id } of items) this.#remove(id, { isElsewhere: true });
   }
 
+  /** Removes all of a player's goods, because their slot leaves this log. */
+  takeSlot(player: number): SlotGoods {
+    const { gold = 0, goldLocked = 0 } = this.#balances.get(player) ?? {};
+    const items = this.#items.by('owner', player).map(({ id, kind, lockedIn }) => {
+      this.#items.delete(id);
+      return { id, kind, lockedIn, packed: this.packedOf(id) };
+    });
+    this.#add(this.mint, gold + goldLocked);
+    this.slots.add('left', items.length);
+    return { isOpen: this.#balances.delete(player), gold, goldLocked, items, worn: [], stacks: [] };
+  }
+
+  /** Adds the goods of an arriving slot to those that the player has here. */
+  putSlot(player: number, { isOpen, gold, goldLocked, items, stacks }: SlotGoods): void {
+    if (stacks.length > 0) throw new InvalidInputError(`player ${player} has stacks: publish the catalogue again`);
+    for (const { id } of this.slots.copies.by('owner', player)) this.slots.copies.delete(id);
+    if (!isOpen) return;
+    const known = this.#balances.get(player);
+    this.#balances.put({ player, gold: gold + (known?.gold ?? 0), goldLocked: goldLocked + (known?.goldLocked ?? 0) });
+    this.#add(this.mint, -gold - goldLocked);
+    for (const { id, kind, lockedIn } of items)
+      this.#items.insert({ id: itemId(id), kind, owner: playerId(player), lockedIn });
+    this.slots.add('arrived', items.length);
+  }
+
+  /** Returns a copy of an item that is here, or the copy that this log has. */
+  copyOf(id: number): ItemCopy | undefined {
+    const row = this.#items.get(id);
+    return row === undefined ? this.slots.copies.get(id) : { ...row, packed: this.packedOf(id) };
+  }
+
+  /** Keeps copies of a player's locked items, before their slot leaves. */
+  copyLocked(player: number): void {
+    for (const { id, lockedIn } of this.#items.by('owner', player))
+      if (lockedIn !== 0) this.slots.copies.put(this.copyOf(id) as ItemCopy);
+  }
+
+  /** Returns an item's packed properties. Only a world with a catalogue has any. */
+  protected packedOf(_id: number): string {
+    return '';
+  }
+
+  /** Reports to the guard that the rule needs this player. Returns the player. */
+  touched(player: number): number {
+    this.guard?.touches(player);
+    return player;
+  }
+
   /** Returns the gold that a holder can spend, including a visitor's gold in their home shard. */
   goldOf({ player, gold }: Holder): number {
     return gold.balance + (this.others?.atHome(player).gold ?? 0);
@@ -260,7 +332,7 @@ export class Ledger {
 
   /** Returns why a holder can't give up a stake, if they can't. The stake must not list an item twice. */
   stakeRefusal({ player }: Holder, { gold, items }: Stake): StakeRefusal | undefined {
-    if (gold > (this.#balances.get(player)?.gold ?? 0)) return 'not-enough-gold';
+    if (gold > (this.#balance(player)?.gold ?? 0)) return 'not-enough-gold';
     for (const id of items) {
       const item = this.#items.get(id);
       if (item?.owner !== player) return this.others?.hasElsewhere(player, id) === true ? 'item-locked' : 'not-yours';
@@ -272,7 +344,7 @@ export class Ledger {
   /** Returns why a holder has no room for this much more, if they have none. Negative amounts mean less. */
   roomRefusal({ player }: Holder, more: { gold: number; items: number }): RoomRefusal | undefined {
     const home = this.others?.atHome(player) ?? NOTHING;
-    const { gold = 0, goldLocked = 0 } = this.#balances.get(player) ?? {};
+    const { gold = 0, goldLocked = 0 } = this.#balance(player) ?? {};
     if (gold + goldLocked + home.gold + more.gold > GOLD_MAX) return 'too-much-gold';
     return this.#items.count('owner', player) + home.items + more.items > HELD_ITEMS_MAX ? 'too-many-items' : undefined;
   }
@@ -291,6 +363,10 @@ export class Ledger {
   *count(): Counting<Audit> {
     const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot()];
     const [players, goldMinted, totals] = [this.players, 0 - this.mint.balance, { ...this.#totals.get() }];
+    // A log's own books balance if items count as minted when they arrive, and as consumed when they leave.
+    const { made, arrived, left } = this.slots.counts.get();
+    totals.itemsMinted += made + arrived;
+    totals.itemsConsumed += left;
     let [goldHeld, goldLocked, itemsLocked] = [0, 0, 0];
     yield* eachInSlices(balances.rows(), (balance) => {
       goldHeld += balance.gold;
@@ -317,12 +393,17 @@ export class Ledger {
   }
 
   save(writer: ByteWriter): void {
+    this.slots.save(writer);
     this.#saveHead(writer);
     const save = holderWriter((player) => this.#items.by('owner', player));
     for (const balance of this.#balances) save(writer, balance);
   }
 
   *slices(): Slices {
+    return yield* savedTogether([...this.slots.slices(), this.#goodsSlices()]);
+  }
+
+  *#goodsSlices(): Slices {
     const head = new ByteWriter();
     this.#saveHead(head);
     const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot(['owner'])];
@@ -343,6 +424,7 @@ export class Ledger {
   /** `ledger` must be empty. */
   protected static *loadInto<Loaded extends Ledger>(ledger: Loaded, reader: ByteReader): Loading<Loaded> {
     const kinds: string[] = [];
+    yield* ledger.slots.load(reader);
     ledger.#totals.load(reader);
     yield* ledger.#inWork.load(reader);
     let minted = 0;
@@ -369,7 +451,7 @@ export class Ledger {
 
   #loadItem(reader: ByteReader, owner: PlayerId, kinds: string[]): void {
     const id = itemId(reader.varint());
-    if (this.#items.has(id) || id > this.#totals.get().itemsMinted) {
+    if (this.#items.has(id) || (id > this.#totals.get().itemsMinted && !this.slots.isUsed)) {
       throw new CorruptionError(`item ${id} is saved twice or was never minted`);
     }
     const lockedIn = reader.varint();
@@ -391,6 +473,8 @@ export class Ledger {
   #add(account: Account, amount: number): void {
     if (account === this.mint) return this.#minted.update({ gold: this.#minted.get().gold - amount });
     const { player, isLocked } = account;
+    // This run will be undone. It goes on, so that a loop that pays many players names them all at once.
+    if (this.guard?.touches(player) === true) return;
     const balance = this.#balances.get(player);
     invariant(balance !== undefined, 'an owner has holdings');
     const gold = (isLocked === true ? balance.goldLocked : balance.gold) + amount;
@@ -408,7 +492,7 @@ export class Ledger {
   }
 
   #put(item: HeldItem, from: number): HeldItem {
-    invariant(this.#balances.has(item.owner), 'an owner has holdings');
+    invariant(this.#isOpen(item.owner), 'an owner has holdings');
     const row = this.#items.insert(item);
     this.#note(row, from);
     return row;
@@ -424,8 +508,37 @@ export class Ledger {
     this.undoLog.end();
   }
 
+  /** An absent player seems to have empty holdings, in a run that will be undone. */
+  #balance(player: number): BalanceRow | undefined {
+    return this.guard?.touches(player) === true ? { player, gold: 0, goldLocked: 0 } : this.#balances.get(player);
+  }
+
+  #isOpen(player: number): boolean {
+    return this.guard?.touches(player) === true || this.#balances.has(player);
+  }
+
+  #item(id: number): HeldItem | undefined {
+    const row = this.#items.get(id);
+    if (this.guard === undefined) return row;
+    const owner = (row ?? this.slots.copies.get(id))?.owner;
+    if (owner === undefined) this.guard.missesItem();
+    else this.guard.touches(owner);
+    return row;
+  }
+
+  /** A locked item can't change, so a rule can show it without its owner. */
+  #shown(id: number): Pick<HeldItem, 'kind'> | undefined {
+    const row = this.#items.get(id) ?? this.slots.copies.get(id);
+    return row === undefined || row.lockedIn === 0 ? this.#item(id) : row;
+  }
+
+  /** Returns whether an item's own row is in this log. */
+  protected isHere(id: number): boolean {
+    return this.#items.has(id);
+  }
+
   #known(id: number): HeldItem {
-    const item = this.#items.get(id);
+    const item = this.#item(id);
     invariant(item !== undefined, 'an item that was minted stays');
     return item;
   }

@@ -45,8 +45,11 @@ export class StackBook {
   readonly #kinds: Table<KindRow, string>;
   readonly #rows: Table<StackRow>;
   readonly #book: (move: Move) => void;
+  readonly #touched: (player: number) => number;
 
-  constructor(undoLog: UndoLog, book: (move: Move) => void) {
+  /** `touched` hears of each player whose stacks a rule uses, and returns them. */
+  constructor(undoLog: UndoLog, book: (move: Move) => void, touched: (player: number) => number) {
+    this.#touched = touched;
     const kinds = { kind: kindName, number: amount, minted: amount };
     const rows = { player: amount, kind: kindName, count: amount, locked: amount };
     this.#kinds = createTable({ ...OWN, name: 'stackKinds', columns: kinds, key: 'kind', by: ['number'] }, undoLog);
@@ -60,7 +63,7 @@ export class StackBook {
   }
 
   of(player: number): readonly StackRow[] {
-    return this.#rows.by('player', player);
+    return this.#rows.by('player', this.#touched(player));
   }
 
   all(): Iterable<StackRow> {
@@ -100,6 +103,24 @@ export class StackBook {
   /** Removes free stacks that move to another shard. */
   release(player: number, stacks: Stacks | undefined): void {
     this.#move({ player, isLocked: false }, OTHER_SHARD, stacks);
+  }
+
+  /** Removes all of a player's stacks, because their slot leaves this log. */
+  takeSlot(player: number): readonly Omit<StackRow, 'player'>[] {
+    return this.of(player).map((row) => {
+      const { kind, count, locked } = row;
+      this.#rows.delete(this.#rows.keyOf(row));
+      this.#add(MINT, kind, count + locked);
+      return { kind, count, locked };
+    });
+  }
+
+  putSlot(player: number, stacks: readonly Omit<StackRow, 'player'>[]): void {
+    for (const { kind, count, locked } of stacks) {
+      this.#add(MINT, kind, -count - locked);
+      if (count > 0) this.#add({ player, isLocked: false }, kind, count);
+      if (locked > 0) this.#add({ player, isLocked: true }, kind, locked);
+    }
   }
 
   lock(player: number, stacks: Stacks | undefined): void {
@@ -156,6 +177,6 @@ export class StackBook {
   }
 
   #row(player: number, kind: string): StackRow | undefined {
-    return this.#rows.get(compoundKey({ player, kind }, KEY));
+    return this.#rows.get(compoundKey({ player: this.#touched(player), kind }, KEY));
   }
 }

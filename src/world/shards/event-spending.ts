@@ -12,6 +12,7 @@ import { runningFeaturesOf } from '../log-features.ts';
 import { nestedContextOf } from '../nested-context.ts';
 import type { Shards } from './state.ts';
 import { wholeIfRevised } from './whole-goods.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 /** The event travels together with 16 items. */
 const SPENDING_EVENT_BYTES_MAX = 1_200;
@@ -46,6 +47,7 @@ export function waitsForSpending<Value>(
       `${event.name} has ${body.length} bytes, and an event with spends may have ${SPENDING_EVENT_BYTES_MAX}: send less`,
     );
   }
+  if (homeHooksOf(context) !== undefined) return false;
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
   const named = context.here.hub === undefined ? travel : wholeIfRevised(travel, context.here);

@@ -50,6 +50,7 @@ import {
   reportLocked,
   waitsUntilMs,
 } from './transfers.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   name: SHARDS,
@@ -61,11 +62,13 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   commands: {
     carry: command('gateway', carry, applyCarry),
     settle: command('service', settlePlayer, (state: Shards, { player, among }, { here }) => {
+      const homes = homeHooksOf({ here });
       const known = state.homeOf(player);
       if (known !== undefined) return done({ log: known });
       const isNew = !state.hasHoldings(player);
       const log = isNew ? (firstHomeOf(player, among) ?? here.number) : here.number;
-      if (log !== here.number) state.livesIn(player, log);
+      if (homes !== undefined) homes.move(player, log);
+      else if (log !== here.number) state.livesIn(player, log);
       return done({ log });
     }),
     move: command('service', movePlayers, (state: Shards, { from, upTo, to }, context) => {
@@ -117,6 +120,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     return leaving.size + wanted.length + seenMoves === 0;
   },
   after(state, context) {
+    if (homeHooksOf(context) !== undefined) return;
     const { homes, leaving, underWay, waiting } = state.tables;
     // While the economy is one log, nobody lives elsewhere and nothing is under way.
     if (homes.size + leaving.size + waiting.size + underWay.get().wanted.length > 0) {
@@ -145,6 +149,11 @@ export function takePiece(state: Shards, piece: Piece, context: EventContext): v
 function move(state: Shards, player: number, to: number, context: EntryContext): boolean {
   const here = context.here.number;
   const home = state.homeOf(player) ?? here;
+  const homes = homeHooksOf(context);
+  if (homes !== undefined) {
+    if (state.isKnown(player)) homes.move(player, to);
+    return home !== to && state.isKnown(player);
+  }
   if (home === to || !state.hasHoldings(player)) return false;
   if (to !== here) state.leavesFor(player, to);
   if (home !== here) nestedContextOf(context).emitSurely(moveWanted, { player }, home);

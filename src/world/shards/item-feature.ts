@@ -14,6 +14,7 @@ import { ItemShards } from './item-shards.ts';
 import { carryLater } from './remote-commands.ts';
 import type { Shards } from './state.ts';
 import { returnAll, sendGoods } from './transfers.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 const plain = shards as unknown as Feature<ItemShards>;
 const plainTakers: readonly EventTaker<ItemShards>[] = plain.events ?? [];
@@ -39,6 +40,7 @@ export const itemShards: Feature<ItemShards> = vouched<Feature<ItemShards>>({
   ],
   create: (needed) => new ItemShards(ledgerOf(needed)),
   after(state, context) {
+    if (homeHooksOf(context) !== undefined) return;
     // Goods go home before any are asked for. So an event finds the loot that an earlier event of this entry gave.
     if (state.tables.homes.size > 0 || state.hasVisitors) returnAll(state, context);
     plain.after?.(state, context);

@@ -22,6 +22,7 @@ import { type Answer, answered, type CommandOf, type RemoteCommand, remoteComman
 import { homeElsewhere, hubOf, NO_GOODS, refused, type Shards } from './state.ts';
 import { returnAll } from './transfers.ts';
 import { wholeIfRevised } from './whole-goods.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 interface Destination {
   readonly to: number;
@@ -49,6 +50,8 @@ export function applyCarry(
 ): Decision<Uint8Array, typeof LATER> {
   const within = nestedContextOf(context);
   const { session, number } = within;
+  const homes = homeHooksOf(context);
+  if (homes !== undefined) return homes.carry({ ...carried, session, number, player: context.player });
   const of: CommandOf = { entry: context.here.number, session, number, player: context.player };
   const fate = carryOn(state, of, carried, context);
   if (fate.kind === 'decided') return done(fate.reply);
@@ -81,6 +84,8 @@ export function answerRequest(
   reply: Uint8Array,
   context: EventContext,
 ): void {
+  const homes = homeHooksOf(context);
+  if (homes !== undefined) return homes.replies(reply);
   const answer = { entry: context.origin, session, number, player, reply, isUndone: false, isAll: true, partner: 0 };
   nestedContextOf(context).emitSurely(answered, answer, context.origin);
 }

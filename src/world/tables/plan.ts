@@ -28,6 +28,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
    * `compoundKey` of them.
    */
   readonly key: Key | readonly Key[];
+  /** Each row belongs to the player in this column, and moves between shards with their slot. */
+  readonly owner?: NameIn<Columns>;
   /** No two rows have the same value; any number may have `null`. */
   readonly unique?: readonly NameIn<Columns>[];
   /** Rows are found by value, in the order of insertion. */

@@ -59,6 +59,8 @@ const IN_MANY = 4;
 export class Table<Row extends object = object, Key extends Value = Value> {
   readonly plan: Plan<Fields>;
   readonly name: string;
+  /** Hears of each read and write, with the index and the value if there is one. The guard of a shard sets it. */
+  onUse: ((index?: string, value?: Value) => void) | undefined = undefined;
   readonly #key: RowKey;
   readonly #keyName: string;
   readonly #undoLog: UndoLog;
@@ -105,6 +107,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   get size(): number {
+    this.onUse?.();
     watching.reader?.members(this.#watched);
     return this.#order.size;
   }
@@ -115,12 +118,14 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   get(key: Key): Row | undefined {
+    this.onUse?.(this.#keyName, key);
     watching.reader?.value(this.#watched, this.#keyName, key);
     const slot = this.#keys.get(key);
     return slot < 0 ? undefined : this.#pages.row(slot);
   }
 
   has(key: Key): boolean {
+    this.onUse?.(this.#keyName, key);
     watching.reader?.value(this.#watched, this.#keyName, key);
     return this.#keys.get(key) >= 0;
   }
@@ -137,6 +142,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   #insert(row: AnyRow): Row {
     const key = this.#key.of(row) as Key;
+    this.onUse?.(this.#keyName, key);
     if (this.#keys.get(key) >= 0)
       throw new InvalidInputError(`${this.name} has a row ${shown(this.#key.shown(key))} already: update that one`);
     for (const column of this.#form.columns) if (column.isUnique) this.#mustBeFree(column, row[column.name] as Value);
@@ -180,6 +186,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** False when there is no such row. */
   delete(key: Key): boolean {
+    this.onUse?.(this.#keyName, key);
     const slot = this.#keys.get(key);
     if (slot < 0) return false;
     const row = this.#pages.row(slot);
@@ -192,6 +199,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** Rows with a value, in the order of all rows; with `part` some of them. */
   by(index: string, value: Value, part?: PartOfRows<Row>): Row[] {
+    this.onUse?.(index, value);
     const all = this.#indexes.slots(index, value, this.#pages);
     watching.reader?.value(this.#watched, index, value);
     if (part === undefined) return all.map(this.#rowIn);
@@ -206,6 +214,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   count(index: string, value: Value): number {
+    this.onUse?.(index, value);
     const count = this.#indexes.count(index, value, this.#pages);
     watching.reader?.value(this.#watched, index, value);
     return count;
@@ -213,6 +222,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** Rows from one value to another, both included, by value; equal ones by key. */
   *range(column: string, from?: Value, to?: Value): Generator<Row> {
+    this.onUse?.();
     if (watching.reader !== undefined) this.dependsOn(column, { from, to });
     for (const slot of this.#indexes.ordered(column).range(from, to)) {
       // Whoever deletes rows while reading them comes past some that are gone.
@@ -222,6 +232,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** Rows in the order of their keys, or of an ordered column, equal values by key. */
   inOrder(column: string = this.#keyName, bounds: Bounds = {}): Row[] {
+    this.onUse?.();
     if (column === this.#keyName) this.#indexes.orderByKey(this.#order, this.#rowIn);
     const rows = this.#indexes.ordered(column).read(bounds).map(this.#rowIn);
     if (watching.reader !== undefined) this.#readInOrder(column, bounds, rows);
@@ -238,11 +249,13 @@ export class Table<Row extends object = object, Key extends Value = Value> {
    * Callers subtract two counts, so they report the range between them with `dependsOn`.
    */
   countBefore(column: string, value: Value | undefined, key?: Value): number {
+    this.onUse?.();
     return this.#indexes.ordered(column).countBefore(value, key);
   }
 
   /** The first call reads all rows. The table then keeps the groups up to date, and must always get the same function. */
   groupedBy(groupOf: GroupOf): RowGroups {
+    this.onUse?.();
     watching.reader?.whole(this.#watched);
     return (this.#indexes.groups ??= new RowGroups(groupOf, this.#order.turnOf, this.#rowIn, this.#order));
   }
@@ -265,12 +278,14 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** In the order of insertion. */
   *[Symbol.iterator](): Generator<Row> {
+    this.onUse?.();
     watching.reader?.members(this.#watched);
     for (const slot of this.#order) yield this.#readRow(slot);
   }
 
   /** The row that was inserted first. */
   get oldest(): Row | undefined {
+    this.onUse?.();
     const { first } = this.#order;
     watching.reader?.members(this.#watched);
     return first < 0 ? undefined : this.#readRow(first);
@@ -278,6 +293,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** The rows that were inserted last, the newest behind the others. */
   newest(max: number): Row[] {
+    this.onUse?.();
     watching.reader?.members(this.#watched);
     const rows: Row[] = [];
     for (let slot = this.#order.last; slot >= 0 && rows.length < max; slot = this.#order.before(slot)) {
@@ -368,6 +384,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
 
   /** `indexes`: those that it is asked by; one such snapshot at a time. */
   snapshot(indexes: readonly string[] = []): TableSnapshot<Row> {
+    this.onUse?.();
     watching.reader?.whole(this.#watched);
     const { first, size } = this.#order;
     const pages = this.#pages.snapshot();
@@ -391,6 +408,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   #firstIn(column: string): { readonly value: Value; readonly slot: number } | undefined {
+    this.onUse?.();
     const first = this.#indexes.ordered(column).first();
     if (watching.reader !== undefined) this.dependsOn(column, { to: first?.value });
     return first;
@@ -426,6 +444,7 @@ export class Table<Row extends object = object, Key extends Value = Value> {
   }
 
   #slotToChange(key: Key): number {
+    this.onUse?.(this.#keyName, key);
     const slot = this.#keys.get(key);
     if (slot >= 0) return slot;
     throw new InvalidInputError(

@@ -1,0 +1,127 @@
+// Describes the letters between the shards of an economy with homes.
+//
+// A letter travels in pieces, as events. So the letters from one log to another arrive once, and in order.
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import type { EventShape } from '../events/events.ts';
+import { PIECE_BYTES_MAX } from '../events/wide-events.ts';
+import {
+  boolean,
+  type Infer,
+  integer,
+  list,
+  nothing,
+  nullable,
+  object,
+  octets,
+  oneOf,
+  type Schema,
+  text,
+} from '../schema.ts';
+import { HOMES } from './homes.ts';
+
+const MANY = Number.MAX_SAFE_INTEGER;
+const count = integer(0, MANY);
+const name = text(0, MANY);
+const bytes = octets(MANY);
+
+const goods = object({
+  isOpen: boolean(),
+  gold: count,
+  goldLocked: count,
+  items: list(object({ id: count, kind: name, lockedIn: count, packed: name }), MANY),
+  worn: list(object({ item: count, slot: name }), MANY),
+  stacks: list(object({ kind: name, count, locked: count }), MANY),
+});
+/** Holds a player's rows of the ledger, in their order. */
+export type SlotGoods = Infer<typeof goods>;
+
+export const slotSchema = object({
+  player: count,
+  /** Names the owned tables that the sender knows. */
+  layout: count,
+  goods,
+  /** Holds the player's rows of other features. */
+  parts: list(object({ feature: name, bytes }), MANY),
+});
+/** A slot is all the state that belongs to one player. */
+export type Slot = Infer<typeof slotSchema>;
+
+/** The totals say how much the sender had sent this way before. So a lost or doubled coin shows with the next slot. */
+const counted = object({ slot: slotSchema, goldBefore: count, itemsBefore: count, stacksBefore: list(count, MANY) });
+export type CountedSlot = Infer<typeof counted>;
+
+export const workSchema = object({
+  /** `carried` is a call inside `shards.carry`. `handler` is a `joined` or `left`. `hook` is an `advance` or `after`. */
+  kind: oneOf(['call', 'carried', 'request', 'event', 'handler', 'timer', 'hook']),
+  /** Names the rule for people. For a call or a handler, it's the name of the command. */
+  rule: name,
+  feature: name,
+  /** Names the caller or owner. It's 0 if there is none. */
+  player: count,
+  /** Holds the call's arguments, the event, or the timer's row. */
+  body: bytes,
+  session: count,
+  number: count,
+  /** An event comes from this log, and a routed one has a serial number. */
+  origin: count,
+  serial: count,
+  /** All tries draw their random numbers from these two. */
+  seed: name,
+  secret: nullable(bytes),
+  /** Names the code that the first log ran when the work arrived. */
+  rules: count,
+});
+/** Work is one run of a rule that any shard can try. */
+export type Work = Infer<typeof workSchema>;
+
+const answer = object({
+  job: count,
+  /** `undone` work has had no effect, and its caller may ask again. `lacking` ends a visit in vain. */
+  result: oneOf(['decided', 'undone', 'lacking']),
+  reply: bytes,
+  neededCaller: boolean(),
+  homes: list(object({ player: count, log: count }), MANY),
+});
+export type JobAnswer = Infer<typeof answer>;
+
+const BODIES = {
+  ping: nothing,
+  pong: nothing,
+  /** The hub asks a home for this player's slot. */
+  want: count,
+  slot: counted,
+  /** The hub tells a home that its player lives elsewhere now. */
+  moved: object({ player: count, log: count }),
+  /** The hub gathers the slots for this work. Any other log tries it once. */
+  job: object({ job: count, work: workSchema, guest: nullable(counted) }),
+  answer,
+};
+export type LetterKind = keyof typeof BODIES;
+export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;
+export type Letter = { [Kind in LetterKind]: { readonly kind: Kind; readonly body: LetterBody<Kind> } }[LetterKind];
+
+const kinds = oneOf(Object.keys(BODIES) as LetterKind[]);
+
+export function encodeLetter({ kind, body }: Letter): Uint8Array {
+  const writer = new ByteWriter(256);
+  kinds.encode(writer, kind);
+  (BODIES[kind] as Schema<unknown>).encode(writer, body);
+  return writer.finish();
+}
+
+export function decodeLetter(letter: Uint8Array): Letter {
+  const reader = new ByteReader(letter);
+  const kind = kinds.decode(reader);
+  return { kind, body: BODIES[kind].decode(reader) } as Letter;
+}
+
+/** `rules` names the sender's code, and `sentMs` is its log's time. */
+const piece = object({ rules: count, sentMs: count, isLast: boolean(), bytes: octets(PIECE_BYTES_MAX) });
+export type HomePiece = Infer<typeof piece>;
+export const homePiece: EventShape<HomePiece> = { name: `${HOMES}.piece`, args: piece };
+
+const PIECE_START = new ByteWriter().text(homePiece.name).finish();
+
+export function isHomePiece(event: Uint8Array): boolean {
+  return PIECE_START.every((byte, at) => event[at] === byte);
+}

@@ -1,0 +1,53 @@
+// Describes the calls of `$homes`, and the events between it and regions.
+//
+// docs/internals/homes.md explains the protocol. `home-letters.ts` has the messages between shards.
+import { shape } from '../calls/call-shape.ts';
+import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
+import { boolean, type Infer, integer, list, nothing, object, octets, text } from '../schema.ts';
+import { SHARDS_MAX } from './journeys.ts';
+
+export const HOMES = '$homes';
+/** A service gets this refusal if its call needs a player whose home doesn't answer. */
+export const SHARD_AWAY = 'shard-away';
+/** One `gather` names at most this many players. */
+export const GATHERED_MAX = 256;
+
+const MANY = Number.MAX_SAFE_INTEGER;
+const count = integer(0, MANY);
+
+/** Names the shards in which new players of the log's site get their homes. The log guesses unknown homes from them. */
+export const learnShards = shape(list(count, SHARDS_MAX), nothing, []);
+/** Has the hub borrow these players' slots for a query, and keep them for `forMs`. */
+export const gatherSlots = shape(
+  object({ players: list(count, GATHERED_MAX), forMs: integer(0, 60_000) }),
+  nothing,
+  [],
+);
+
+const standing = object({
+  isOn: boolean(),
+  nearby: list(count, SHARDS_MAX),
+  /** Counts the calls, events and timers that wait in this log. */
+  waiting: count,
+  /** Counts those of them that have left their line, because a shard is away. */
+  late: count,
+  /** Counts the slots that a home has sent away, or that the hub has borrowed or asked for. */
+  loans: count,
+  /** These shards haven't answered for a while. */
+  silent: list(count, SHARDS_MAX),
+  /** Counts the slots whose rows don't fit this log's tables. */
+  unfit: count,
+  /** Says how often a rule needed the hub, and which table or action was the first cause. */
+  inHub: list(object({ rule: text(0, MANY), cause: text(0, MANY), count }), MANY),
+});
+export type HomesStanding = Infer<typeof standing>;
+export const homesStanding = shape(nothing, standing, []);
+
+const routed = object({ serial: count, taker: text(1, EVENT_NAME_MAX), body: octets(EVENT_BYTES_MAX) });
+export type RoutedEvent = Infer<typeof routed>;
+/** Carries a request or an event from a region to one handler, in any shard. */
+export const routedEvent: EventShape<RoutedEvent> = { name: `${HOMES}.routed`, args: routed };
+
+const found = object({ player: count, log: count, serial: count });
+/** Tells a region where a player lives. The sender has finished the player's events up to `serial`. */
+export const homeFound: EventShape<Infer<typeof found>> = { name: `${HOMES}.found`, args: found };

@@ -1,0 +1,77 @@
+// Hands the hooks of `$homes` to features, by way of the surroundings of each rule.
+//
+// `group-machine.ts` attaches one holder to its surroundings. The holder has hooks while homes are on in the log.
+import type { Decision } from '../../base/errors.ts';
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
+import type { LATER } from '../../wire/economy/journeys.ts';
+import type { EventTaker, Feature, Surroundings } from '../feature.ts';
+import type { NestedCommand } from '../nested-context.ts';
+import type { SlotGuard } from './slot-part.ts';
+
+/** A symbol keeps the hooks out of the type that studios see. */
+const HOLDER: unique symbol = Symbol('home hooks');
+
+export interface DueTimer {
+  readonly feature: string;
+  readonly rule: string;
+  /** Names the row's owner. It's 0 for a shared row. */
+  readonly player: number;
+  /** Names the row as `rowName` does. */
+  readonly row: string;
+  /** `RowTimers` gets these bytes back. */
+  readonly body: Uint8Array;
+}
+
+export interface TakenEvent {
+  readonly feature: string;
+  readonly taker: EventTaker;
+  readonly origin: number;
+  readonly body: Uint8Array;
+}
+
+export interface HomeHooks {
+  readonly guard: SlotGuard;
+  /** It's true if the rule under way will be undone. An exception is then no fault of its feature. */
+  readonly isLacking: boolean;
+  /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
+  takesFrom(origin: number): boolean;
+  /** Returns whether the guard watches this feature's rules. */
+  watches(feature: string): boolean;
+  /** Returns the reply of `read`, or the refusal that says where to ask. */
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array;
+  /** Decides the call inside a `shards.carry`. */
+  carry(command: NestedCommand): Decision<Uint8Array, typeof LATER>;
+  /** Runs an event's handler. Returns `undefined` if the event waits, or runs in another shard. */
+  take<Result>(event: TakenEvent, run: () => Result): Result | undefined;
+  /** Takes the reply of the request under way. The shard that got the request sends it to the region. */
+  replies(reply: Uint8Array): void;
+  /** Runs a `joined` or `left` now or later. Returns `false` inside another rule, where the caller runs it. */
+  handles(call: string, player: number): boolean;
+  /** Runs the rule of a due row. Returns `false` if the row has to wait. */
+  runsTimer(timer: DueTimer, run: () => void): boolean;
+  /** Returns whether the feature's due work waits for slots. */
+  isPaused(feature: Feature): boolean;
+  /** Returns whether a player has holdings in any shard. Only the hub knows. */
+  hasHoldings(player: number): boolean;
+  /** Gives a player another home. Only the hub can. */
+  move(player: number, to: number): void;
+}
+
+export interface HomeHooksHolder {
+  readonly hooks: HomeHooks | undefined;
+}
+
+interface WithHooks {
+  readonly [HOLDER]?: HomeHooksHolder;
+}
+
+export function withHomeHooks(here: Surroundings, holder: HomeHooksHolder): Surroundings & WithHooks {
+  return { ...here, [HOLDER]: holder };
+}
+
+/** Takes the context of a command, event, timer or query. Returns `undefined` in a log without homes. */
+export function homeHooksOf(context: {
+  readonly here?: (Surroundings & WithHooks) | undefined;
+}): HomeHooks | undefined {
+  return context.here?.[HOLDER]?.hooks;
+}

@@ -1,0 +1,274 @@
+// Turns the calls, events and timers of a shard into jobs, and ends each entry with the work of `$homes`.
+//
+// `entry-work.ts` and the features call it. docs/internals/homes.md explains the protocol.
+import { type Decision, done, rejected } from '../../base/errors.ts';
+import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
+import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
+import type { Work } from '../../wire/economy/home-letters.ts';
+import { HOMES, type RoutedEvent } from '../../wire/economy/homes.ts';
+import { LATER } from '../../wire/economy/journeys.ts';
+import { type Request, requested } from '../../wire/events/requests.ts';
+import { readEvent } from '../events.ts';
+import type { Command, Feature } from '../feature.ts';
+import type { NestedCommand } from '../nested-context.ts';
+import type { LocatedCall, Step } from '../rollback-scope.ts';
+import { finish } from './answers.ts';
+import { runsAtHome } from './home-features.ts';
+import type { DueTimer, HomeHooks, TakenEvent } from './home-hooks.ts';
+import { firstDue } from './home-state.ts';
+import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
+import { dueOwners, readLetters } from './inbox.ts';
+import { isCall, JOBS_MAX, type Outcome, pursue } from './jobs.ts';
+import { announceRules, AWAY_MS } from './letters.ts';
+import { newJob } from './lines.ts';
+import { borrow, move, settleLoans } from './loans.ts';
+import { readGuarded } from './queries.ts';
+import type { Shard } from './shard.ts';
+import type { SlotWatch } from './slot-watch.ts';
+import { isDoomed, NO_REPLY, Try, tryJob } from './tries.ts';
+
+type NewWork = Pick<Work, 'kind' | 'rule' | 'feature'> & Partial<Work>;
+
+export class HomeLog implements HomeHooks {
+  readonly shard: Shard;
+  readonly guard: SlotWatch;
+  /** Counts the entry's work, so that each gets its own seed. */
+  #begun = 0;
+  /** Holds the serial number of the routed event under way. */
+  #serial = 0;
+
+  constructor(shard: Shard) {
+    this.shard = shard;
+    this.guard = shard.watch;
+  }
+
+  /** Names the rule that is being tried. */
+  get tried(): string | undefined {
+    const { needs } = this.guard;
+    return needs instanceof Try ? needs.job.work.rule : undefined;
+  }
+
+  get isLacking(): boolean {
+    const { needs } = this.guard;
+    return needs !== undefined && isDoomed(this.shard, needs);
+  }
+
+  takesFrom(origin: number): boolean {
+    const { jobs, peers } = this.shard.state;
+    return jobs.size < JOBS_MAX / 2 || peers.has(origin);
+  }
+
+  begin(step: Step): void {
+    this.guard.reset();
+    this.shard.step = step;
+    this.shard.effort = 0;
+    this.shard.guest = 0;
+    this.#begun = 0;
+    this.#serial = 0;
+  }
+
+  watches(feature: string): boolean {
+    return this.shard.guarded(feature) !== undefined;
+  }
+
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array {
+    this.guard.reset();
+    return readGuarded(this.shard, query, read, index);
+  }
+
+  /** Returns whether the entry's own command becomes a job. */
+  takesOver({ part: { feature }, call }: LocatedCall<Command>): boolean {
+    return feature.name === HOMES ? call.by === 'player' : this.watches(feature.name);
+  }
+
+  /** Decides the entry's own command, or says that the answer comes later. */
+  answer(command: CommandEnvelope, decide: () => Uint8Array): Uint8Array {
+    if (command.call === RELEASE_GOODS) return this.#answerOrUndo(command, decide);
+    const outcome = this.#submit(this.#callWork('call', command));
+    return outcome?.result === 'decided'
+      ? outcome.reply
+      : encodeReply({ ...rejected(LATER), order: this.shard.step.index });
+  }
+
+  carry(command: NestedCommand): Decision<Uint8Array, typeof LATER> {
+    const outcome = this.#submit(this.#callWork('carried', command));
+    return outcome?.result === 'decided' ? done(outcome.reply) : rejected(LATER);
+  }
+
+  takeRouted({ serial, taker, body }: RoutedEvent, origin: number): void {
+    const { events, means } = this.shard;
+    this.#serial = serial;
+    events.feature.takeAgain(events.state, { taker, body, origin }, means.context());
+    this.#serial = 0;
+  }
+
+  take<Result>({ feature, taker, origin, body }: TakenEvent, run: () => Result): Result | undefined {
+    if (this.guard.needs !== undefined || this.shard.guarded(feature) === undefined) return run();
+    const rule = `${feature} on ${taker.event.name}`;
+    const work = this.#work({
+      kind: 'event',
+      rule,
+      feature,
+      body,
+      origin,
+      serial: this.#serial,
+      ...ownerOf(taker, body),
+    });
+    let result: Result | undefined;
+    return this.#submit(work, () => void (result = run()))?.result === 'decided' ? result : undefined;
+  }
+
+  replies(reply: Uint8Array): void {
+    (this.guard.needs as Try).reply = reply;
+  }
+
+  handles(call: string, player: number): boolean {
+    if (this.guard.needs !== undefined) return false;
+    this.#submit(this.#work({ kind: 'handler', rule: call, feature: featureOf(call), player }));
+    return true;
+  }
+
+  runsTimer({ row, ...timer }: DueTimer, run: () => void): boolean {
+    // The `advance` of a changed copy of the feature is being tried as a whole.
+    if (this.guard.needs !== undefined) {
+      run();
+      return true;
+    }
+    const asOwner = (): void => void (this.guard.touches(timer.player) || run());
+    const work = this.#work({ kind: 'timer', ...timer });
+    return this.#submit(work, timer.player > 0 ? asOwner : run, row)?.result === 'decided';
+  }
+
+  /** Runs a feature's `advance` or `after`, unless it waits for slots. */
+  runHook(feature: Feature, hook: 'advance' | 'after', run: (nowMs: number) => void): void {
+    const { shard } = this;
+    const { name } = feature;
+    if (shard.guarded(name) === undefined) return run(shard.nowMs);
+    if (hook === 'advance' && runsAtHome(feature)) return this.isPaused(feature) ? undefined : run(shard.nowMs);
+    const rule = `${name}.${hook}`;
+    // Only some copies visit an idle feature, so a hook must not change the seeds of other work.
+    const seed = `${rule} ${shard.step.index} ${shard.nowMs}`;
+    if (shard.isHub) runHook(shard, this.#work({ kind: 'hook', rule, feature: name, seed }), run);
+  }
+
+  isPaused(feature: Feature): boolean {
+    const { shard } = this;
+    const { name, timers } = feature;
+    if (!shard.isHub) return shard.guarded(name) !== undefined && !runsAtHome(feature);
+    if (shard.state.jobs.size === 0) return false;
+    const isFull = timers !== undefined && shard.state.jobs.count('timerOf', name) >= timers.waitingMax;
+    return isFull || isHookWaiting(shard, `${name}.advance`);
+  }
+
+  hasHoldings(player: number): boolean {
+    const { shard } = this;
+    return shard.has(player) ? shard.shards.hasHoldings(player) : !shard.state.unopened.has(player);
+  }
+
+  move(player: number, to: number): void {
+    move(this.shard, player, to);
+  }
+
+  /** Runs bookkeeping about a player if their slot is here. It never makes a rule need the slot. */
+  ifHere(player: number, run: () => void): void {
+    if (this.shard.has(player)) this.guard.during(undefined, 0, run);
+  }
+
+  /** Reads the letters that have arrived, runs the jobs that may go on, and sends slots away. */
+  finish(): void {
+    const { shard } = this;
+    announceRules(shard);
+    readLetters(shard);
+    if (shard.effort > 0) this.#runArrivedTimers();
+    // Each stage has its own share of the entry, so that a flood of letters starves neither jobs nor loans.
+    shard.effort = 0;
+    for (let job; (job = firstDue(shard.state.jobs, shard.nowMs)) && shard.takesStep();) {
+      // A session can't take a late answer in the entry of the command itself.
+      if (job.index === shard.step.index && job.sender === 0 && isCall(job.work)) break;
+      const outcome = job.work.kind === 'hook' ? void pursueHook(shard, job) : pursue(shard, job);
+      if (outcome !== undefined) finish(shard, job, outcome);
+    }
+    shard.effort = 0;
+    settleLoans(shard);
+  }
+
+  #runArrivedTimers(): void {
+    const { means, here } = this.shard;
+    for (const { feature, state } of dueOwners(this.shard)) {
+      const context = means.context();
+      if (runsAtHome(feature))
+        this.runHook(feature, 'advance', (nowMs) => feature.advance(state, nowMs, context.tell, here, context));
+      means.timePassed();
+    }
+  }
+
+  #submit(work: Work, run?: () => void, row: string | null = null): Outcome | undefined {
+    const job = newJob(this.shard, work, row);
+    const outcome = pursue(this.shard, job, run);
+    if (outcome !== undefined) finish(this.shard, job, outcome);
+    return outcome;
+  }
+
+  /** Only its own entry can run this command. So the hub gathers for it, and the operator asks again. */
+  #answerOrUndo(command: CommandEnvelope, decide: () => Uint8Array): Uint8Array {
+    const { shard } = this;
+    if (!shard.isHub) return decide();
+    let reply = NO_REPLY;
+    const tried = tryJob(shard, newJob(shard, this.#callWork('call', command)), { run: () => void (reply = decide()) });
+    if (tried.isKept) return reply;
+    for (const player of tried.players) borrow(shard, player, AWAY_MS);
+    shard.means.undo();
+    return reply;
+  }
+
+  /** A command without a session is known by the number of its entry. */
+  #callWork(kind: Work['kind'], { call, player, args, session, number }: NestedCommand): Work {
+    const work = { kind, rule: call, feature: featureOf(call), player, body: args, session };
+    if (session === 0) return this.#work({ ...work, number: this.shard.step.index });
+    return this.#work({ ...work, number, seed: `call ${session} ${number}` });
+  }
+
+  #work({
+    kind,
+    rule,
+    feature,
+    player = 0,
+    body = NO_REPLY,
+    session = 0,
+    number = 0,
+    origin = 0,
+    serial = 0,
+    seed,
+  }: NewWork): Work {
+    const { step, rules, number: log } = this.shard;
+    const name = seed ?? `${log} ${step.index} ${step.timeMs} ${this.#begun++}`;
+    return {
+      kind,
+      rule,
+      feature,
+      player,
+      body,
+      session,
+      number,
+      origin,
+      serial,
+      seed: name,
+      secret: step.secret ?? null,
+      rules,
+    };
+  }
+}
+
+function featureOf(call: string): string {
+  return call.slice(0, Math.max(0, call.indexOf('.')));
+}
+
+/** Returns the fields of a request, or the player of an event that has an owner. */
+function ownerOf(taker: TakenEvent['taker'], body: Uint8Array): Partial<Work> {
+  const isRequest = taker.event.name === requested.name;
+  const read = isRequest || taker.ownerOf !== undefined ? readEvent(body, () => taker.event) : undefined;
+  if (read?.kind !== 'read') return {};
+  if (!isRequest) return { player: taker.ownerOf?.(read.args) ?? 0 };
+  const { call: rule, player, session, number } = read.args as Request;
+  return { kind: 'request', rule, player, session, number };
+}

@@ -1,0 +1,163 @@
+// The tables of `$homes`: where slots are, which work waits, and which letters are unread.
+//
+// The hub's directory of homes is the table `homes` of `shards`, because older worlds have it there.
+import { slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
+import { boolean, integer, list, nullable, octets, text } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import { SingleRow } from '../tables/single-row.ts';
+import type { Table } from '../tables/table.ts';
+import { UndoLog } from '../tables/undo-log.ts';
+
+const MANY = Number.MAX_SAFE_INTEGER;
+const count = integer(0, MANY);
+const name = text(0, MANY);
+const bytes = octets(MANY);
+const dueMs = nullable(count);
+const OWN = { told: [], isFrozen: false } as const;
+const OF_PLAYERS = { ...OWN, key: 'player' } as const;
+const TIMED = { ordered: ['dueMs'] } as const;
+
+const headColumns = {
+  isOn: boolean(),
+  /** Holds the last number that a job or a piece got. */
+  serial: count,
+  /** Names the code that the log has last told its peers of. */
+  rules: count,
+  nearby: list(count, MANY),
+};
+
+const jobColumns = {
+  id: count,
+  work: workSchema,
+  /** Jobs of one line are decided in the order of their IDs. It's empty for a job outside any line. */
+  line: name,
+  /** Sorts the job into its line. */
+  place: nullable(name),
+  /** The hub answers this home's job. Both are 0 for the log's own work. */
+  sender: count,
+  sendersJob: count,
+  /** The work came with this entry. */
+  index: count,
+  sinceMs: count,
+  dueMs,
+  /** The log keeps these players' slots for the job, and wakes it when one arrives. */
+  needs: list(count, MANY),
+  /** The job wakes when this log answers, or when this timer's job ends. */
+  awaitedLog: nullable(count),
+  awaitedJob: nullable(count),
+  /** This log has the work now. It's 0 while the work is here. */
+  sentTo: count,
+  hasVisited: boolean(),
+  /** The job has left its first line, and waits without a limit. */
+  isLate: boolean(),
+  /** The job of a timer or a hook has these. They name its feature, and its row or hook. */
+  timerOf: nullable(name),
+  row: nullable(name),
+};
+/** A job is work that couldn't be decided at once. */
+export type Job = RowOf<typeof jobColumns>;
+
+/** `pingedMs` is the time of the unanswered ping, and `dueMs` that at which the log reads the peer's letters. */
+const peerColumns = { log: count, rules: count, heardMs: count, pingedMs: nullable(count), dueMs };
+export type Peer = RowOf<typeof peerColumns>;
+
+/** The hub has the slot if `isHere`, and has asked for it otherwise. It keeps the slot at least until `dueMs`. */
+const loanColumns = { player: count, isHere: boolean(), sinceMs: count, askedMs: count, keepMs: count, dueMs };
+
+function slotTables(undoLog: UndoLog) {
+  return {
+    /** A home lists its players. A player from before the switch has no row until their slot has passed the hub. */
+    residents: createTable({ ...OF_PLAYERS, name: 'residents', columns: { player: count, layout: count } }, undoLog),
+    /** A home lists the slots that it has sent to the hub, or on a visit. */
+    away: createTable({ ...OF_PLAYERS, name: 'away', columns: { player: count, log: count, sinceMs: count } }, undoLog),
+    /** A home owes the hub these slots. */
+    wanted: createTable({ ...OF_PLAYERS, ...TIMED, name: 'wanted', columns: { player: count, dueMs } }, undoLog),
+    loans: createTable({ ...OF_PLAYERS, ...TIMED, name: 'loans', columns: loanColumns }, undoLog),
+    /** The hub lists the absent players who have no holdings. */
+    unopened: createTable({ ...OF_PLAYERS, name: 'unopened', columns: { player: count } }, undoLog),
+    /** These slots have arrived, but their rows don't fit the log's tables. */
+    unfit: createTable(
+      { ...OF_PLAYERS, ...TIMED, name: 'unfit', columns: { player: count, slot: slotSchema, origin: count, dueMs } },
+      undoLog,
+    ),
+  };
+}
+
+function workTables(undoLog: UndoLog) {
+  const letter = { place: name, rules: count, sentMs: count, bytes };
+  return {
+    jobs: createTable(
+      {
+        ...OWN,
+        name: 'jobs',
+        columns: jobColumns,
+        key: 'id',
+        by: ['awaitedLog', 'awaitedJob', 'isLate', 'timerOf', 'row'],
+        ordered: ['place', 'dueMs'],
+        many: { needing: ({ needs }) => needs },
+        manyOf: ['needs'],
+      },
+      undoLog,
+    ),
+    peers: createTable({ ...OWN, ...TIMED, name: 'peers', columns: peerColumns, key: 'log' }, undoLog),
+    pieces: createTable(
+      { ...OWN, name: 'pieces', columns: { id: count, origin: count, bytes }, key: 'id', by: ['origin'] },
+      undoLog,
+    ),
+    letters: createTable({ ...OWN, name: 'letters', columns: letter, key: 'place', isOrdered: true }, undoLog),
+    /** A home sends the caller's slot along with these rules, because the hub has needed it for them. */
+    needCaller: createTable({ ...OWN, name: 'needCaller', columns: { rule: name }, key: 'rule' }, undoLog),
+    inHub: createTable({ ...OWN, name: 'inHub', columns: { rule: name, cause: name, count }, key: 'rule' }, undoLog),
+  };
+}
+
+export function createHomeState() {
+  const undoLog = new UndoLog();
+  const first = { isOn: false, serial: 0, rules: 0, nearby: [] };
+  const head = new SingleRow({ name: 'head', columns: headColumns, first }, undoLog);
+  const named = { ...slotTables(undoLog), ...workTables(undoLog) };
+  const tables = Object.values(named) as readonly unknown[] as readonly Table[];
+  // `rulesInForce` follows from the log's features, so it's saved nowhere.
+  return { undoLog, head, ...named, singles: [head], tables, rulesInForce: -1 };
+}
+export type HomeState = ReturnType<typeof createHomeState>;
+
+export function nextSerial({ head }: HomeState): number {
+  const serial = head.get().serial + 1;
+  head.update({ serial });
+  return serial;
+}
+
+/** Returns a text that sorts by the line first, and then by the number. */
+export function placeIn(line: string | number, serial: number): string {
+  return `${line}\n${String(serial).padStart(16, '0')}`;
+}
+
+/** Returns the first row of a line. */
+export function firstIn<Row extends object>(
+  table: Pick<Table<Row>, 'inOrder'>,
+  line: string | number,
+): Row | undefined {
+  return table.inOrder('place', { from: `${line}\n`, below: `${line}\v`, max: 1 })[0];
+}
+
+/** Returns the row that is due first, if its time has come. */
+export function firstDue<Row extends { readonly dueMs: number | null }>(
+  table: Pick<Table<Row>, 'first'>,
+  nowMs: number,
+): Row | undefined {
+  const row = table.first('dueMs');
+  return row !== undefined && (row.dueMs ?? Infinity) <= nowMs ? row : undefined;
+}
+
+/** Returns when the log next has work of `$homes`. */
+export function dueOf({ head, rulesInForce, jobs, peers, loans, wanted, unfit }: HomeState): number | undefined {
+  const { isOn, rules } = head.get();
+  if (!isOn) return undefined;
+  if (rules !== rulesInForce) return 0;
+  let earliestMs = Infinity;
+  for (const table of [jobs, peers, loans, wanted, unfit])
+    earliestMs = Math.min(earliestMs, (table.least('dueMs') as number | undefined) ?? Infinity);
+  return earliestMs === Infinity ? undefined : earliestMs;
+}

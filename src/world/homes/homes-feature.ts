@@ -1,0 +1,84 @@
+// The feature `$homes`, by which each shard of the economy decides the calls of its own players: its state and its calls.
+//
+// It joins the log of every shard by `rules.join`. `home-log.ts` does its work within other features' rules.
+import { done, invariant, rejected } from '../../base/errors.ts';
+import { shape } from '../../wire/calls/call-shape.ts';
+import { homePiece } from '../../wire/economy/home-letters.ts';
+import * as calls from '../../wire/economy/homes.ts';
+import { nothing } from '../../wire/schema.ts';
+import { command, type Feature, query, type QueryContext, taker } from '../feature.ts';
+import { isIdle } from '../idle-promise.ts';
+import { ofTables } from '../tables/of-tables.ts';
+import { homeHooksOf } from './home-hooks.ts';
+import type { HomeLog } from './home-log.ts';
+import { createHomeState, dueOf, type HomeState } from './home-state.ts';
+import { isSilent, takePiece } from './letters.ts';
+import { borrow } from './loans.ts';
+
+const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
+
+export const homesFeature: Feature<HomeState> = {
+  name: calls.HOMES,
+  stockName: calls.HOMES,
+  stockTraits: { personal: { showsNoPlay: true } },
+  promise: 'linearizable',
+  version: 1,
+  needs: [],
+  commands: {
+    begin: command('service', shape(nothing, nothing, []), ({ head }: HomeState) => {
+      head.update({ isOn: true });
+      return done(null);
+    }),
+    learn: command('service', calls.learnShards, ({ head }: HomeState, nearby) => {
+      head.update({ nearby });
+      return done(null);
+    }),
+    gather: command('service', calls.gatherSlots, (_state, { players, forMs }, context) => {
+      const shard = logOf(context)?.shard;
+      if (shard?.isHub === true) for (const player of players) borrow(shard, player, forMs);
+      return done(null);
+    }),
+    // It stands in for the commands that a home passes on (`home-holder.ts`), and never runs for those.
+    relay: command('player', shape(nothing, nothing, ['unknown-call']), () => rejected('unknown-call')),
+  },
+  queries: {
+    standing: query('service', calls.homesStanding, (state: HomeState, _none, { nowMs }) =>
+      done(standingOf(state, nowMs)),
+    ),
+  },
+  events: [
+    taker(homePiece, takePiece),
+    taker(calls.routedEvent, (_state, routed, context) => {
+      const log = logOf(context);
+      invariant(log !== undefined, 'regions route events only once homes are on');
+      log.takeRouted(routed, context.origin);
+    }),
+  ],
+  create,
+  save,
+  slices,
+  load,
+  undoLog,
+  // The work that is due runs at the end of the entry: `home-log.ts`.
+  advance() {},
+  due: dueOf,
+  [isIdle]: () => true,
+};
+
+function logOf(context: Pick<QueryContext, 'here'>): HomeLog | undefined {
+  return homeHooksOf(context) as HomeLog | undefined;
+}
+
+function standingOf({ head, jobs, away, loans, peers, unfit, inHub }: HomeState, nowMs: number): calls.HomesStanding {
+  const { isOn, nearby } = head.get();
+  return {
+    isOn,
+    nearby,
+    waiting: jobs.size,
+    late: jobs.count('isLate', true),
+    loans: away.size + loans.size,
+    silent: [...peers].filter((peer) => isSilent(peer, nowMs)).map(({ log }) => log),
+    unfit: unfit.size,
+    inHub: [...inHub],
+  };
+}

@@ -1,0 +1,98 @@
+// Reads the letters of other shards, and hosts their visits.
+//
+// 1. A shard reads a letter of other code only once both logs run the same code. So rows are converted forwards only.
+// 2. A visit never waits. Its slot goes back in the same entry.
+import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../../wire/economy/home-letters.ts';
+import { finish } from './answers.ts';
+import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
+import { isCall, JOBS_MAX, type Outcome, UNDONE } from './jobs.ts';
+import { post } from './letters.ts';
+import { newJob, park, wakeAll } from './lines.ts';
+import { forgetResident, noteWanted, postSlot, receive } from './loans.ts';
+import type { Shard } from './shard.ts';
+import { countTaken, putSlot, takeSlot } from './slots.ts';
+import { NO_REPLY, tryJob } from './tries.ts';
+
+/** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
+const SKEW_MS_MAX = 500;
+const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
+
+export function readLetters(shard: Shard): void {
+  for (let peer; (peer = firstDue(shard.state.peers, shard.nowMs)) && shard.takesStep();) readNext(shard, peer);
+}
+
+function readNext(shard: Shard, { log, rules, pingedMs }: Peer): void {
+  const { nowMs, state } = shard;
+  const next = firstIn(state.letters, log);
+  if (next === undefined || (next.rules !== shard.rules && rules !== shard.rules))
+    return void state.peers.update(log, { dueMs: null });
+  if (next.sentMs > nowMs && next.sentMs - nowMs <= SKEW_MS_MAX)
+    return void state.peers.update(log, { dueMs: next.sentMs });
+  state.letters.delete(next.place);
+  state.peers.update(log, { heardMs: nowMs, pingedMs: null });
+  if (pingedMs !== null) wakeAll(shard, 'awaitedLog', log);
+  read(shard, log, decodeLetter(next.bytes));
+}
+
+function read(shard: Shard, origin: number, { kind, body }: Letter): void {
+  switch (kind) {
+    case 'ping':
+      return post(shard, origin, { kind: 'pong', body: null });
+    case 'pong':
+      return;
+    case 'want':
+      return noteWanted(shard, body);
+    case 'slot':
+      return receive(shard, origin, countTaken(shard, origin, body));
+    case 'moved':
+      return forgetResident(shard, body.player, body.log);
+    case 'job':
+      return takeJob(shard, origin, body);
+    case 'answer':
+      return takeAnswer(shard, origin, body);
+  }
+}
+
+function takeJob(shard: Shard, sender: number, { job: sendersJob, work, guest }: LetterBody<'job'>): void {
+  const made = newJob(shard, work);
+  // The sender keeps the order of its jobs. A timer's line also holds back the hub's other work.
+  const job = { ...made, sender, sendersJob, line: work.kind === 'timer' ? made.line : '' };
+  if (!shard.isHub) return finish(shard, job, host(shard, job, guest));
+  if (isCall(work) && shard.state.jobs.size >= JOBS_MAX) return finish(shard, job, UNDONE);
+  park(shard, job, { dueMs: 0, needs: shard.has(work.player) ? [work.player] : [] });
+}
+
+function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcome {
+  let slot = guest && countTaken(shard, job.sender, guest);
+  let outcome = LACKING;
+  const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
+  if (isAlike && (slot === null || putSlot(shard, slot) === undefined)) {
+    shard.guest = slot?.player ?? 0;
+    const tried = dueOwners(shard).length === 0 ? tryJob(shard, job) : undefined;
+    if (tried?.isKept === true) outcome = { result: 'decided', reply: tried.reply, players: tried.players };
+    slot &&= takeSlot(shard, slot.player);
+    shard.guest = 0;
+  }
+  if (slot !== null) postSlot(shard, job.sender, slot);
+  return outcome;
+}
+
+/** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
+export function dueOwners({ owning, nowMs, step }: Shard): Shard['owning'] {
+  return owning.filter(
+    ({ feature, state }) =>
+      feature.timers !== undefined && !step.idle.has(feature.name) && (feature.due?.(state) ?? Infinity) <= nowMs,
+  );
+}
+
+function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {
+  const { jobs, needCaller } = shard.state;
+  const job = jobs.get(answer.job);
+  // A log that an operator has rescued may have lost the job.
+  if (job?.sentTo !== origin) return;
+  for (const { player, log } of shard.isHub ? [] : answer.homes)
+    if (log !== shard.number && shard.homeOf(player) !== log) shard.shards.wasMetIn(player, log);
+  if (answer.neededCaller && !needCaller.has(job.work.rule)) needCaller.insert({ rule: job.work.rule });
+  if (answer.result === 'lacking') park(shard, job, { sentTo: 0, hasVisited: true, dueMs: 0 });
+  else finish(shard, job, answer);
+}

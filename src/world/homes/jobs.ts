@@ -1,0 +1,144 @@
+// Takes a job one step further: decides it here, sends it to another shard, or lets it wait for slots.
+//
+// 1. The log that got the work keeps its job until the answer is back. Only the first job of a line is under way.
+// 2. Work that was sent away is never given up, so it's decided once.
+// 3. A job visits at most one other home. Then the hub gathers for it.
+import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
+import { SHARD_AWAY } from '../../wire/economy/homes.ts';
+import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
+import { refused } from '../shards/state.ts';
+import type { Job } from './home-state.ts';
+import { AWAY_MS, post, reach } from './letters.ts';
+import { isBehind, NEW_JOB, park, timerBefore } from './lines.ts';
+import { borrow, lend, OVERDUE_MS, sendAway } from './loans.ts';
+import type { Shard } from './shard.ts';
+import { countSent } from './slots.ts';
+import { NO_REPLY, type Try, tryJob } from './tries.ts';
+
+/** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
+export const JOBS_MAX = 65_536;
+/** A waiting job checks this often whether a shard is away. */
+const CHECK_MS = 1_000;
+/** The hub keeps slots this long after a call on shared rows. The next bid on a lot then finds the last bidder. */
+export const KEEP_MS = 500;
+
+export interface Outcome extends Pick<JobAnswer, 'result' | 'reply'> {
+  /** The rule has touched these players. */
+  readonly players?: ReadonlySet<number>;
+}
+
+export const UNDONE: Outcome = { result: 'undone', reply: NO_REPLY };
+
+export function isCall({ kind }: Work): boolean {
+  return kind === 'call' || kind === 'carried';
+}
+
+/** Other code may read a call's arguments in another way. Its caller must then ask again. */
+export function isOutdated(shard: Shard, work: Work): boolean {
+  return isCall(work) && work.rules !== shard.rules;
+}
+
+/** Returns `undefined` while the job waits. `run` runs the rule of new work. */
+export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | undefined {
+  const { work } = job;
+  if (job.sentTo !== 0) return awaitAnswer(shard, job);
+  if (isOutdated(shard, work)) return UNDONE;
+  const isRefused = job.id === NEW_JOB && isCall(work) && shard.state.jobs.size >= JOBS_MAX;
+  if (isBehind(shard, job)) return isRefused ? UNDONE : waitInLine(shard, job, run);
+  if (!shard.canDecide) return void park(shard, job, { dueMs: 0 });
+  if (shard.isHub && !job.needs.every((player) => shard.has(player))) return gather(shard, job, job.needs);
+  const tried = tryJob(shard, job, { run });
+  if (tried.isKept) return decided(shard, tried);
+  if (isRefused) return UNDONE;
+  const timer = timerBefore(shard, job, tried);
+  const needs = shard.isHub ? [...new Set([...job.needs, ...tried.players])] : [];
+  if (timer !== undefined) return void park(shard, job, { awaitedJob: timer.id, needs });
+  const host = hostFor(shard, tried);
+  if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, tried, host);
+  return shard.isHub ? gather(shard, job, needs) : sendOff(shard, tried, shard.hub);
+}
+
+function decided(shard: Shard, { job: { work }, reply, players, cause, usesSharedTable }: Try): Outcome {
+  if (shard.isHub && cause !== undefined && shard.guarded(work.feature) !== undefined) {
+    const { inHub } = shard.state;
+    inHub.put({ rule: work.rule, cause, count: (inHub.get(work.rule)?.count ?? 0) + 1 });
+    if (usesSharedTable && work.kind !== 'timer') for (const player of players) borrow(shard, player, KEEP_MS);
+  }
+  return { result: 'decided', reply, players };
+}
+
+/** The hub asks early for the slots of events and timers, so that a long line doesn't wait for each in turn. */
+function waitInLine(shard: Shard, job: Job, run: (() => void) | undefined): undefined {
+  if (job.id !== NEW_JOB || !shard.isHub || job.work.player !== 0) return void park(shard, job, {});
+  const { players, absent } = tryJob(shard, job, { run, isEarly: true });
+  for (const player of absent) borrow(shard, player);
+  return void park(shard, job, { needs: [...players] });
+}
+
+/** Has the hub borrow slots for a job. */
+export function gather(shard: Shard, job: Job, needs: readonly number[]): Outcome | undefined {
+  const overdue = needs.filter((player) => !borrow(shard, player));
+  if (overdue.length > 0 || hasWaitedTooLong(shard, job)) return giveUp(shard, job, { needs: overdue });
+  return void park(shard, job, { needs, dueMs: shard.nowMs + CHECK_MS });
+}
+
+/** Returns the one other home that seems to have all that the rule lacks. */
+function hostFor(shard: Shard, { job, players, absent, cause }: Try): number | undefined {
+  const { player: caller, kind } = job.work;
+  if (cause !== undefined || job.hasVisited || job.sender !== 0 || caller === 0 || kind === 'timer') return undefined;
+  const bringsSlot = players.has(caller) && !absent.has(caller);
+  // The hub's own slots stay there, and a slot that the hub wants goes nowhere else.
+  if (bringsSlot && (shard.isHub || shard.state.wanted.has(caller))) return undefined;
+  if (players.size - absent.size > Number(bringsSlot)) return undefined;
+  const [host, ...others] = new Set(Array.from(absent, (player) => shard.homeOf(player)));
+  return others.length === 0 && host !== shard.number && host !== shard.hub ? host : undefined;
+}
+
+function sendOff(shard: Shard, { job, players }: Try, to: number): Outcome | undefined {
+  const { nowMs, state, hub } = shard;
+  const { work } = job;
+  const { player } = work;
+  const reached = reach(shard, to);
+  const visit = players.has(player) ? state.away.get(player) : undefined;
+  const isVisiting = visit !== undefined && visit.log !== hub;
+  if (isVisiting || reached !== 'fresh') {
+    const awaited = isVisiting ? { needs: [player] } : { awaitedLog: to };
+    const isAway = isVisiting ? nowMs - visit.sinceMs >= AWAY_MS : reached === 'away';
+    if (isAway || hasWaitedTooLong(shard, job)) return giveUp(shard, job, awaited);
+    return void park(shard, job, { ...awaited, dueMs: nowMs + CHECK_MS });
+  }
+  if (isCall(work) && !shard.events.state.outboxes.hasRoom(to, ALWAYS_EVENTS_MAX)) return UNDONE;
+  const { id } = park(shard, job, { sentTo: to, sinceMs: nowMs, dueMs: nowMs + CHECK_MS, needs: [] });
+  const isNeeded = players.has(player) || (to === hub && state.needCaller.has(work.rule));
+  const goesAlong = isNeeded && !shard.isHub && shard.holds(player);
+  if (goesAlong && to === hub) lend(shard, player);
+  const guest = goesAlong && to !== hub ? countSent(shard, to, sendAway(shard, player, to)) : null;
+  return void post(shard, to, { kind: 'job', body: { job: id, work, guest } });
+}
+
+/** The player's later work goes on without an answer that is overdue. */
+function awaitAnswer(shard: Shard, job: Job): undefined {
+  const isOverdue = reach(shard, job.sentTo) === 'away' || shard.nowMs - job.sinceMs > OVERDUE_MS + CHECK_MS;
+  return void park(shard, job, isOverdue ? lateIn(job, job.work.player) : { dueMs: shard.nowMs + CHECK_MS });
+}
+
+function hasWaitedTooLong({ nowMs }: Shard, { work, sinceMs }: Job): boolean {
+  return (isCall(work) || work.kind === 'request') && nowMs - sinceMs >= OVERDUE_MS;
+}
+
+/** A shard is away. Calls are refused, and timers rest. Other work leaves its line, and runs when the shard is back. */
+function giveUp(shard: Shard, job: Job, awaited: Partial<Job>): Outcome | undefined {
+  const { work } = job;
+  if (isCall(work) && work.player === 0) return { result: 'decided', reply: refused(SHARD_AWAY) };
+  if (work.kind === 'timer') {
+    const part = shard.guarded(work.feature);
+    part?.feature.timers?.rest(part.state, work.body, shard.nowMs);
+  }
+  if (isCall(work) || work.kind === 'request' || work.kind === 'timer') return UNDONE;
+  return void park(shard, job, { ...awaited, ...lateIn(job, work.player || (awaited.needs?.[0] ?? 0)) });
+}
+
+/** Late work keeps its order for each player. A player's `joined` and `left` stay in their own line. */
+function lateIn({ line, isLate, work }: Job, player: number): Partial<Job> {
+  return { isLate: true, line: isLate || work.kind === 'handler' ? line : `late ${line} ${player}` };
+}

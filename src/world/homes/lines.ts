@@ -1,0 +1,108 @@
+// Keeps waiting jobs in their lines, and wakes each when it may go on.
+//
+// Three kinds of line keep an order: a player's calls and events, one log's events to the hub, and a feature's timers.
+// A rule also waits for the due timers of the features that it touches. No step here looks at all jobs.
+import type { Work } from '../../wire/economy/home-letters.ts';
+import { firstIn, type Job, nextSerial, placeIn } from './home-state.ts';
+import type { Shard } from './shard.ts';
+import { type Needs, timerLine } from './slot-watch.ts';
+
+/** A new job has this ID until it's stored, so it comes after all others. */
+export const NEW_JOB: number = Number.MAX_SAFE_INTEGER;
+
+export function newJob({ step }: Shard, work: Work, row: string | null = null): Job {
+  return {
+    id: NEW_JOB,
+    work,
+    line: lineOf(work),
+    place: null,
+    sender: 0,
+    sendersJob: 0,
+    index: step.index,
+    sinceMs: step.timeMs,
+    dueMs: null,
+    needs: [],
+    awaitedLog: null,
+    awaitedJob: null,
+    sentTo: 0,
+    hasVisited: false,
+    isLate: false,
+    timerOf: work.kind === 'timer' && work.player === 0 ? work.feature : null,
+    row,
+  };
+}
+
+function lineOf({ kind, player, feature, origin }: Work): string {
+  if (kind === 'timer' || kind === 'hook') return timerLine(feature, player);
+  if (kind === 'handler') return `visitor ${player}`;
+  if (player > 0) return `player ${player}`;
+  // Services wait for each answer, so their calls need no line.
+  return kind === 'event' ? `log ${origin}` : '';
+}
+
+export function isBehind({ state: { jobs } }: Shard, { id, line }: Job): boolean {
+  return line !== '' && jobs.size > 0 && (firstIn(jobs, line)?.id ?? id) < id;
+}
+
+/** Returns a due timer that must run before the job: an older one of a touched feature, or that of a row that it read. */
+export function timerBefore({ state: { jobs } }: Shard, { id, work }: Job, { timers }: Needs): Job | undefined {
+  if (timers === undefined || work.kind === 'timer' || work.kind === 'hook') return undefined;
+  for (const line of timers.lines) {
+    const first = firstIn(jobs, line);
+    if (first !== undefined && first.id < id) return first;
+  }
+  for (const row of timers.rows) {
+    const [timer] = jobs.by('row', row);
+    if (timer !== undefined && !timer.isLate) return timer;
+  }
+  return undefined;
+}
+
+/** Stores a job. It then waits only for what `changes` names, and for the slots that it needs. */
+export function park(shard: Shard, job: Job, changes: Partial<Job>): Job {
+  const id = job.id === NEW_JOB ? nextSerial(shard.state) : job.id;
+  const { line = job.line, needs = job.needs } = changes;
+  const place = line === '' ? null : placeIn(line, id);
+  const stored = shard.state.jobs.put({
+    ...job,
+    dueMs: null,
+    awaitedLog: null,
+    awaitedJob: null,
+    ...changes,
+    id,
+    place,
+  });
+  if (line !== job.line) wakeFollowers(shard, job);
+  if (needs !== job.needs) release(shard, job.needs);
+  return stored;
+}
+
+export function remove(shard: Shard, job: Job): void {
+  if (job.id === NEW_JOB) return;
+  shard.state.jobs.delete(job.id);
+  wakeFollowers(shard, job);
+  release(shard, job.needs);
+}
+
+export function wakeAll(shard: Shard, index: 'needing' | 'awaitedLog' | 'awaitedJob', value: number): void {
+  for (const job of shard.state.jobs.by(index, value)) wake(shard, job);
+}
+
+function wakeFollowers(shard: Shard, { id, line }: Job): void {
+  const next = firstIn(shard.state.jobs, line);
+  if (next !== undefined) wake(shard, next);
+  wakeAll(shard, 'awaitedJob', id);
+}
+
+/** Woken jobs have the same time, so the oldest runs first. */
+function wake({ state }: Shard, { id }: Job): void {
+  state.jobs.update(id, { dueMs: 0 });
+}
+
+/** The end of the entry returns these slots, unless another job needs them. */
+function release({ state: { loans }, nowMs }: Shard, players: readonly number[]): void {
+  for (const player of players) {
+    const loan = loans.get(player);
+    if (loan?.isHere === true && loan.dueMs === null) loans.update(player, { dueMs: nowMs });
+  }
+}

@@ -1,0 +1,132 @@
+// Lends slots to the hub, returns them, and gives players other homes.
+//
+// 1. Only the hub borrows, so nothing can deadlock, and no slot is ever recalled.
+// 2. The hub keeps a slot while a job needs it.
+// 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
+import type { Slot } from '../../wire/economy/home-letters.ts';
+import { HOMES } from '../../wire/economy/homes.ts';
+import { firstDue } from './home-state.ts';
+import { AWAY_MS, post, reach } from './letters.ts';
+import { wakeAll } from './lines.ts';
+import type { Shard } from './shard.ts';
+import { countSent, putSlot, takeSlot } from './slots.ts';
+
+/** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
+export const OVERDUE_MS: number = 2 * AWAY_MS;
+/** A home ignores the hub's request while the slot is unfit. So the hub asks again after this time. */
+const ASK_AGAIN_MS = 5_000;
+const UNFIT_AGAIN_MS = 5_000;
+
+/** Has the hub get a slot, and keep it for `keepMs`. Returns `false` if the slot is overdue. */
+export function borrow(shard: Shard, player: number, keepMs: number = 0): boolean {
+  const { nowMs, state } = shard;
+  const home = shard.shards.homeOf(player);
+  if (home === undefined) return true;
+  const loan = state.loans.get(player) ?? { player, isHere: false, sinceMs: nowMs, askedMs: 0, keepMs, dueMs: null };
+  if (loan.isHere) {
+    if (keepMs > 0) state.loans.update(player, { dueMs: Math.max(loan.dueMs ?? 0, nowMs + keepMs) });
+    return true;
+  }
+  const reached = reach(shard, home);
+  const asks = loan.askedMs === 0 || (reached === 'fresh' && nowMs - loan.askedMs >= ASK_AGAIN_MS);
+  if (asks) post(shard, home, { kind: 'want', body: player });
+  state.loans.put({ ...loan, askedMs: asks ? nowMs : loan.askedMs, keepMs: Math.max(keepMs, loan.keepMs) });
+  return reached !== 'away' && nowMs - loan.sinceMs < OVERDUE_MS;
+}
+
+/** Notes that the hub wants a slot. One that is lent already is on its way there. */
+export function noteWanted(shard: Shard, player: number): void {
+  const { away, wanted } = shard.state;
+  if (away.get(player)?.log !== shard.hub) wanted.put({ player, dueMs: away.has(player) ? null : shard.nowMs });
+}
+
+/** Takes a resident's slot out for another log. */
+export function sendAway(shard: Shard, player: number, log: number): Slot {
+  const slot = takeSlot(shard, player);
+  shard.state.away.insert({ player, log, sinceMs: shard.nowMs });
+  return slot;
+}
+
+export function lend(shard: Shard, player: number): void {
+  shard.state.wanted.delete(player);
+  postSlot(shard, shard.hub, sendAway(shard, player, shard.hub));
+}
+
+export function postSlot(shard: Shard, to: number, slot: Slot): void {
+  post(shard, to, { kind: 'slot', body: countSent(shard, to, slot) });
+}
+
+/** Takes a slot that is lent to this hub, or that comes home. */
+export function receive(shard: Shard, origin: number, slot: Slot): void {
+  const { nowMs, state } = shard;
+  const { player } = slot;
+  const failure = putSlot(shard, slot);
+  if (failure !== undefined) {
+    state.unfit.put({ player, slot, origin, dueMs: nowMs + UNFIT_AGAIN_MS });
+    if (!shard.isHub) state.away.put({ player, log: origin, sinceMs: state.away.get(player)?.sinceMs ?? nowMs });
+    return shard.means.failed(HOMES, failure.cause);
+  }
+  state.unfit.delete(player);
+  if (shard.isHub) keepInHub(shard, player);
+  else keepAtHome(shard, origin, slot);
+  wakeAll(shard, 'needing', player);
+}
+
+function keepInHub(shard: Shard, player: number): void {
+  const { nowMs, state, shards } = shard;
+  const dueMs = nowMs + (state.loans.get(player)?.keepMs ?? 0);
+  state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, dueMs });
+  state.unopened.delete(player);
+  const to = shards.tables.leaving.get(player)?.log;
+  if (to !== undefined) move(shard, player, to);
+}
+
+function keepAtHome({ state, shards, hub, nowMs }: Shard, origin: number, { player, layout }: Slot): void {
+  state.away.delete(player);
+  if (state.wanted.has(player)) state.wanted.update(player, { dueMs: nowMs });
+  if (origin !== hub) return;
+  state.residents.put({ player, layout });
+  shards.tables.homes.delete(player);
+  shards.tables.hints.delete(player);
+}
+
+/** Gives a player another home, as soon as the hub has their slot. */
+export function move(shard: Shard, player: number, to: number): void {
+  const { shards, state, hub } = shard;
+  const from = shard.homeOf(player);
+  shards.tables.leaving.delete(player);
+  if (from === to) return;
+  if (!shard.has(player)) {
+    shards.leavesFor(player, to);
+    return void borrow(shard, player);
+  }
+  if (from === hub) keepInHub(shard, player);
+  else post(shard, from, { kind: 'moved', body: { player, log: to } });
+  if (to !== hub) return shards.livesIn(player, to);
+  shards.tables.homes.delete(player);
+  state.loans.delete(player);
+}
+
+export function forgetResident({ state, shards }: Shard, player: number, home: number): void {
+  state.residents.delete(player);
+  state.away.delete(player);
+  shards.wasMetIn(player, home);
+}
+
+/** Ends an entry: a home lends the slots that it owes, and the hub returns those that it no longer needs. */
+export function settleLoans(shard: Shard): void {
+  const { nowMs, state } = shard;
+  const { wanted, loans, unfit } = state;
+  for (let row; (row = firstDue(unfit, nowMs)) && shard.takesStep();) receive(shard, row.origin, row.slot);
+  for (let row; (row = firstDue(wanted, nowMs)) && shard.takesStep();) lend(shard, row.player);
+  for (let row; (row = firstDue(loans, nowMs)) && shard.takesStep();) giveBack(shard, row.player);
+}
+
+function giveBack(shard: Shard, player: number): void {
+  const { loans, jobs, unopened } = shard.state;
+  if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
+  const slot = takeSlot(shard, player);
+  loans.delete(player);
+  if (!slot.goods.isOpen) unopened.put({ player });
+  postSlot(shard, shard.homeOf(player), slot);
+}

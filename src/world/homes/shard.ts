@@ -1,0 +1,150 @@
+// One shard of an economy with homes, as the other files of this folder see it: its states, and the entry under way.
+//
+// `home-log.ts` makes a new one whenever the log's features or states are replaced. It stores nothing itself.
+import { HOMES } from '../../wire/economy/homes.ts';
+import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
+import type { Seed } from '../chance.ts';
+import { EVENTS, type EventsFeature, type EventState } from '../events.ts';
+import { describedVersion } from '../feature-versions.ts';
+import type { CommandContext, Surroundings } from '../feature.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { NestedCommand, NestedCommandContext } from '../nested-context.ts';
+import type { Step } from '../rollback-scope.ts';
+import type { RunningFeature } from '../running-features.ts';
+import { hubOf, type Shards } from '../shards/state.ts';
+import { guardedFeatures, HOLDINGS, homeFeatures } from './home-features.ts';
+import type { HomeState } from './home-state.ts';
+import { SlotWatch } from './slot-watch.ts';
+
+/** An entry has 256 numbers for its commands. This leaves some for the `joined` rules of a new player. */
+const COMMANDS_PER_ENTRY_MAX = 224;
+/** One entry moves about this many rows. A job or a letter counts as ten. The next entry does the rest. */
+const EFFORT_PER_ENTRY_MAX = 10_000;
+const EFFORT_OF_A_STEP = 10;
+
+/** `entry-work.ts` offers these for the entry under way. */
+export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'failed' | 'answerLate' | 'undo'> {
+  context(): CommandContext;
+  /** Decides a command as if it were the entry's own. */
+  answer(command: NestedCommand): Uint8Array;
+  /** Counts a call that threw against its player. */
+  countFault(command: Pick<NestedCommand, 'player' | 'call'>): void;
+  seeded<Result>(seed: Seed, run: () => Result): Result;
+  /** Returns how many commands the entry has decided. */
+  decided(): number;
+  /** Tells the audit log that the last moves belong to a timer. */
+  timePassed(): void;
+}
+
+export class Shard {
+  readonly here: Surroundings;
+  readonly means: HomeMeans;
+  readonly parts: readonly RunningFeature[];
+  readonly state: HomeState;
+  readonly ledger: Ledger;
+  readonly shards: Shards;
+  readonly events: { readonly feature: EventsFeature; readonly state: EventState };
+  readonly watch: SlotWatch = new SlotWatch(this);
+  /** These features keep rows in slots, besides the ledger. */
+  readonly owning: readonly RunningFeature[];
+  /** Names the code that runs in every shard. */
+  readonly rules: number;
+  /** Names the set of owned tables. */
+  readonly layout: number;
+  readonly #guarded = new Map<string, RunningFeature>();
+  step: Pick<Step, 'index' | 'timeMs' | 'secret' | 'idle'> = {
+    index: 0,
+    timeMs: 0,
+    secret: undefined,
+    idle: new Set(),
+  };
+  effort = 0;
+  /** Names the player whose slot visits this log for the current try. */
+  guest = 0;
+
+  constructor(here: Surroundings, parts: readonly RunningFeature[], means: HomeMeans) {
+    [this.here, this.parts, this.means] = [here, parts, means];
+    const named = (name: string) => parts.find(({ feature }) => feature.name === name) as RunningFeature;
+    this.state = named(HOMES).state as HomeState;
+    this.ledger = named(HOLDINGS).state as Ledger;
+    this.shards = named(SHARDS).state as Shards;
+    this.events = named(EVENTS) as unknown as Shard['events'];
+    const features = parts.map(({ feature }) => feature);
+    const guarded = guardedFeatures(features);
+    for (const { name, formerly } of guarded) if (formerly !== undefined) this.#guarded.set(formerly, named(name));
+    for (const { name } of guarded) this.#guarded.set(name, named(name));
+    this.owning = parts.filter(({ feature }) => feature.slots?.take !== undefined);
+    const versions = homeFeatures(features)
+      .filter(({ slots }) => slots !== undefined)
+      .map(({ name }) => named(name).featureVersion);
+    this.rules = digestOf(versions.map(({ name, version, code }) => `${name} ${version} ${code}`));
+    this.layout = digestOf(features.flatMap(({ slots }) => slots?.owned ?? []));
+  }
+
+  get number(): number {
+    return this.here.number;
+  }
+
+  get shard(): number {
+    return this.here.shard ?? 0;
+  }
+
+  get hub(): number {
+    return hubOf(this.here);
+  }
+
+  get isHub(): boolean {
+    return this.shard === 0;
+  }
+
+  get nowMs(): number {
+    return this.step.timeMs;
+  }
+
+  /** It's false once the entry can't number another command. */
+  get canDecide(): boolean {
+    return this.means.decided() < COMMANDS_PER_ENTRY_MAX;
+  }
+
+  /** Counts one more step of the entry. Returns `false` if the step must wait for the next entry. */
+  takesStep(): boolean {
+    this.effort += EFFORT_OF_A_STEP;
+    return this.effort <= EFFORT_PER_ENTRY_MAX && this.canDecide;
+  }
+
+  /** Finds a feature that the guard watches, also by its former name. */
+  guarded(feature: string): RunningFeature | undefined {
+    return this.#guarded.get(feature);
+  }
+
+  /** Returns whether rules can use a player's slot here. With another layout, the hub may still have some of its rows. */
+  has(player: number): boolean {
+    const { loans, residents, away } = this.state;
+    if (this.isHub) return this.shards.homeOf(player) === undefined || loans.get(player)?.isHere === true;
+    return player === this.guest || (residents.get(player)?.layout === this.layout && !away.has(player));
+  }
+
+  /** Returns whether a player's slot is in this log, whatever its layout. */
+  holds(player: number): boolean {
+    if (this.isHub) return this.has(player);
+    return player === this.guest || (this.isResident(player) && !this.state.away.has(player));
+  }
+
+  isResident(player: number): boolean {
+    if (this.isHub) return this.shards.homeOf(player) === undefined;
+    const { residents, away } = this.state;
+    return residents.has(player) || away.has(player) || (player !== this.guest && this.shards.isResident(player));
+  }
+
+  /** Returns a player's home. Only the hub always knows it, and other shards guess. */
+  homeOf(player: number): number {
+    if (this.isResident(player)) return this.number;
+    if (this.isHub) return this.shards.homeOf(player) as number;
+    const guess = this.shards.tables.hints.get(player)?.log ?? firstHomeOf(player, this.state.head.get().nearby);
+    return guess === undefined || guess === this.number ? this.hub : guess;
+  }
+}
+
+function digestOf(names: readonly string[]): number {
+  return describedVersion(names.toSorted().join('\n'));
+}

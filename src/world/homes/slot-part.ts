@@ -1,0 +1,46 @@
+// Describes how a feature takes part in an economy with homes: its rows in players' slots, and its timers.
+
+/** Hears what the rule under way touches. Outside a rule it ignores everything. */
+export interface SlotGuard {
+  /** The rule needs a player's slot. Returns `true` if the slot is elsewhere, so that this run will be undone. */
+  touches(player: number, feature?: string): boolean;
+  /** The rule needs something that only the hub has or does. `cause` names it for people. */
+  needsHub(cause: string): void;
+  /** The rule uses a shared table. `key` is set if it asks for one row. */
+  shares(feature: string, table: string, key?: unknown): void;
+  /** The rule asks for an item that isn't in this log, without naming its owner. */
+  missesItem(): void;
+  /** Returns whether this log has a player's rows now. */
+  holds(player: number): boolean;
+  /** Counts the shards from 0, which is the hub. */
+  readonly shard: number;
+}
+
+/** A feature with this part can run in every shard. */
+export interface SlotPart<State = unknown> {
+  /** Names the tables whose rows belong to players. A slot that was packed with other names must pass the hub again. */
+  readonly owned: readonly string[];
+  /** Makes the state report to the guard from now on. */
+  watch(state: State, guard: SlotGuard): void;
+  /** Removes a player's rows, and returns them. Returns `undefined` if there are none. */
+  take?(state: State, player: number): Uint8Array | undefined;
+  /** Stores the rows of an arriving player, also if older code wrote them. Throws if they don't fit. */
+  put?(state: State, player: number, rows: Uint8Array | undefined): void;
+}
+
+/** Lets a feature's due rows wait for slots one by one. Any other `advance` waits as a whole. */
+export interface RowTimers<State = unknown> {
+  /** A copy of the feature with another `advance` doesn't count. */
+  readonly advance: unknown;
+  /** The feature pauses while this many of its shared rows wait. */
+  readonly waitingMax: number;
+  /** Runs the rule of a row that has waited, unless the row has changed its time. */
+  run(state: State, row: Uint8Array, entry: never): void;
+  /** Makes a row due again some time later, because a shard is away. */
+  rest(state: State, row: Uint8Array, nowMs: number): void;
+}
+
+/** Names one row of a shared table. */
+export function rowName(table: string, key: unknown): string {
+  return `${table}/${String(key)}`;
+}

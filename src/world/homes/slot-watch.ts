@@ -1,0 +1,112 @@
+// Notes what the rule under way touches, and says afterwards whether it needed something of another shard.
+//
+// It is the guard of a log with homes. It never throws, so a rule's `try` can't hide a miss.
+import { rowName, type SlotGuard } from './slot-part.ts';
+
+/** Says what one run of a rule has needed. */
+export class Needs {
+  /** Lists all players whom the rule touched. */
+  readonly players: Set<number> = new Set();
+  /** Lists those whose slots are elsewhere. */
+  readonly absent: Set<number> = new Set();
+  /** Names the first thing that only the hub has. */
+  cause: string | undefined;
+  usesSharedTable = false;
+  missesItem = false;
+  /** The rule comes after the timers in these lines, and of these rows. They are noted only while jobs wait. */
+  timers: { readonly lines: Set<string>; readonly rows: Set<string> } | undefined;
+}
+
+export interface WatchedShard {
+  readonly shard: number;
+  /** Returns whether rules can use a player's slot here. */
+  has(player: number): boolean;
+  holds(player: number): boolean;
+}
+
+/** Names the line of a feature's timers for one owner, or for 0. */
+export function timerLine(feature: string, player: number): string {
+  return `timer ${feature} ${player}`;
+}
+
+export class SlotWatch implements SlotGuard {
+  readonly #log: WatchedShard;
+  #needs: Needs | undefined;
+  #caller = 0;
+
+  constructor(log: WatchedShard) {
+    this.#log = log;
+  }
+
+  get shard(): number {
+    return this.#log.shard;
+  }
+
+  /** It's set while a rule runs. */
+  get needs(): Needs | undefined {
+    return this.#needs;
+  }
+
+  /** Notes in `needs` what `run` touches. With `undefined`, it notes nothing. */
+  during<Result>(needs: Needs | undefined, caller: number, run: () => Result): Result {
+    const [outer, outerCaller] = [this.#needs, this.#caller];
+    this.#needs = needs;
+    this.#caller = caller;
+    try {
+      return run();
+    } finally {
+      this.#needs = outer;
+      this.#caller = outerCaller;
+    }
+  }
+
+  /** A time limit may end a query without `finally`. So each entry and each query begins with this. */
+  reset(): void {
+    this.#needs = undefined;
+  }
+
+  /** Returns whether a run with these needs can't count in this log. */
+  lacks({ absent, cause, missesItem }: Needs): boolean {
+    return absent.size > 0 || (this.shard !== 0 && (cause !== undefined || missesItem));
+  }
+
+  touches(player: number, feature?: string): boolean {
+    const needs = this.#needs;
+    // Arguments may hold any value. No log has rows of an invalid player.
+    if (needs === undefined || !Number.isSafeInteger(player) || player < 0) return false;
+    if (player === 0) {
+      this.needsHub('player 0');
+      return false;
+    }
+    if (feature !== undefined) needs.timers?.lines.add(timerLine(feature, player));
+    if (!needs.players.has(player)) {
+      needs.players.add(player);
+      if (!this.#log.has(player)) needs.absent.add(player);
+    }
+    return needs.absent.has(player);
+  }
+
+  needsHub(cause: string): void {
+    if (this.#needs !== undefined) this.#needs.cause ??= cause;
+  }
+
+  shares(feature: string, table: string, key?: unknown): void {
+    const needs = this.#needs;
+    if (needs === undefined) return;
+    needs.cause ??= table;
+    needs.usesSharedTable = true;
+    needs.timers?.lines.add(timerLine(feature, 0));
+    if (key !== undefined) needs.timers?.rows.add(rowName(table, key));
+  }
+
+  /** The item may be the caller's. Or it's set aside, and then the hub has a copy. */
+  missesItem(): void {
+    if (this.#needs === undefined) return;
+    this.#needs.missesItem = true;
+    if (this.#caller > 0) this.touches(this.#caller);
+  }
+
+  holds(player: number): boolean {
+    return this.#log.holds(player);
+  }
+}

@@ -1,0 +1,78 @@
+// Takes a player's slot out of a shard's tables, and puts an arriving one in.
+//
+// 1. A slot is in one log's tables, in one letter, or kept as unfit by one log. It is never dropped or copied.
+// 2. Rows keep their order, and the audit log books no move of goods.
+// 3. Rows that a log still has of an arriving player join the slot. So older locks and newly owned rows find their home.
+import { InvalidInputError } from '../../base/errors.ts';
+import type { CountedSlot, Slot } from '../../wire/economy/home-letters.ts';
+import type { Purse } from '../ledger/stake.ts';
+import type { Transfer } from '../shards/events.ts';
+import type { Shard } from './shard.ts';
+
+/** A feature's row takes at least about this many bytes in a slot. */
+const ROW_BYTES = 32;
+
+export function takeSlot(shard: Shard, player: number): Slot {
+  // The hub's features may show items that they have set aside.
+  if (shard.isHub) shard.ledger.copyLocked(player);
+  const parts = shard.owning.flatMap(({ feature, state }) => {
+    const bytes = feature.slots?.take?.(state, player);
+    return bytes === undefined ? [] : [{ feature: feature.name, bytes }];
+  });
+  shard.shards.tables.standings.delete(player);
+  shard.shards.tables.reported.delete(player);
+  const slot = { player, layout: shard.layout, goods: shard.ledger.takeSlot(player), parts };
+  shard.effort += rowsIn(slot);
+  return slot;
+}
+
+/** Puts all of a slot or nothing. Returns the exception if the slot doesn't fit. */
+export function putSlot(shard: Shard, slot: Slot): { readonly cause: unknown } | undefined {
+  const takeBack = shard.means.mark();
+  shard.effort += rowsIn(slot);
+  try {
+    putRows(shard, slot);
+    return undefined;
+  } catch (cause) {
+    takeBack();
+    return { cause };
+  }
+}
+
+function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): void {
+  ledger.putSlot(player, goods);
+  const rest = new Map(parts.map(({ feature, bytes }) => [feature, bytes]));
+  for (const { feature, state } of owning) {
+    const name = rest.has(feature.name) ? feature.name : (feature.formerly ?? '');
+    feature.slots?.put?.(state, player, rest.get(name));
+    rest.delete(name);
+  }
+  const [unknown] = rest.keys();
+  if (unknown === undefined) return;
+  throw new InvalidInputError(`player ${player} has rows of "${unknown}", which this shard lacks: publish it again`);
+}
+
+/** Counts a slot's goods as under way to a log. Call it right before the letter is posted. */
+export function countSent({ shards }: Shard, to: number, slot: Slot): CountedSlot {
+  const purse = purseOf(slot);
+  const { goldBefore, itemsBefore, stacks = [] }: Transfer = shards.loaded(to, purse);
+  shards.sent(to, purse);
+  return { slot, goldBefore, itemsBefore, stacksBefore: stacks.map(({ before = 0 }) => before) };
+}
+
+export function countTaken({ shards }: Shard, origin: number, { slot, stacksBefore, ...before }: CountedSlot): Slot {
+  const purse = purseOf(slot);
+  const stacks = purse.stacks?.map((stack, at) => ({ ...stack, before: stacksBefore[at] ?? 0 }));
+  shards.taken(origin, { ...purse, ...before, stacks });
+  return slot;
+}
+
+function purseOf({ goods: { gold, goldLocked, items, stacks } }: Slot): Purse {
+  const all = stacks.map(({ kind, count, locked }) => ({ kind, count: count + locked }));
+  return { gold: gold + goldLocked, items, stacks: all };
+}
+
+function rowsIn({ goods, parts }: Slot): number {
+  const ofLedger = goods.items.length + goods.stacks.length;
+  return parts.reduce((sum, { bytes }) => sum + Math.ceil(bytes.length / ROW_BYTES), ofLedger);
+}

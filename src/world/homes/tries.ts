@@ -1,0 +1,83 @@
+// Runs a job's rule once under the guard, and keeps the result or takes it back.
+//
+// 1. A try that lacked something leaves no row, push, event, number or fault.
+// 2. All tries of a job draw the same random numbers.
+import { visitor } from '../../wire/accounts/visit-calls.ts';
+import type { Work } from '../../wire/economy/home-letters.ts';
+import { encodeWith } from '../../wire/schema.ts';
+import { refusal } from '../replies.ts';
+import { runsAtHome } from './home-features.ts';
+import type { Job } from './home-state.ts';
+import { timerBefore } from './lines.ts';
+import type { Shard } from './shard.ts';
+import { Needs, timerLine } from './slot-watch.ts';
+
+export const NO_REPLY: Uint8Array = new Uint8Array(0);
+
+/** Holds what one try has needed, and what came of it. */
+export class Try extends Needs {
+  readonly job: Job;
+  /** The try only finds out which slots the job will need. */
+  readonly isEarly: boolean;
+  reply: Uint8Array = NO_REPLY;
+  isKept = false;
+
+  constructor(job: Job, isEarly: boolean) {
+    super();
+    this.job = job;
+    this.isEarly = isEarly;
+  }
+}
+
+export interface TryOptions {
+  /** Runs the rule, if the caller has it at hand. */
+  readonly run?: (() => void) | undefined;
+  readonly isEarly?: boolean;
+}
+
+export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOptions = {}): Try {
+  const { means, watch } = shard;
+  const { work } = job;
+  const tried = new Try(job, isEarly);
+  const feature = shard.guarded(work.feature)?.feature;
+  if (feature === undefined || !runsAtHome(feature)) {
+    tried.cause = work.feature;
+    if (!shard.isHub) return tried;
+  }
+  if (shard.state.jobs.size > 0) tried.timers = { lines: new Set([timerLine(work.feature, 0)]), rows: new Set() };
+  const takeBack = means.mark();
+  const seed = { secret: work.secret ?? shard.step.secret, name: work.seed };
+  try {
+    means.seeded(seed, () => watch.during(tried, work.player, run ?? (() => runWork(shard, work, tried))));
+  } catch (cause) {
+    if (!isDoomed(shard, tried)) throw cause;
+  }
+  tried.isKept = !isDoomed(shard, tried);
+  if (!tried.isKept) takeBack();
+  return tried;
+}
+
+/** Returns whether a run with these needs will be taken back. */
+export function isDoomed(shard: Shard, needs: Needs): boolean {
+  if (shard.watch.lacks(needs)) return true;
+  return needs instanceof Try && (needs.isEarly || timerBefore(shard, needs.job, needs) !== undefined);
+}
+
+function runWork(shard: Shard, work: Work, tried: Try): void {
+  const { means, events, watch } = shard;
+  const { kind, rule: call, player, session, number, body, origin } = work;
+  const part = shard.guarded(work.feature);
+  if (kind === 'event' || kind === 'request') {
+    events.feature.takeAgain(events.state, { taker: work.feature, body, origin }, means.context());
+  } else if (kind === 'timer') {
+    if (player > 0 && watch.touches(player)) return;
+    part?.feature.timers?.run(part.state, body, means.context() as never);
+    means.timePassed();
+  } else if (part === undefined) {
+    tried.reply = refusal('unknown-call', shard.step.index);
+  } else if (kind === 'handler') {
+    means.answer({ session: 0, number: 0, player: 0, call, args: encodeWith(visitor, { player }) });
+  } else {
+    tried.reply = means.answer({ session, number, player, call, args: body });
+  }
+}

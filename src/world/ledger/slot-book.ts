@@ -1,0 +1,70 @@
+// Keeps what a ledger needs once players' slots move between shards: counts of items, and copies of locked ones.
+//
+// `ledger.ts` owns it. It takes no bytes until it's used, so a world without homes saves what it always did.
+import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { type Loading, savedInSlices, type Slices } from '../../base/slices.ts';
+import { integer, text } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import { SingleRow } from '../tables/single-row.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+
+/** Each shard numbers its items in a span of this size. The hub has the first. */
+export const ITEM_SPAN: number = 2 ** 40;
+/** Begins a ledger that has this book. Any other ledger begins with its count of items, which is far lower. */
+const MARK = new ByteWriter().varint(2 ** 50).finish();
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const anyText = text(0, Number.MAX_SAFE_INTEGER);
+const copy = { id: count, kind: anyText, owner: count, lockedIn: count, packed: anyText };
+/** A locked item can't change, so its copy stays true while its owner is elsewhere. */
+export type ItemCopy = RowOf<typeof copy>;
+
+/** `made` counts the items that a home has numbered. The others count those that came and left in slots. */
+const counts = { made: count, arrived: count, left: count };
+
+export class SlotBook {
+  readonly counts: SingleRow<typeof counts>;
+  readonly copies: Table<ItemCopy, number>;
+
+  constructor(undoLog: UndoLog) {
+    this.counts = new SingleRow(
+      { name: 'slotItems', columns: counts, first: { made: 0, arrived: 0, left: 0 } },
+      undoLog,
+    );
+    const plan = { name: 'copies', columns: copy, key: 'id', by: ['owner'], told: [], isFrozen: false } as const;
+    this.copies = createTable(plan, undoLog);
+  }
+
+  get isUsed(): boolean {
+    const { made, arrived, left } = this.counts.get();
+    return made + arrived + left + this.copies.size > 0;
+  }
+
+  /** Returns the new count. */
+  add(name: keyof typeof counts, more: number): number {
+    const sum = this.counts.get()[name] + more;
+    if (more > 0) this.counts.update({ [name]: sum });
+    return sum;
+  }
+
+  save(writer: ByteWriter): void {
+    if (!this.isUsed) return;
+    this.counts.save(writer.raw(MARK));
+    this.copies.save(writer);
+  }
+
+  slices(): readonly Slices[] {
+    if (!this.isUsed) return [];
+    const head = new ByteWriter().raw(MARK);
+    this.counts.save(head);
+    return [savedInSlices(head, [], () => {}), this.copies.slices()];
+  }
+
+  *load(reader: ByteReader): Loading<undefined> {
+    if (!reader.skipIfNext(MARK)) return;
+    this.counts.load(reader);
+    yield* this.copies.load(reader);
+  }
+}

@@ -1,0 +1,142 @@
+// The state machines of an economy with homes, and of one region. A test decides when each letter arrives.
+import assert from 'node:assert/strict';
+import { worldFeatures } from '../../src/presets/registry.ts';
+import { withAllFeatures } from '../../src/presets/world-topology.ts';
+import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
+import { withShards } from '../../src/services/topology/shards.ts';
+import { featuresNamed, shardsOf, surroundingsOf } from '../../src/services/topology/surroundings.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import { decodeReply } from '../../src/wire/calls/command.ts';
+import { isDeferred, LATE_PUSH } from '../../src/wire/economy/journeys.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
+import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { homeFeatures } from '../../src/world/homes/home-features.ts';
+import { homesFeature } from '../../src/world/homes/homes-feature.ts';
+import { AskedGroup } from './asked-group.ts';
+import { LogLinks } from './log-links.ts';
+
+const ROUNDS_MAX = 2_000;
+
+/** Calls `onEntry` after each entry, and can show the states of its features. */
+class WatchedLog extends AskedGroup {
+  constructor(features, here, faults) {
+    const current = {};
+    const machineOf = () => {
+      current.versioned = createVersionedMachine(onlyThese(features), here, (fault) => faults.push(fault));
+      return current.versioned.machine;
+    };
+    super(features, here, machineOf);
+    Object.assign(this, { number: here.number, current });
+  }
+
+  stateOf(name) {
+    return this.current.versioned.parts().find(({ feature }) => feature.name === name).state;
+  }
+
+  apply(command) {
+    const reply = super.apply(command);
+    this.onEntry?.(command);
+    return reply;
+  }
+
+  /** Appends an entry if work is due, as a leader does. Returns whether it did. */
+  tick() {
+    const isDue = (this.machine.dueMs(this.timeMs) ?? Infinity) <= this.timeMs;
+    if (isDue) this.apply(TIME_ENTRY);
+    return isDue;
+  }
+}
+
+export class LinkedHomes extends LogLinks {
+  /** Holds all pushes, in the order in which the logs have decided them. */
+  pushes = [];
+  /** These logs neither send nor take anything. */
+  stopped = new Set();
+  /** Names the log that each player's session asks. */
+  routes = new Map();
+  #replies = new Map();
+  #numbers = new Map();
+
+  constructor(own, count = 3) {
+    const [all, faults] = [worldFeatures(own), []];
+    const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
+    const numbers = shardsOf(topology);
+    const named = ({ features }) => featuresNamed(features, all);
+    const inHub = named(topology.groups.find(({ number }) => number === numbers[0]));
+    const open = (features, number) => new WatchedLog(features, surroundingsOf(topology, number), faults);
+    const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), homesFeature], log));
+    const region = open(named(topology.regions[0]), topology.regions[0].number);
+    const hasEvents = region.features.some(({ events }) => events !== undefined);
+    super(new Map([...shards, ...(hasEvents ? [region] : [])].map((log) => [log.number, log])));
+    Object.assign(this, { shards, region, faults, hub: shards[0] });
+    for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
+    for (const log of shards) {
+      log.serve('$homes.begin', null);
+      log.serve('$homes.learn', numbers);
+    }
+  }
+
+  /** Gives a new player a home, and opens their holdings. */
+  enter(player, home = this.shards[player % this.shards.length]) {
+    this.hub.serve('shards.settle', { player, among: [home.number] });
+    this.routes.set(player, home);
+    return this.play(player, 'holdings.open');
+  }
+
+  /** Asks, and lets no letter arrive. The result returns the answer once there is one. */
+  ask(player, call, args = null, log = this.routes.get(player)) {
+    const number = (this.#numbers.get(player) ?? 0) + 1;
+    this.#numbers.set(player, number);
+    const knower = log === this.region ? log : this.hub;
+    const head = { number, answeredBelow: Math.max(1, number - 200) };
+    const reply = log.apply(log.command(player, call, knower.argsOf(call, args), head));
+    const key = `${1_000 + player}.${number}`;
+    if (!isDeferred(decodeReply(reply))) this.#replies.set(key, reply);
+    return () => (this.#replies.has(key) ? knower.answer(call, this.#replies.get(key)) : undefined);
+  }
+
+  play(player, call, args = null, log = undefined) {
+    const answer = this.ask(player, call, args, log);
+    this.settle();
+    return answer();
+  }
+
+  /** Lets letters arrive and due work run, until nothing is left to do at this time. */
+  settle() {
+    const running = this.logs.filter((log) => !this.stopped.has(log));
+    const entries = () => running.reduce((sum, { index }) => sum + index, 0);
+    for (let round = 0, before = -1; before !== entries(); round++) {
+      assert.ok(round < ROUNDS_MAX, 'the logs never come to rest');
+      before = entries();
+      for (const from of running) {
+        from.tick();
+        for (const to of running) this.send(from.number, to.number);
+      }
+    }
+  }
+
+  pass(ms) {
+    for (let left = ms; left > 0; left -= 500) {
+      this.wait(Math.min(500, left));
+      this.settle();
+    }
+  }
+
+  /** Returns the one log that has a player's goods. */
+  holderOf(player) {
+    const holders = this.shards.filter((log) => log.stateOf('holdings').holder(player) !== undefined);
+    assert.equal(holders.length, 1, `one log has player ${player}`);
+    return holders[0];
+  }
+
+  goodsOf(player) {
+    return this.holderOf(player).query(player, 'holdings.mine').value;
+  }
+
+  #hear(log) {
+    for (const { player, push, value } of log.notices) {
+      if (push !== LATE_PUSH) this.pushes.push({ player, push, value, log });
+      else this.#replies.set(`${value.session}.${value.number}`, value.reply);
+    }
+  }
+}
