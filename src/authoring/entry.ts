@@ -14,6 +14,7 @@ import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.t
 import { plain } from './answer.ts';
 import type { Answered } from './call.ts';
 import type { CallUnderWay, RuleAuthor } from './capability.ts';
+import type { DueRow } from './due-rows.ts';
 import { lacksPositions } from './positions.ts';
 import { picked, type SentEvents, type SentPushes } from './push.ts';
 import { isRejection, TOO_BUSY } from './reject.ts';
@@ -41,11 +42,36 @@ export interface RuleOptions {
 /** `origin`: of an event that is taken. */
 export type Entry = EntryContext & { readonly player?: number; readonly origin?: number } & Pick<Seen, 'at' | 'look'>;
 
+/** The twin test watches a feature's rules through this. No state of a node has one. */
+export interface RuleTap {
+  /** The next rule runs for this row. */
+  due(due: DueRow): void;
+  /** Returns the `t.id` of a new row. The log would give it `id`. */
+  id(id: number): number;
+  /** Stands in for `runRule`. `proceed` runs the rule. */
+  run(
+    entry: Entry,
+    o: RuleOptions,
+    work: (context: object) => unknown,
+    proceed: () => Decision<unknown>,
+  ): Decision<unknown>;
+}
+
 const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
 
 /** Runs a rule. What it rejects has not happened. */
 export function runRule(
   { call }: { readonly call: Call },
+  entry: Entry,
+  o: RuleOptions,
+  work: (context: object) => unknown,
+): Decision<unknown> {
+  if (call.tap === undefined) return runAtomically(call, entry, o, work);
+  return call.tap.run(entry, o, work, runAtomically.bind(undefined, call, entry, o, work));
+}
+
+function runAtomically(
+  call: Call,
   entry: Entry,
   o: RuleOptions,
   work: (context: object) => unknown,
@@ -108,6 +134,7 @@ export class Call implements CallUnderWay {
   placed: ((entry: Entry) => Entry) | undefined;
   /** Only a regional feature has it. */
   zoned: ZonedRules | undefined;
+  tap: RuleTap | undefined;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
   #refusesStandsAt = false;

@@ -381,7 +381,8 @@ function followingOf(
     nextId() {
       const count = (reached.of(names)?.count ?? 0) + 1;
       reached.set(part, { count, key: null });
-      return idIn(call.here, count);
+      const id = idIn(call.here, count);
+      return call.tap?.id(id) ?? id;
     },
     // Release 0.2.0 refused every number.
     isNextId: (id) => isRevised(call.here) && id === idIn(call.here, (reached.of(names)?.count ?? 0) + 1),

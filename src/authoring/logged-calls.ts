@@ -215,6 +215,7 @@ export function waitingWork(o: Described): (state: FeatureState, entry: EntryCon
 
 function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask, guard?: ZoneGuard): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
+  state.call.tap?.due(due);
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
   const waitForRows = (): false => {

@@ -27,6 +27,13 @@ import { tableSlots } from './homes/table-slots.ts';
 
 const NONE: readonly Fact[] = [];
 
+/** The simulator reads these facts. */
+interface Authored {
+  /** With the name `apiLevel`, `world()` would take the feature for its options. */
+  readonly authoredLevel: number;
+  readonly timedRules: readonly string[];
+}
+
 export function loggedFeature(o: Described): Feature<FeatureState> & Correctable {
   const { name, plan, names } = o;
   const { guarantee, parts, queries, taken } = plan;
@@ -37,12 +44,12 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     const state = tables.create(needed);
     return Object.assign(state, o.methods?.(state.reading as never));
   });
-  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & { readonly authoredLevel: number }>({
+  return vouched<Feature<FeatureState> & Correctable & KnowsItsSpending & Authored>({
     ...ofState,
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
-    // `simulate` reads it. With the name `apiLevel`, `world()` would take this feature for its options.
+    timedRules: plan.due.map(({ at }) => `${name}.${at}`),
     authoredLevel: plan.apiLevel,
     version: tables.version,
     drawsChance: true,

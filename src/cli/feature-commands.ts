@@ -12,7 +12,19 @@ import { InvalidInputError } from '../base/errors.ts';
 import { playersAddress } from '../crowd/gateways.ts';
 import type { ChangeToTry } from '../host/publish/change-trial.ts';
 import { parseTopology } from '../services/topology/topology.ts';
-import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
+import {
+  type AskOptions,
+  duration,
+  EXIT_HELP,
+  folder,
+  names,
+  SHARDS_MAX,
+  wholeNumber,
+  withData,
+  withJson,
+} from './options.ts';
+import type { TwinTestOptions } from './twin-test.ts';
+import { SEED_MAX } from './world-commands.ts';
 
 /** As `client/world-addresses.ts` reads it. */
 const VARIABLE = 'BLUEMARBLE_URL';
@@ -30,6 +42,14 @@ export function testCommand(program: Command): void {
       'Runs the named test files, or every *.test.ts in this folder, with the same version of Node.js as the world.',
     )
     .argument('[words...]', 'files, and options of `node --test`')
+    .option('--twin', 'run the twin test instead: do your rules behave alike with shards and zones?')
+    .option('--world <file>', 'with --twin: your world file', 'world.ts')
+    .option('--seeds <n>', 'with --twin: how many seeds to play', wholeNumber(1, SEED_MAX), 10)
+    .option('--from <n>', 'with --twin: the first seed', wholeNumber(0, SEED_MAX), 1)
+    .option('--shards <n>', "with --twin: the economy's shards (default: 3)", wholeNumber(1, SHARDS_MAX))
+    .option('--zones <n>', 'with --twin: the zones (default: 1 or 2, if your features can have any)', wholeNumber(0, 8))
+    .option('--accept <rules>', 'with --twin: these rules may differ', names)
+    .option('--json', 'with --twin: print the result as JSON', false)
     .passThroughOptions()
     .allowUnknownOption()
     .addHelpText(
@@ -38,12 +58,22 @@ export function testCommand(program: Command): void {
 Examples:
   bluemarble test
   bluemarble test --watch auction.test.ts
+  bluemarble test --twin --seeds 100
 
 A test file without tests gets a warning, and passes.
 
-Exit codes: 0 all passed; 1 some failed.`,
+Exit codes: 0 all passed; 1 some failed, or the twin test found a difference; 2 wrong usage of --twin.`,
     )
-    .action(async (words: readonly string[]) => {
+    .action(async (words: readonly string[], options: TwinTestOptions & { twin?: true }, command: Command) => {
+      if (options.twin === true) {
+        if (words.length > 0)
+          command.error(`error: --twin doesn't take ${words[0]}. Name your world file with --world`);
+        const { runTwinTest } = await import('./twin-test.ts');
+        process.exitCode = await runTwinTest({ ...options, world: folder(options.world) }, openTerminal());
+        return;
+      }
+      const stray = Object.keys(options).find((name) => command.getOptionValueSource(name) === 'cli');
+      if (stray !== undefined) command.error(`error: --${stray} goes with --twin`);
       const { asTestPattern, WITH_DATA_IMPORTS } = await import('../adapters/node/code/studio-project.ts');
       const patterns = words.map((word, place) =>
         TAKES_FILE.test(words[place - 1] ?? '') ? word : asTestPattern(word),

@@ -70,6 +70,13 @@ export function noGoodsKnown(): KnownGoods {
  */
 export type DrawDeed = (random: Random, player: number, known: Known) => Deed;
 
+/** Finds the function among a world file's exports, under either of its names. */
+export function nextActionIn({ nextAction, drawDeed = nextAction }: Readonly<Record<string, unknown>>): {
+  nextAction?: DrawDeed;
+} {
+  return typeof drawDeed === 'function' ? { nextAction: drawDeed as DrawDeed } : {};
+}
+
 /** Returns the result of `check`. Throws `InvalidInputError` for an impossible action, because it would test nothing. */
 export function sound<Checked>({ call }: Deed, isAskable: boolean, check: () => Checked): Checked {
   if (!isAskable) throw new InvalidInputError(`drawDeed drew "${call}", which players can't ask`);

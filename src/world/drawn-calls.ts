@@ -21,6 +21,9 @@ const TRIES_MAX = 8;
 export type KnownValues = ReadonlyMap<string, readonly unknown[]>;
 const NOTHING: KnownValues = new Map();
 
+/** Returns a caller's own value for a form, or `undefined` for the usual draw. */
+export type OwnDraws = (form: Form) => unknown;
+
 /**
  * Throws `InvalidInputError` if all calls leave open what they take. An argument with the name of a column mostly has a value
  * that is there, so that players meet what is in the world. With a catalogue, `kind` is mostly one of its kinds, and
@@ -40,9 +43,9 @@ export function drawnCalls(features: readonly Feature[], known: KnownValues = NO
 }
 
 /** A description may have rules that its form does not show: then another try may fit them. */
-function argsFor(schema: Schema<unknown>, random: Random, known: KnownValues): unknown {
+export function argsFor(schema: Schema<unknown>, random: Random, known: KnownValues, own?: OwnDraws): unknown {
   for (let left = TRIES_MAX; ; left--) {
-    const drawn = met(draw(formOf(schema), random), random, left > 0 ? known : NOTHING);
+    const drawn = met(draw(formOf(schema), random, own), random, left > 0 ? known : NOTHING);
     try {
       schema.parse(drawn, 'args');
       return drawn;
@@ -65,13 +68,16 @@ function met(drawn: unknown, random: Random, all: KnownValues): unknown {
   return Object.fromEntries(fields) as unknown;
 }
 
-function isDrawable(form: Form): boolean {
-  if (form.kind === 'any') return false;
-  if (form.kind === 'object') return Object.values(form.fields).every(isDrawable);
-  return form.kind === 'list' || form.kind === 'optional' ? isDrawable(form.of) : true;
+/** `isOwn` names the further forms that the caller draws itself. */
+export function isDrawable(form: Form, isOwn?: (form: Form) => boolean): boolean {
+  if (form.kind === 'any') return isOwn?.(form) === true;
+  if (form.kind === 'object') return Object.values(form.fields).every((each) => isDrawable(each, isOwn));
+  return form.kind === 'list' || form.kind === 'optional' ? isDrawable(form.of, isOwn) : true;
 }
 
-function draw(form: Form, random: Random): unknown {
+function draw(form: Form, random: Random, own: OwnDraws | undefined): unknown {
+  const given = own?.(form);
+  if (given !== undefined) return given;
   switch (form.kind) {
     case 'integer':
       return drawNumber(form, random);
@@ -82,15 +88,15 @@ function draw(form: Form, random: Random): unknown {
     case 'word':
       return random.pick(form.words);
     case 'optional':
-      return random.chance(1, 2) ? null : draw(form.of, random);
+      return random.chance(1, 2) ? null : draw(form.of, random, own);
     case 'list': {
       const items = Array.from({ length: random.integer(0, Math.min(form.max, ITEMS_MAX)) }, () =>
-        draw(form.of, random),
+        draw(form.of, random, own),
       );
       return form.isDistinct === true ? [...new Set(items)] : items;
     }
     case 'object':
-      return Object.fromEntries(Object.entries(form.fields).map(([name, each]) => [name, draw(each, random)]));
+      return Object.fromEntries(Object.entries(form.fields).map(([name, each]) => [name, draw(each, random, own)]));
     default:
       return null;
   }

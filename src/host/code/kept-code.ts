@@ -27,6 +27,7 @@ import type { CallAnswers, WorldDescription } from '../../wire/calls/world-descr
 import { findFeature, findOtherVersion, worldFeatures } from '../../presets/registry.ts';
 import { asOwn } from '../../world/stock-mark.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
+import { nextActionIn } from '../../world/deed.ts';
 import type { FeatureVersion } from '../../world/feature-versions.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
 import { withoutRetiredStock } from '../../presets/changes/retired-stock.ts';
@@ -106,7 +107,7 @@ export function keptFeatures(worldFolder: string, digest: string): readonly Feat
 export function keptFile(worldFolder: string, { file, digest }: Pick<WorldFile, 'file' | 'digest'>): WorldFile {
   const features = keptFeatures(worldFolder, digest);
   const loaded = loadKept(codeFolder(worldFolder), digest);
-  return { file, digest, features, retired: retiredIn(loaded), logIns: logInsIn(loaded) };
+  return { file, digest, features, retired: retiredIn(loaded), logIns: logInsIn(loaded), ...nextActionIn(loaded) };
 }
 
 /**

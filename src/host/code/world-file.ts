@@ -15,7 +15,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import { withEconomyActions } from '../../presets/goods-deeds.ts';
 import { refuseUnsound } from '../../presets/sound-features.ts';
 import { type LogIns, readLogIns } from '../../wire/accounts/log-ins.ts';
-import type { DrawDeed } from '../../world/deed.ts';
+import { type DrawDeed, nextActionIn } from '../../world/deed.ts';
 import { drawnCalls } from '../../world/drawn-calls.ts';
 import { asFeature, type Feature, type GivenFeature } from '../../world/feature.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
@@ -37,6 +37,8 @@ export interface WorldFile {
   readonly digest: string;
   /** The world keeps this copy of the file. It is absent if the file comes from kept code. */
   readonly code?: ModuleCode;
+  /** The file's own choice of calls for simulated players. */
+  readonly nextAction?: DrawDeed;
 }
 
 export interface DrawnWorldFile extends WorldFile {
@@ -118,7 +120,7 @@ function worldFileOf(file: string, { exports, digest, isAwaiting, ...code }: Loa
     throw new StartError(`${file} has "${both.name}" in its list and in retired: take it out of one of them`);
   }
   const chosen = featuresAfterRetiring(file, { features, retired, apiLevel: code.apiLevel });
-  return { file, features: chosen, retired, logIns, digest, code };
+  return { file, features: chosen, retired, logIns, digest, code, ...nextActionIn(exports) };
 }
 
 function featuresAfterRetiring(file: string, retiring: RetiringFile): readonly Feature[] {

@@ -90,9 +90,10 @@ export class GlobalHost {
   }
 
   #watched(group: GroupPlan, machine: StateMachine): StateMachine {
-    const { copied, invariants } = this.#world;
+    const { copied, invariants, record } = this.#world;
     invariants.hosts(this.node, group.number);
-    const watched = invariants.watched(this.node, group, goingOn(machine, group.number, copied));
+    const recorded = record?.watched(group.number, machine) ?? machine;
+    const watched = invariants.watched(this.node, group, goingOn(recorded, group.number, copied));
     this.machines.set(group.number, watched);
     return rottenMemory(watched, () => this.isRotten);
   }

@@ -22,6 +22,7 @@ import type { StoreInvariants } from '../checks/store-invariants.ts';
 import type { Verdicts } from '../checks/violation.ts';
 import type { CopiedSpace } from '../../services/region-copies.ts';
 import type { ThingInvariants } from '../wilds/thing-invariants.ts';
+import type { PlayRecord } from '../twin/play-record.ts';
 import type { CopiedStates } from './copied-state.ts';
 import type { NodeFolders } from './node-folders.ts';
 
@@ -33,6 +34,8 @@ export interface Overheard {
   readonly notified?: ((gateway: number, notice: Extract<PeerMessage, { kind: 'notice' }>) => void) | undefined;
   /** A studio's feature threw at one of the copies. */
   readonly failed?: ((fault: Fault) => void) | undefined;
+  /** A twin test records all entries and queries here. */
+  readonly record?: PlayRecord | undefined;
 }
 
 export interface ClusterSetting extends Overheard {

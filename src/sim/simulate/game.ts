@@ -44,9 +44,13 @@ import type { MachineClock } from '../machine/queue.ts';
 import { calmPlan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
+import { PlayRecord } from '../twin/play-record.ts';
+import { describeDifference, type TwinReport } from '../twin/twin-report.ts';
 import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
+import { splitsOf, withFewCopies, type Zones } from './division.ts';
 import { ErasureWatch } from './erasure-watch.ts';
 import { FaithfulSpace } from './faithful-space.ts';
+import { GameTwin, TWIN_SHARDS, type TwinOptions } from './game-twin.ts';
 import { GameGrowth, type Growth } from './growth.ts';
 import { positionIn } from './position.ts';
 import { describeThinning, finishDueWork, type PassOptions, passTime, passWithWalkers } from './pass-time.ts';
@@ -76,7 +80,12 @@ export interface GameOptions {
   /** Whether regions live though no feature of the studio's needs them. */
   readonly regions: boolean;
   /** The number of the economy's shards. A copied world keeps its own. */
-  readonly shards?: number;
+  readonly shards?: number | undefined;
+  readonly zones?: Zones | undefined;
+  /** With it, the game is a twin test, and has shards and zones by default. */
+  readonly twin?: TwinOptions | undefined;
+  /** Whether a seed draws the calls. Such a game is cheaper: it has fewer copies and checks, and prints no warnings. */
+  readonly isDrawn?: boolean;
   /** Whether players use the shipped client and the nodes' own spaces. */
   readonly walking?: boolean;
   readonly copy?: CopiedWorld | undefined;
@@ -103,6 +112,8 @@ export class SimulatedGame implements Growth {
   readonly #rules: WatchedRules;
   readonly #zones = new ZoneCheck();
   readonly #growth: GameGrowth;
+  readonly #options: GameOptions;
+  readonly #twin: GameTwin | undefined;
   readonly #code = new SavedCode();
   readonly #random: Random;
   readonly #hasRegions: boolean;
@@ -126,11 +137,15 @@ export class SimulatedGame implements Growth {
   #isNoting = false;
   #isOver = false;
 
-  constructor(features: readonly Feature[], { seed, regions, shards = 1, walking = false, copy }: GameOptions) {
+  constructor(features: readonly Feature[], options: GameOptions) {
+    const { seed, regions, twin, shards = twin ? TWIN_SHARDS : 1, walking = false, copy, isDrawn = false } = options;
+    const record = twin && new PlayRecord();
+    this.#options = options;
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
     refuseUnsound(features);
     this.#published = { file: 'the first world', features, digest: copy?.digest ?? 'simulated' };
-    const placed = copy?.topology ?? newTopology(features, shards);
+    const planned = copy?.topology ?? newTopology(features, shards);
+    const placed = isDrawn ? withFewCopies(planned) : planned;
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
     const world = { ...made, hasOwnMint: true };
@@ -152,7 +167,8 @@ export class SimulatedGame implements Growth {
       plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,
-      smallStateBytes: SMALL_STATE_BYTES,
+      smallStateBytes: isDrawn ? 0 : SMALL_STATE_BYTES,
+      record,
       copied: copy?.states,
       note: (node, what) => {
         if (this.#isNoting) this.#story.happens(node === 0 ? 'world' : `node ${node}`, what);
@@ -170,11 +186,12 @@ export class SimulatedGame implements Growth {
     this.#story = new Story(seed, () => this.#wallMs - this.#beganMs);
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
-    if (copy === undefined) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
+    if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
     this.#growth = new GameGrowth({ judged: this.#judged, time: this.#time, story: this.#story, mustLive, relink });
+    this.#twin = record && new GameTwin({ ...twin, judged: this.#judged, time: this.#time, growth: this, record });
   }
 
   readonly split: Growth['split'] = (...words) => this.#growth.split(...words);
@@ -188,6 +205,10 @@ export class SimulatedGame implements Growth {
 
   get topology(): Growth['topology'] {
     return this.#growth.topology;
+  }
+
+  get judged(): JudgedWorld {
+    return this.#judged;
   }
 
   /** The end of what happened so far, as failures show it. */
@@ -207,7 +228,29 @@ export class SimulatedGame implements Growth {
     await this.#growth.finishAll();
     // A real primary lets nobody onto a map before its log has opened the maps.
     if (this.#space.stays !== undefined) await finishDueWork(this.#judged.cluster, this.#time, this.#wallMs);
+    const { seed, twin, zones = twin ? 'some' : 0 } = this.#options;
+    for (const split of splitsOf(this.#judged.cluster.world, zones, seed)) await this.split(...split);
     this.#isNoting = true;
+  }
+
+  /** Ends all faults, and compares all that has happened with a whole world. */
+  async twin(): Promise<TwinReport> {
+    if (this.#twin === undefined)
+      throw new InvalidInputError('this game has no twin: write simulate(world, { twin: true })');
+    await this.heal();
+    return this.#twin.judge();
+  }
+
+  /** Works like `finish`, and also throws the first difference of a twin test. */
+  async conclude(): Promise<void> {
+    this.finish();
+    const { difference = null } = this.#twin === undefined ? {} : await this.twin();
+    if (difference !== null) throw this.#story.addTo(new Error(describeDifference(difference)));
+  }
+
+  /** Lets time pass without a jump of the clocks. */
+  async wait(ms: number): Promise<void> {
+    await this.#time.untilTrue(() => false, ms, ms);
   }
 
   /** Throws what a test missed that never let time pass or checked: a broken guarantee, or an exception of due work. */
@@ -282,6 +325,7 @@ export class SimulatedGame implements Growth {
     this.#space.setLoggedIn(playerId(player.player), true);
     this.#story.happens(name, `enters in ${region.name}`);
     await player.openHoldings();
+    await this.#twin?.house(player.player);
     const carrier = {
       ask: (...words: Parameters<TestPlayer['ask']>) => this.#ask(player, words),
       on: (...words: Parameters<TestPlayer['on']>) => player.on(...words),
@@ -357,6 +401,8 @@ export class SimulatedGame implements Growth {
   async publish(own: readonly Feature[], { retired = [] }: PublishOptions = {}): Promise<this> {
     this.#mustLive();
     if (this.#isPublishing) throw new ChangeError('refused', "Another publish isn't finished. Await it first.");
+    if (this.#twin !== undefined)
+      throw new ChangeError('refused', "A twin test can't publish. Give the changed world a twin test of its own.");
     refuseUnsound(own);
     const features = withoutRetiredStock({ features: own, retired, apiLevel: API_LEVEL });
     if (needsRegions(features) && !this.#hasRegions)
@@ -531,7 +577,8 @@ export class SimulatedGame implements Growth {
     if (cause !== undefined) throw this.#story.addTo(cause);
   }
 
-  readonly #made = (feature: Feature): Feature => this.#rules.watch(this.#zones.watch(patient(feature)));
+  readonly #made = (feature: Feature): Feature =>
+    this.#options.isDrawn === true ? patient(feature) : this.#rules.watch(this.#zones.watch(patient(feature)));
 
   #codeOf(features: readonly Feature[], earlier: CopiedWorld['earlier'] = new Map()): StudioCode {
     const { digest } = this.#published;

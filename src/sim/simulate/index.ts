@@ -7,8 +7,10 @@ import type { Characters } from '../../client/characters.ts';
 import type { Position as ClientPosition } from '../../client/player.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
+import type { TwinReport } from '../twin/twin-report.ts';
+import type { TwinOptions } from './game-twin.ts';
 import { SimulatedGame } from './game.ts';
-import type { Growth } from './growth.ts';
+import type { Growth, SplitOptions } from './growth.ts';
 import type { PassOptions } from './pass-time.ts';
 import type { Region, Victim, Zone } from './places.ts';
 import type { Position } from './position.ts';
@@ -17,7 +19,9 @@ import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
 
+export type { TwinDifference, TwinReport, TwinRule } from '../twin/twin-report.ts';
 export { ChangeError } from './change-error.ts';
+export type { TwinOptions } from './game-twin.ts';
 export type { Growth, NodeOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
 export type { PublishOptions } from './published-code.ts';
 export type { PassOptions } from './pass-time.ts';
@@ -86,6 +90,8 @@ export interface Game<World, Where = Position> extends Growth {
   check(): void;
   /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */
   zoning(): ZoningReport;
+  /** Ends all faults, and returns the result of the twin test so far. It needs the option `twin`. */
+  twin(): Promise<TwinReport>;
   /** The events of the run so far, as the error of a failed test shows them. */
   readonly timeline: string;
 }
@@ -99,8 +105,15 @@ export interface SimulateOptions {
   readonly seed?: number;
   /** Starts the regions even if no feature of the world needs them. That takes longer. */
   readonly regions?: boolean;
-  /** Splits the economy into this many shards, as `up --shards` does. The default is 1. */
+  /** Splits the economy into this many shards, as `up --shards` does. The default is 1, or 3 with `twin`. */
   readonly shards?: number;
+  /**
+   * Begins with this many zones, or with one for each of these splits. Zones take whole maps, or on the Earth areas from
+   * the centre of Paris northwards. The default is none. With `twin`, a world gets zones if its features can run in them.
+   */
+  readonly zones?: number | readonly SplitOptions[];
+  /** Plays the test with shards and zones. It fails at its end if a world without them would have behaved differently. */
+  readonly twin?: boolean | TwinOptions;
 }
 
 /** The options of a simulated world in which players walk. */
@@ -140,22 +153,23 @@ export function simulate<World extends readonly Feature[], Result>(
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
   world: World,
-  { seed = 1, regions = false, shards = 1, walking }: Partial<WalkingOptions> = {},
+  { seed = 1, regions = false, shards, zones, twin = false, walking }: Partial<WalkingOptions> = {},
   play?: (game: Game<World, never>) => Promise<Result>,
 ): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
-  const simulated = new SimulatedGame(world, { seed, regions, shards, walking: walking === true });
+  const divided = { shards, zones, twin: twin === true ? {} : twin || undefined };
+  const simulated = new SimulatedGame(world, { seed, regions, ...divided, walking: walking === true });
   await simulated.start();
   // What players can call is known to the world's type alone.
   const game = simulated as unknown as Game<World, never>;
   if (play === undefined) {
-    atTestEnd((thrown) => (thrown === undefined ? simulated.finish() : simulated.explain(thrown)));
+    atTestEnd((thrown) => (thrown === undefined ? simulated.conclude() : simulated.explain(thrown)));
     return game;
   }
   try {
     const result = await play(game);
-    simulated.finish();
+    await simulated.conclude();
     return result;
   } catch (cause) {
     throw simulated.explain(cause);

@@ -226,10 +226,12 @@ export class TestPlayer implements Carrier {
   #ask(call: string, args: unknown, options: CallOptions, note: (outcome: string) => void): Promise<Outcome<unknown>> {
     const { judged, rules, time } = this.#o;
     const known = judged.workload.calls.get(call);
+    const record = judged.cluster.world.record?.asks({ player: this.player, call, args });
     return time.until((settle, fail) => {
       const answered = (outcome: Outcome<unknown>): void => {
         const cause = rules.thrownBy(call, outcome);
         note(describeOutcome(outcome, cause));
+        record?.(outcome);
         if (cause === undefined) settle(outcome);
         else fail(cause);
       };

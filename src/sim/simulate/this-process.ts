@@ -19,7 +19,7 @@ export function onceIdle(run: () => void): void {
  * Runs when the test that runs now has ended, with what it threw, before its runner reports that. Only Node's own runner
  * says which test that is; elsewhere nothing happens.
  */
-export function atTestEnd(run: (thrown: unknown) => void): void {
+export function atTestEnd(run: (thrown: unknown) => unknown): void {
   const test = process.getBuiltinModule?.('node:test')?.getTestContext?.();
   if (test === undefined || !('after' in test)) return;
   test.after(() => run(test.error?.cause ?? test.error ?? undefined));

@@ -128,7 +128,7 @@ export function isVisitRule(at: string): boolean {
   return at.endsWith(`.${JOINED}`) || at.endsWith(`.${LEFT}`);
 }
 
-function mapped<Call>(
+export function mapped<Call>(
   calls: Readonly<Record<string, Call>>,
   watched: (call: Call, name: string) => Call,
 ): Readonly<Record<string, Call>> {
@@ -148,6 +148,6 @@ function decidedAtOnce<Result>(call: string, result: Result): Result {
 }
 
 /** Logs look how many parameters an `advance` has, and leave out what it doesn't need. */
-function withLengthOf<Work extends object>({ length }: { readonly length: number }, work: Work): Work {
+export function withLengthOf<Work extends object>({ length }: { readonly length: number }, work: Work): Work {
   return Object.defineProperty(work, 'length', { value: length });
 }

@@ -1,0 +1,188 @@
+// Plays one seed of the twin test: players call at once and cross edges, while their goods move and servers fail.
+//
+// `bluemarble test --twin` runs it, and so do the commands that divide a world. One seed gives one run.
+import type { Outcome } from '../../base/errors.ts';
+import { Random } from '../../base/random.ts';
+import { tileOwnersOf } from '../../services/topology/growth.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import type { Deed, DrawDeed } from '../../world/deed.ts';
+import type { Feature } from '../../world/feature.ts';
+import { hasMaps } from '../../world/maps/plots.ts';
+import { TwinActions } from '../twin/twin-actions.ts';
+import type { TwinDifference, TwinReport } from '../twin/twin-report.ts';
+import { FIRST_ZONE_AT } from './division.ts';
+import { type GameOptions, SimulatedGame } from './game.ts';
+import type { Group, Region, Victim } from './places.ts';
+import type { Position } from './position.ts';
+
+const PLAYERS = 5;
+/** Each player has this many calls under way at once. */
+const HANDS = 2;
+/** Each hand makes this many calls in each round. Clocks jump between the rounds, so that timers come due among calls. */
+const CALLS_PER_ROUND = 5;
+const ROUNDS = 6;
+const JUMPS_MS: readonly number[] = [900, 1_500, 4_900, 29_900, 59_900];
+/** Only the last round comes this late, because most of a game's rows are gone by then. */
+const LAST_JUMPS_MS: readonly number[] = [59_900, 599_900, 3_599_900];
+const THINK_MS_MAX = 20;
+/** Letters arrive within this time, so that none looks overdue after a jump. */
+const SETTLE_MS = 60;
+/** Players and things stay within about 30 metres of a zone's edge. */
+const NEAR_EDGE = 2_700;
+/** No tile is smaller. */
+const EDGE_STEP = 1_024;
+
+export interface TwinSeed extends Pick<GameOptions, 'seed' | 'shards' | 'zones'> {
+  readonly features: readonly Feature[];
+  /** The world file's `nextAction`, if it has one. */
+  readonly nextAction?: DrawDeed | undefined;
+  readonly accept?: readonly string[];
+  /** It's called with each call of a player, as a sign that rules come to an end. */
+  readonly alive?: () => void;
+}
+
+interface Face {
+  readonly session: { readonly player: number };
+  readonly position: Position;
+}
+
+/** Throws if the world can't be divided like this, or breaks a guarantee. */
+export async function playTwin(options: TwinSeed): Promise<TwinReport> {
+  const { features, accept = [] } = options;
+  const game = new SimulatedGame(features, { ...options, regions: false, twin: { accept }, isDrawn: true });
+  // A rule that throws at any size is no difference.
+  game.onUnasked = () => {};
+  try {
+    await game.start();
+    const unended = await new TwinPlay(game, options).play();
+    const report = await game.twin();
+    game.finish();
+    return { ...report, difference: report.difference ?? unended ?? null };
+  } finally {
+    game.end();
+  }
+}
+
+class TwinPlay {
+  readonly #game: SimulatedGame;
+  readonly #o: TwinSeed;
+  readonly #random: Random;
+  readonly #actions: TwinActions;
+  readonly #edge: Place;
+  readonly #players: Face[] = [];
+  #isCalm = true;
+  #unended: TwinDifference | undefined;
+
+  constructor(game: SimulatedGame, options: TwinSeed) {
+    this.#game = game;
+    this.#o = options;
+    this.#random = new Random(`twin ${options.seed}`);
+    this.#edge = edgeIn(this.#topology);
+    this.#actions = new TwinActions({ ...options, known: game.judged.workload.known, place: () => this.#place() });
+  }
+
+  /** Returns the first call that got no answer although all servers ran. */
+  async play(): Promise<TwinDifference | undefined> {
+    const [game, random] = [this.#game, this.#random];
+    this.#players.push(...(await Promise.all(Array.from({ length: PLAYERS }, (_, at) => this.#enter(at)))));
+    const failing = random.integer(1, ROUNDS - 2);
+    for (let round = 0; round < ROUNDS; round++) {
+      const hands = this.#players.flatMap((player) => Array.from({ length: HANDS }, () => this.#act(player)));
+      await Promise.all([...hands, this.#move(), round === failing && this.#fail()]);
+      if (round === failing) await game.heal();
+      this.#isCalm = true;
+      const jumpMs = random.pick(round === ROUNDS - 2 ? LAST_JUMPS_MS : JUMPS_MS) ?? 0;
+      if (round < ROUNDS - 1) await this.#jump(jumpMs);
+    }
+    return this.#unended;
+  }
+
+  async #enter(place: number): Promise<Face> {
+    const { workload } = this.#game.judged;
+    const player = (await this.#game.player(`twin-${place + 1}`, this.#region)) as Face;
+    if (workload.regions.length > 0) player.position.enter(hasMaps(this.#o.features) ? undefined : this.#place());
+    workload.known.players.push(player.session.player);
+    await this.#call(player, { call: 'holdings.mine', args: null });
+    return player;
+  }
+
+  async #act(player: Face): Promise<void> {
+    const { workload } = this.#game.judged;
+    const number = player.session.player;
+    for (let made = 0; made < CALLS_PER_ROUND; made++) {
+      await this.#game.wait(this.#random.integer(0, THINK_MS_MAX));
+      this.#o.alive?.();
+      workload.lookAround(number);
+      const action = this.#actions.next(this.#random, number, () => player.position.things);
+      if (action.at !== undefined) workload.goTo(number, action.at);
+      else if (player.position.place !== undefined && player.position.map === undefined && this.#random.chance(1, 4))
+        player.position.moveTo(this.#place());
+      await this.#call(player, action);
+    }
+  }
+
+  async #call(player: Face, { call, args }: Deed): Promise<void> {
+    const [feature = '', name = ''] = call.split('.');
+    const calls = player as unknown as Record<string, Record<string, (args: unknown) => Promise<Outcome<unknown>>>>;
+    const isOwn = this.#game.judged.workload.calls.get(call)?.by === 'player';
+    const asked = isOwn ? calls[feature]?.[name]?.(args) : this.#game.call(call, args, this.#region);
+    // The judge compares the exceptions of rules.
+    const outcome = await Promise.resolve(asked).catch(() => undefined);
+    if (outcome?.kind === 'done') this.#actions.learn(player.session.player, call, outcome.value);
+    if (outcome?.kind !== 'uncertain' || !this.#isCalm || this.#o.accept?.includes(call) === true) return;
+    const where = `for player ${player.session.player}`;
+    this.#unended ??= { rule: call, kind: 'answer', where, divided: 'no answer', whole: 'the rule decides' };
+  }
+
+  /** Moves a player to another shard while they call. */
+  async #move(): Promise<void> {
+    const [player, shard] = [this.#random.pick(this.#players), this.#random.pick(shardsOf(this.#topology))];
+    await this.#game.wait(this.#random.integer(0, 2 * THINK_MS_MAX));
+    // Nobody waits for the move. A later one may replace it, or the game may end first.
+    if (player !== undefined) this.#game.moveToShard(player, shard?.name as Group).catch(() => undefined);
+  }
+
+  /** Kills the leader of a shard, or the primary of the players' region or of a zone. */
+  async #fail(): Promise<void> {
+    const { zones } = this.#game.topology;
+    const primaries = zones.length === 0 ? [] : [this.#region, ...zones].map((name) => `primary of ${name}`);
+    const leader = `leader of ${this.#random.pick(shardsOf(this.#topology))?.name}`;
+    const isOfShard = shardsOf(this.#topology).length > 1 && this.#random.chance(2, 3);
+    const victim = isOfShard ? leader : (this.#random.pick(primaries) ?? leader);
+    await this.#game.wait(this.#random.integer(0, 2 * THINK_MS_MAX));
+    this.#isCalm = false;
+    this.#game.kill(victim as Victim);
+  }
+
+  /** `game.pass` would finish all due work before the next call. */
+  async #jump(ms: number): Promise<void> {
+    const { cluster } = this.#game.judged;
+    await this.#game.wait(SETTLE_MS);
+    for (const node of cluster.nodes) cluster.machine(node).jumpWall(ms);
+  }
+
+  #place(): Place {
+    const near = (): number => this.#random.integer(-NEAR_EDGE, NEAR_EDGE);
+    return { lat: this.#edge.lat + near(), lon: this.#edge.lon + near() };
+  }
+
+  get #region(): Region {
+    return (this.#game.judged.workload.mapsRegion?.name ?? 'eu') as Region;
+  }
+
+  get #topology(): Topology {
+    return this.#game.judged.cluster.world.topology;
+  }
+}
+
+/** Returns a place on the northern edge of the first zone. */
+function edgeIn(topology: Topology): Place {
+  const zone = topology.regions.find(({ zoneOf }) => zoneOf !== undefined);
+  if (zone?.zoneOf === undefined) return FIRST_ZONE_AT;
+  const owners = tileOwnersOf(topology, zone.zoneOf);
+  const place = { ...FIRST_ZONE_AT, lat: FIRST_ZONE_AT.lat - (FIRST_ZONE_AT.lat % EDGE_STEP) };
+  while (owners.logAt(place) === zone.number) place.lat += EDGE_STEP;
+  return place;
+}

@@ -1,0 +1,173 @@
+// Replays one log of the divided world, and reports each try of a rule.
+//
+// `twin-judge.ts` has one for each log. After each try, this file sends a push of its own. A log that takes the try back
+// takes that push back too. So the entry's pushes say which tries were decided, whatever protocol made them.
+import type { DueRow } from '../../authoring/due-rows.ts';
+import { runRule, type RuleTap } from '../../authoring/entry.ts';
+import type { FeatureState } from '../../authoring/feature-state.ts';
+import { isEqual } from '../../base/bytes.ts';
+import { type Decision, done, invariant } from '../../base/errors.ts';
+import { playerId } from '../../base/id.ts';
+import type { Applied } from '../../protocols/state-machine.ts';
+import { decodeReply } from '../../wire/calls/command.ts';
+import type { FeatureRegistry } from '../../world/feature-versions.ts';
+import type { EntryContext, Feature, Surroundings, Tell } from '../../world/feature.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import { SlotWatch } from '../../world/homes/slot-watch.ts';
+import { Ledger } from '../../world/ledger/ledger.ts';
+import { Plots } from '../../world/maps/plots.ts';
+import { nestedContextOf } from '../../world/nested-context.ts';
+import type { RunningFeature } from '../../world/running-features.ts';
+import { Shards } from '../../world/shards/state.ts';
+import { EffectWatch, noEffects } from './effects.ts';
+import { hasGameRules, isAuthored, writtenTables } from './feature-roles.ts';
+import { intercept } from './intercept.ts';
+import type { RecordedEntry } from './play-record.ts';
+import { chanceBy, type Choices, noChoices, type Rule, type RuleContext, type RuleRun } from './rule-run.ts';
+import { type FeatureWatcher, watchedFeature } from './watched-feature.ts';
+
+const TRIED_PUSH = '$tried';
+
+export class DividedLog implements FeatureWatcher {
+  readonly here: Surroundings;
+  readonly #machine: VersionedMachine;
+  readonly #watch = new EffectWatch();
+  readonly #surroundings: () => RuleRun['surroundings'];
+  #tries: RuleRun[] = [];
+  #now: RuleRun | undefined;
+  #tell: Tell | undefined;
+  #isQuery = false;
+  /** An event handler returns nothing, so this keeps the decision of its rule. */
+  #inner: Decision<unknown> | undefined;
+  /** The handler under way has sent for goods, and runs again when they arrive. */
+  #isWaiting = false;
+
+  constructor(rules: FeatureRegistry, here: Surroundings, surroundings: () => RuleRun['surroundings']) {
+    const watched = new Map<Feature, Feature>();
+    const find: FeatureRegistry['find'] = (version) => {
+      const feature = rules.find(version);
+      if (feature !== undefined && !watched.has(feature)) watched.set(feature, watchedFeature(feature, this));
+      return feature && watched.get(feature);
+    };
+    this.here = here;
+    this.#surroundings = surroundings;
+    this.#machine = createVersionedMachine({ ...rules, find }, here, ({ cause }) => {
+      const thrown = this.#tries.findLast(({ effects }) => effects.decision === undefined && effects.cause === cause);
+      if (thrown !== undefined) thrown.isDecided = true;
+    });
+  }
+
+  get parts(): readonly RunningFeature[] {
+    return this.#machine.parts();
+  }
+
+  /** Returns the tries of the entry, followed by those of the queries after it. */
+  apply(entry: RecordedEntry): { readonly applied: Applied; readonly tries: readonly RuleRun[] } {
+    const { machine } = this.#machine;
+    [this.#tries, this.#isQuery] = [[], false];
+    const applied = machine.apply(entry);
+    invariant(
+      isEqual(applied.reply, entry.reply),
+      'a replay gives the same replies, unless a rule reads outside its state',
+    );
+    for (const { push, value } of applied.notices)
+      if (push === TRIED_PUSH) (this.#tries[value as number] as RuleRun).isDecided = true;
+    this.#isQuery = true;
+    for (const { request, timeMs } of entry.queries) {
+      const count = this.#tries.length;
+      const reply = decodeReply(machine.query(request, entry.index, timeMs));
+      const tried = this.#tries[count];
+      const decision = tried?.effects.decision;
+      // A log that lacked something has replaced the rule's answer by directions.
+      if (tried?.kind === 'query' && decision !== undefined)
+        tried.isDecided = reply.kind === 'done' || (decision.kind === 'rejected' && decision.reason === reply.reason);
+    }
+    return { applied, tries: this.#tries };
+  }
+
+  opened(feature: Feature, state: unknown): void {
+    for (const table of writtenTables({ feature, state })) this.#watch.follow(table);
+    if (state instanceof Ledger && state !== this.#watch.ledger) {
+      this.#watch.ledger = state;
+      intercept(state, 'mintItem', (mint) => noted(mint(), ({ id }) => this.#now?.choices.items.push(id)));
+    } else if (state instanceof Plots) {
+      intercept(state.copies, 'addInstance', (add) => noted(add(), (row) => this.#now?.choices.instances.push(row)));
+      intercept(state.register.placed, 'vacate', (vacate) => this.#keepUp(feature, vacate));
+    } else if (state instanceof Shards) {
+      intercept(state, 'fetch', (fetch) => noted(fetch(), (isComing) => (this.#isWaiting ||= isComing)));
+    } else if (isAuthored(state) && hasGameRules(feature)) {
+      state.call.tap = this.#tapOf(feature, state);
+      intercept(state.turns, 'postpone', (postpone) => this.#keepUp(feature, postpone));
+      if (state.timers === undefined) intercept(state.due, 'postpone', (postpone) => this.#keepUp(feature, postpone));
+    }
+  }
+
+  run(rule: Rule, state: unknown, given: Partial<EntryContext>): Decision<unknown> {
+    const context = given as RuleContext;
+    if (this.#now !== undefined) return rule.run(state, context);
+    const [choices, effects, surroundings] = [noChoices(), noEffects(), this.#surroundings()];
+    const tried: RuleRun = {
+      ...rule,
+      log: this.here.number,
+      context,
+      surroundings,
+      choices,
+      effects,
+      isDecided: false,
+    };
+    const heard = rule.kind === 'query' ? context : this.#watch.heard(choosing(context, choices));
+    [this.#now, this.#inner, this.#isWaiting, this.#tell] = [tried, undefined, false, given.tell ?? this.#tell];
+    this.#watch.run(effects, () => {
+      const decision = rule.run(state, heard);
+      return rule.kind === 'event' ? (this.#inner ?? decision) : decision;
+    });
+    this.#now = undefined;
+    const guard = this.#watch.ledger?.guard;
+    if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
+    if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);
+    const place = this.#tries.push(tried) - 1;
+    if (effects.decision === undefined) throw effects.cause;
+    if (this.#isQuery) return effects.decision;
+    if (this.#tell === undefined) tried.isDecided = true;
+    else this.#tell(playerId(1), TRIED_PUSH, place);
+    return effects.decision;
+  }
+
+  #tapOf({ name: feature }: Feature, state: FeatureState): RuleTap {
+    let next: DueRow | undefined;
+    return {
+      due: (due) => void (next = due),
+      id: (id) => noted(id, () => this.#now?.choices.ids.push(id)),
+      run: (entry, options, work, proceed) => {
+        if (this.#now !== undefined) return (this.#inner = proceed());
+        const due = next;
+        next = undefined;
+        const kind = due === undefined ? 'other' : entry.look === undefined ? 'timer' : 'turn';
+        const run: Rule['run'] = (own, context) => runRule(own as FeatureState, context, options, work);
+        return this.run({ kind, name: options.at, feature, due, run }, state, entry);
+      },
+    };
+  }
+
+  #keepUp({ name }: Feature, work: () => unknown): unknown {
+    let result: unknown;
+    this.run({ kind: 'upkeep', name, feature: name, run: () => done((result = work())) }, undefined, {});
+    return result;
+  }
+}
+
+function noted<Value>(value: Value, note: (value: Value) => unknown): Value {
+  note(value);
+  return value;
+}
+
+/** Returns a context that notes the rule's random numbers, and the restrictions that it asks for. */
+function choosing(context: RuleContext, { draws, restrictions }: Choices): RuleContext {
+  const { chance: own } = context;
+  if (own === undefined) return context;
+  const chance = chanceBy((min, max) => noted(own.int(min, max), (value) => draws.push({ min, max, value })));
+  const means = nestedContextOf(context);
+  const restrictionOf: typeof means.restrictionOf = (owner) =>
+    noted(means.restrictionOf(owner), (found) => restrictions.set(owner, found));
+  return Object.assign({ ...context, chance }, { within: { ...means, restrictionOf } });
+}

@@ -1,0 +1,170 @@
+// Notes what one run of a rule does, and says how two runs differ.
+//
+// `divided-log.ts` and `whole-log.ts` watch their rules with the same class, so both sides are measured alike.
+import type { Decision } from '../../base/errors.ts';
+import { shortened } from '../../base/shortened.ts';
+import { AWAITS_REPLY } from '../../wire/events/requests.ts';
+import type { EntryContext } from '../../world/feature.ts';
+import type { Ledger } from '../../world/ledger/ledger.ts';
+import type { Value } from '../../world/tables/slots.ts';
+import type { Table } from '../../world/tables/table.ts';
+import { intercept } from './intercept.ts';
+import type { TwinDifference } from './twin-report.ts';
+
+const SHOWN_MAX = 300;
+/** A long value is shown from this many characters before its first difference. */
+const SHOWN_BEFORE = 80;
+const THROWS = 'an exception';
+
+export interface SentEvent {
+  readonly name: string;
+  readonly value: string;
+  readonly to: number;
+}
+
+export interface WrittenRow {
+  readonly table: string;
+  readonly key: Value;
+  /** It's `undefined` if the rule deleted the row. */
+  readonly row: object | undefined;
+}
+
+export interface Effects {
+  /** It's `undefined` if the rule threw. */
+  decision: Decision<unknown> | undefined;
+  answer: string;
+  cause: unknown;
+  pushes: string[];
+  events: SentEvent[];
+  rows: WrittenRow[];
+  goods: string[];
+  /** Has the rows that the rule found, for each table that it used. */
+  readonly found: Map<Table, Set<object>>;
+}
+
+export function noEffects(): Effects {
+  const lists = { pushes: [], events: [], rows: [], goods: [] };
+  return { decision: undefined, answer: THROWS, cause: undefined, ...lists, found: new Map() };
+}
+
+export class EffectWatch {
+  ledger: Ledger | undefined;
+  #now: Effects | undefined;
+  readonly #written = new Map<Table, Set<Value>>();
+
+  /** Reports the table's use from now on. */
+  follow(table: Table): void {
+    for (const name of ['insert', 'put', 'update', 'updateLast'] as const)
+      intercept(table, name, (write, ..._words) => this.#wrote(table, write()));
+    intercept(table, 'delete', (remove, key) => {
+      const row = table.get(key);
+      if (row !== undefined) this.#wrote(table, row);
+      return remove();
+    });
+    for (const name of ['get', 'has', 'count', 'by', 'inOrder', 'first', 'newest'] as const)
+      intercept(table, name, (read, ..._words) => this.#found(table, read()));
+  }
+
+  /** Returns a context that also notes pushes and events. */
+  heard<Context extends EntryContext>(context: Context): Context {
+    const outputs: Pick<EntryContext, 'tell' | 'tellRegion' | 'emit'> = {
+      tell: (player, push, value) => {
+        this.#now?.pushes.push(`${push}(${textOf(value)}) to player ${player}`);
+        context.tell(player, push, value);
+      },
+      tellRegion: (push, value) => {
+        this.#now?.pushes.push(`${push}(${textOf(value)}) to the region`);
+        context.tellRegion(push, value);
+      },
+      emit: (event, args, how) => {
+        const isSent = context.emit(event, args, how);
+        if (isSent) this.#now?.events.push({ name: event.name, value: textOf(args), to: how.to });
+        return isSent;
+      },
+    };
+    return { ...context, ...outputs };
+  }
+
+  /** Runs a rule, and fills in its effects. It catches the rule's exception. */
+  run(effects: Effects, rule: () => Decision<unknown>): void {
+    const moved = this.ledger?.moves.length ?? 0;
+    this.#written.clear();
+    this.#now = effects;
+    try {
+      const decision = rule();
+      Object.assign(effects, { answer: answerOf(decision), decision });
+    } catch (cause) {
+      effects.cause = cause;
+    }
+    this.#now = undefined;
+    effects.goods = (this.ledger?.moves ?? []).slice(moved).map(textOf);
+    effects.rows = [...this.#written].flatMap(([table, keys]) =>
+      [...keys].map((key) => ({ table: table.name, key, row: table.get(key) })),
+    );
+    if (!hasEffect(effects)) Object.assign(effects, { pushes: [], events: [], rows: [], goods: [] });
+  }
+
+  #wrote<Row extends object>(table: Table, row: Row): Row {
+    if (this.#now === undefined) return row;
+    this.#written.set(table, (this.#written.get(table) ?? new Set<Value>()).add(table.keyOf(row as never)));
+    this.#found(table, undefined);
+    return row;
+  }
+
+  #found<Result>(table: Table, result: Result): Result {
+    if (this.#now === undefined) return result;
+    const rows = this.#now.found.get(table) ?? new Set<object>();
+    for (const row of [result].flat()) if (typeof row === 'object' && row !== null) rows.add(row);
+    this.#now.found.set(table, rows);
+    return result;
+  }
+}
+
+/** Returns whether the rule's changes stay. A command that has asked another log keeps them, too. */
+export function hasEffect({ decision }: Effects): boolean {
+  return decision?.kind === 'done' || decision === AWAITS_REPLY;
+}
+
+export function answerOf(decision: Decision<unknown>): string {
+  if (decision === AWAITS_REPLY) return 'the reply to its request';
+  return decision.kind === 'done' ? `done: ${textOf(decision.value)}` : `rejected: ${decision.reason}`;
+}
+
+/** Returns the first effect in which two runs differ. `wholeOf` returns the log that stands for a shard or zone. */
+export function firstDifference(
+  divided: Effects,
+  whole: Effects,
+  wholeOf: (log: number) => number,
+): Omit<TwinDifference, 'rule' | 'where'> | undefined {
+  const answer = (each: Effects): string => (each.decision ? each.answer : `${THROWS}: ${String(each.cause)}`);
+  if (divided.answer !== whole.answer) return { kind: 'answer', ...contrasted(answer(divided), answer(whole)) };
+  const lists = {
+    rows: ({ rows }: Effects) => rows.map(({ table, key, row }) => `${table} ${row ? textOf(row) : `${key} deleted`}`),
+    goods: ({ goods }: Effects) => goods,
+    pushes: ({ pushes }: Effects) => pushes,
+    events: ({ events }: Effects) => events.map(({ name, value, to }) => `${name}(${value}) to log ${wholeOf(to)}`),
+  };
+  for (const kind of ['rows', 'goods', 'pushes', 'events'] as const) {
+    const [one = '', other = ''] = [divided, whole].map((each) => lists[kind](each).join(', ') || 'none');
+    if (one !== other) return { kind, ...contrasted(one, other) };
+  }
+  return undefined;
+}
+
+/** Shortens two texts, so that their first difference stays in sight. */
+export function contrasted(divided: string, whole: string): Pick<TwinDifference, 'divided' | 'whole'> {
+  let same = 0;
+  while (same < divided.length && divided[same] === whole[same]) same += 1;
+  const cut = (text: string): string =>
+    shortened(same < SHOWN_MAX - SHOWN_BEFORE ? text : `…${text.slice(same - SHOWN_BEFORE)}`, SHOWN_MAX);
+  return { divided: cut(divided), whole: cut(whole) };
+}
+
+/** Equal values get equal texts, whatever the order of their fields. */
+export function textOf(value: unknown): string {
+  return JSON.stringify(value ?? null, (_name, each: unknown) => {
+    if (typeof each === 'bigint') return String(each);
+    if (typeof each !== 'object' || each === null || Array.isArray(each)) return each;
+    return Object.fromEntries(Object.entries(each).sort(([one], [other]) => (one < other ? -1 : 1)));
+  });
+}

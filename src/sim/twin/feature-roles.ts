@@ -1,0 +1,48 @@
+// Says which features the twin test runs on both sides, and which ones only give rules their surroundings.
+//
+// The features that carry calls and rows between logs are in neither list: the whole world needs none of their work.
+import type { FeatureState } from '../../authoring/feature-state.ts';
+import { Call } from '../../authoring/entry.ts';
+import { REGION_VISITS, WHEREABOUTS } from '../../wire/accounts/region-visits.ts';
+import { SHARDS } from '../../wire/economy/journeys.ts';
+import { MIRRORS } from '../../wire/events/mirrors.ts';
+import { REPLIES } from '../../wire/events/requests.ts';
+import { EVENTS } from '../../world/events.ts';
+import type { Feature } from '../../world/feature.ts';
+import { STAYS } from '../../world/maps/stays.ts';
+import { PLOTS } from '../../world/maps/terrain.ts';
+import type { Table } from '../../world/tables/table.ts';
+
+/** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
+const SURROUNDINGS: ReadonlySet<string> = new Set([PLOTS, MIRRORS, REGION_VISITS, REPLIES, WHEREABOUTS]);
+
+interface Part {
+  readonly feature: Feature;
+  readonly state: unknown;
+}
+
+/** Returns whether the feature has rules of the game. */
+export function hasGameRules({ name, isEverywhere, asksLogs }: Feature): boolean {
+  return !name.startsWith('$') && name !== SHARDS && name !== EVENTS && isEverywhere !== true && asksLogs === undefined;
+}
+
+export function surroundingTables(parts: readonly Part[]): readonly Table[] {
+  return parts.flatMap(({ feature, state }) =>
+    SURROUNDINGS.has(feature.name) ? (state as Pick<FeatureState, 'tables'>).tables : [],
+  );
+}
+
+/** Returns the tables that must have the same rows on both sides. Hidden tables count and wait for each log apart. */
+export function gameTables({ feature, state }: Part): readonly Table[] {
+  return hasGameRules(feature) ? (feature.tables?.(state) ?? []).filter(({ name }) => !name.includes('$')) : [];
+}
+
+/** Returns the tables in which a rule must make the same changes on both sides. A `move` changes a stay. */
+export function writtenTables(part: Part): readonly Table[] {
+  return [...gameTables(part), ...surroundingTables([part]).filter(({ name }) => name === STAYS)];
+}
+
+/** Returns whether `feature()` has made the feature of this state. */
+export function isAuthored(state: unknown): state is FeatureState {
+  return (state as Partial<FeatureState> | undefined)?.call instanceof Call;
+}
