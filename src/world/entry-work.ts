@@ -153,11 +153,13 @@ export class EntryWork {
       this.#isAgain ? undefined : this.#o.faults().callFailed(command, this.#step?.timeMs ?? 0),
     seeded: (seed, run) => this.#chanceOf(this.#step as Step).seeded(seed, run),
     decided: () => this.#marks.decidedWithin,
+    changed: () => this.#scope?.changeCount ?? 0,
     timePassed: () => this.effects.attribution.timePassed(this.#moved()),
   };
 
   constructor(options: EntryWorkOptions) {
     this.#o = options;
+    this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
     this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
   }
 

@@ -149,6 +149,13 @@ export class RollbackScope {
     }
   }
 
+  /** Counts the changes since the last commit. */
+  get changeCount(): number {
+    let count = 0;
+    for (let at = 0; at < this.changedCount; at++) count += (this.#changed[at] as WatchedLog).undoLog.size;
+    return count;
+  }
+
   /** Whether an exception has interrupted a change. */
   get isTorn(): boolean {
     for (let at = 0; at < this.changedCount; at++) if ((this.#changed[at] as WatchedLog).undoLog.isTorn) return true;

@@ -9,6 +9,8 @@ export class ReducingLimits implements StepLimits {
   #reduced: ReadonlySet<string> | undefined;
   #faults: (() => Faults) | undefined;
   #nowMs = 0;
+  /** Returns whether the rule under way lacks rows of another log. Its overrun then says nothing about the rule. */
+  isLacking: () => boolean = () => false;
 
   /**
    * Begins an entry or a query. `reduced` names the rules with a reduced budget; without it, no rule has a limit.
@@ -26,7 +28,7 @@ export class ReducingLimits implements StepLimits {
   }
 
   exceeded(rule: string): void {
-    if (this.#reduced === undefined || this.#reduced.has(rule)) return;
+    if (this.#reduced === undefined || this.#reduced.has(rule) || this.isLacking()) return;
     this.#reduced = new Set(this.#reduced).add(rule);
     this.#faults?.().ranOutOfSteps(rule, this.#nowMs);
   }

@@ -45,6 +45,7 @@ import { inWalls } from './walls.ts';
 import { afterPromotions, inLooks, inScenes } from './wilds.ts';
 import { inWitnesses } from './witnesses.ts';
 import { inZones } from './zones.ts';
+import { inHomes } from './homes.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
   ...sought('groups', inElections, inLogs, inReads, inJournal, inSnapshots, inStates, inAnswers),
@@ -87,6 +88,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inZones,
     inWitnesses,
     afterPromotions,
+    inHomes,
   ),
 ];
 

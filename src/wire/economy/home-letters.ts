@@ -76,8 +76,11 @@ export type Work = Infer<typeof workSchema>;
 
 const answer = object({
   job: count,
-  /** `undone` work has had no effect, and its caller may ask again. `lacking` ends a visit in vain. */
-  result: oneOf(['decided', 'undone', 'lacking']),
+  /**
+   * `undone` work has had no effect, and its caller may ask again. `lacking` ends a visit in vain. So does `crossed`, but
+   * the missing slots are only on visits of their own.
+   */
+  result: oneOf(['decided', 'undone', 'lacking', 'crossed']),
   reply: bytes,
   neededCaller: boolean(),
   homes: list(object({ player: count, log: count }), MANY),

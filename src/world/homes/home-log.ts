@@ -182,7 +182,7 @@ export class HomeLog implements HomeHooks {
     if (shard.effort > 0) this.#runArrivedTimers();
     // Each stage has its own share of the entry, so that a flood of letters starves neither jobs nor loans.
     shard.effort = 0;
-    for (let job; (job = firstDue(shard.state.jobs, shard.nowMs)) && shard.takesStep();) {
+    for (let job; (job = firstDue(shard.state.jobs, shard.nowMs)) && shard.canDecide && shard.takesStep();) {
       // A session can't take a late answer in the entry of the command itself.
       if (job.index === shard.step.index && job.sender === 0 && isCall(job.work)) break;
       const outcome = job.work.kind === 'hook' ? void pursueHook(shard, job) : pursue(shard, job);

@@ -48,7 +48,8 @@ const jobColumns = {
   awaitedJob: nullable(count),
   /** This log has the work now. It's 0 while the work is here. */
   sentTo: count,
-  hasVisited: boolean(),
+  /** The job may visit this often yet. The job of a hook has 0 once its slots are here. */
+  triesLeft: count,
   /** The job has left its first line, and waits without a limit. */
   isLate: boolean(),
   /** The job of a timer or a hook has these. They name its feature, and its row or hook. */

@@ -14,21 +14,22 @@ export function isHookWaiting(shard: Shard, rule: string): boolean {
   return shard.state.jobs.by('row', rule).some((job) => lacksSlots(shard, job));
 }
 
-/** A hook that has waited gets the time of its first try. Otherwise ever more work could become due meanwhile. */
+/** A hook that has waited first runs for the time of its first try. Otherwise it might need ever more slots. */
 export function runHook(shard: Shard, work: Work, run: (nowMs: number) => void): void {
   const [job = newJob(shard, work, work.rule)] = shard.state.jobs.by('row', work.rule);
   if (lacksSlots(shard, job)) return;
   const { isKept, players } = tryJob(shard, job, { run: () => run(job.isLate ? shard.nowMs : job.sinceMs) });
-  if (!isKept) return void gather(shard, { ...job, hasVisited: false }, [...new Set([...job.needs, ...players])]);
+  if (!isKept) return void gather(shard, { ...job, triesLeft: 1 }, [...new Set([...job.needs, ...players])]);
   for (const player of players) borrow(shard, player, KEEP_MS);
   remove(shard, job);
+  if (job.sinceMs < shard.nowMs) runHook(shard, work, run);
 }
 
 /** Once the slots are here, the hook gets one more entry to run in. It doesn't if it throws, or was removed. */
 export function pursueHook(shard: Shard, job: Job): void {
   if (lacksSlots(shard, job)) gather(shard, job, job.needs);
-  else if (job.hasVisited && job.index < shard.step.index) remove(shard, job);
-  else park(shard, job, { hasVisited: true, index: shard.step.index, dueMs: shard.nowMs + 1 });
+  else if (job.triesLeft === 0 && job.index < shard.step.index) remove(shard, job);
+  else park(shard, job, { triesLeft: 0, index: shard.step.index, dueMs: shard.nowMs + 1 });
 }
 
 function lacksSlots(shard: Shard, { needs }: Job): boolean {

@@ -11,14 +11,16 @@ import { newJob, park, wakeAll } from './lines.ts';
 import { forgetResident, noteWanted, postSlot, receive } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countTaken, putSlot, takeSlot } from './slots.ts';
-import { NO_REPLY, tryJob } from './tries.ts';
+import { NO_REPLY, type Try, tryJob } from './tries.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 const SKEW_MS_MAX = 500;
+const AGAIN_MS_MAX = 500;
 const LACKING: Outcome = { result: 'lacking', reply: NO_REPLY };
 
 export function readLetters(shard: Shard): void {
-  for (let peer; (peer = firstDue(shard.state.peers, shard.nowMs)) && shard.takesStep();) readNext(shard, peer);
+  for (let peer; (peer = firstDue(shard.state.peers, shard.nowMs)) && shard.canDecide && shard.takesStep();)
+    readNext(shard, peer);
 }
 
 function readNext(shard: Shard, { log, rules, pingedMs }: Peer): void {
@@ -68,13 +70,19 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
   const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
   if (isAlike && (slot === null || putSlot(shard, slot) === undefined)) {
     shard.guest = slot?.player ?? 0;
-    const tried = dueOwners(shard).length === 0 ? tryJob(shard, job) : undefined;
-    if (tried?.isKept === true) outcome = { result: 'decided', reply: tried.reply, players: tried.players };
+    if (dueOwners(shard).length === 0) outcome = outcomeOf(shard, tryJob(shard, job));
     slot &&= takeSlot(shard, slot.player);
     shard.guest = 0;
   }
   if (slot !== null) postSlot(shard, job.sender, slot);
   return outcome;
+}
+
+function outcomeOf({ state, hub }: Shard, { isKept, reply, players, absent, cause }: Try): Outcome {
+  if (isKept) return { result: 'decided', reply, players };
+  const isVisiting = (player: number): boolean => (state.away.get(player)?.log ?? hub) !== hub;
+  const isCrossed = cause === undefined && absent.size > 0 && absent.values().every(isVisiting);
+  return isCrossed ? { result: 'crossed', reply: NO_REPLY } : LACKING;
 }
 
 /** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
@@ -93,6 +101,14 @@ function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {
   for (const { player, log } of shard.isHub ? [] : answer.homes)
     if (log !== shard.number && shard.homeOf(player) !== log) shard.shards.wasMetIn(player, log);
   if (answer.neededCaller && !needCaller.has(job.work.rule)) needCaller.insert({ rule: job.work.rule });
-  if (answer.result === 'lacking') park(shard, job, { sentTo: 0, hasVisited: true, dueMs: 0 });
+  if (answer.result === 'lacking') park(shard, job, { sentTo: 0, triesLeft: 0, dueMs: 0 });
+  else if (answer.result === 'crossed') visitAgain(shard, job, origin);
   else finish(shard, job, answer);
+}
+
+/** The shard with the higher number waits for a round trip, so that the two visits don't cross again. */
+function visitAgain(shard: Shard, job: Job, partner: number): void {
+  const { nowMs, number } = shard;
+  const waitMs = number < partner ? 0 : Math.min(1 + nowMs - job.sinceMs, AGAIN_MS_MAX);
+  park(shard, job, { sentTo: 0, triesLeft: job.triesLeft - 1, dueMs: nowMs + waitMs });
 }

@@ -2,7 +2,7 @@
 //
 // 1. The log that got the work keeps its job until the answer is back. Only the first job of a line is under way.
 // 2. Work that was sent away is never given up, so it's decided once.
-// 3. A job visits at most one other home. Then the hub gathers for it.
+// 3. If a visit fails, the hub gathers for the job.
 import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
 import { SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
@@ -85,7 +85,8 @@ export function gather(shard: Shard, job: Job, needs: readonly number[]): Outcom
 /** Returns the one other home that seems to have all that the rule lacks. */
 function hostFor(shard: Shard, { job, players, absent, cause }: Try): number | undefined {
   const { player: caller, kind } = job.work;
-  if (cause !== undefined || job.hasVisited || job.sender !== 0 || caller === 0 || kind === 'timer') return undefined;
+  if (cause !== undefined || job.triesLeft === 0 || job.sender !== 0 || caller === 0 || kind === 'timer')
+    return undefined;
   const bringsSlot = players.has(caller) && !absent.has(caller);
   // The hub's own slots stay there, and a slot that the hub wants goes nowhere else.
   if (bringsSlot && (shard.isHub || shard.state.wanted.has(caller))) return undefined;

@@ -10,6 +10,9 @@ import { type Needs, timerLine } from './slot-watch.ts';
 /** A new job has this ID until it's stored, so it comes after all others. */
 export const NEW_JOB: number = Number.MAX_SAFE_INTEGER;
 
+/** A job visits again only if its visit has crossed its partner's. */
+const VISITS_MAX = 3;
+
 export function newJob({ step }: Shard, work: Work, row: string | null = null): Job {
   return {
     id: NEW_JOB,
@@ -25,7 +28,7 @@ export function newJob({ step }: Shard, work: Work, row: string | null = null): 
     awaitedLog: null,
     awaitedJob: null,
     sentTo: 0,
-    hasVisited: false,
+    triesLeft: VISITS_MAX,
     isLate: false,
     timerOf: work.kind === 'timer' && work.player === 0 ? work.feature : null,
     row,

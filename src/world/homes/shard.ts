@@ -21,6 +21,8 @@ const COMMANDS_PER_ENTRY_MAX = 224;
 /** One entry moves about this many rows. A job or a letter counts as ten. The next entry does the rest. */
 const EFFORT_PER_ENTRY_MAX = 10_000;
 const EFFORT_OF_A_STEP = 10;
+/** An entry can change 100,000 rows. No step begins after this many, so each has room for its own. */
+const CHANGES_BEFORE_A_STEP_MAX = 30_000;
 
 /** `entry-work.ts` offers these for the entry under way. */
 export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'failed' | 'answerLate' | 'undo'> {
@@ -32,6 +34,8 @@ export interface HomeMeans extends Pick<NestedCommandContext, 'mark' | 'failed' 
   seeded<Result>(seed: Seed, run: () => Result): Result;
   /** Returns how many commands the entry has decided. */
   decided(): number;
+  /** Returns how many rows the entry has changed. */
+  changed(): number;
   /** Tells the audit log that the last moves belong to a timer. */
   timePassed(): void;
 }
@@ -109,7 +113,7 @@ export class Shard {
   /** Counts one more step of the entry. Returns `false` if the step must wait for the next entry. */
   takesStep(): boolean {
     this.effort += EFFORT_OF_A_STEP;
-    return this.effort <= EFFORT_PER_ENTRY_MAX && this.canDecide;
+    return this.effort <= EFFORT_PER_ENTRY_MAX && this.means.changed() < CHANGES_BEFORE_A_STEP_MAX;
   }
 
   /** Finds a feature that the guard watches, also by its former name. */

@@ -473,12 +473,11 @@ export class Ledger {
   #add(account: Account, amount: number): void {
     if (account === this.mint) return this.#minted.update({ gold: this.#minted.get().gold - amount });
     const { player, isLocked } = account;
-    // This run will be undone. It goes on, so that a loop that pays many players names them all at once.
-    if (this.guard?.touches(player) === true) return;
-    const balance = this.#balances.get(player);
+    const balance = this.#balance(player);
     invariant(balance !== undefined, 'an owner has holdings');
     const gold = (isLocked === true ? balance.goldLocked : balance.gold) + amount;
     invariant(gold >= 0, 'no account is overdrawn');
+    if (this.guard !== undefined && !this.#balances.has(player)) this.#balances.insert(balance);
     this.#balances.update(player, isLocked === true ? { goldLocked: gold } : { gold });
   }
 
@@ -508,9 +507,10 @@ export class Ledger {
     this.undoLog.end();
   }
 
-  /** An absent player seems to have empty holdings, in a run that will be undone. */
+  /** An absent player seems to have empty holdings, in a run that will be undone. So a paying loop names all its players. */
   #balance(player: number): BalanceRow | undefined {
-    return this.guard?.touches(player) === true ? { player, gold: 0, goldLocked: 0 } : this.#balances.get(player);
+    const isAbsent = this.guard?.touches(player) === true;
+    return this.#balances.get(player) ?? (isAbsent ? { player, gold: 0, goldLocked: 0 } : undefined);
   }
 
   #isOpen(player: number): boolean {

@@ -95,6 +95,11 @@ export class UndoLog {
     this.#followed?.add(table, key);
   }
 
+  /** Counts the changes of the entry under way. */
+  get size(): number {
+    return this.#count / STRIDE;
+  }
+
   /** How many entries have changed something. */
   get commits(): number {
     return this.#commits;

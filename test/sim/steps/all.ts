@@ -9,6 +9,7 @@ import { characterScenario } from './character-scenario.ts';
 import { connectionScenario, relayedConnectionScenario } from './connection-scenario.ts';
 import { deposedScenario } from './deposed-scenario.ts';
 import { handOverScenario } from './hand-over-scenario.ts';
+import { homesScenario } from './homes-scenario.ts';
 import { itemScenario } from './item-scenario.ts';
 import { itemShardScenarios } from './item-shard-scenario.ts';
 import { lockScenario } from './lock-scenario.ts';
@@ -73,6 +74,7 @@ export const scenarios: readonly Scenario[] = [
   zoneScenario,
   witnessScenario,
   deposedScenario,
+  homesScenario,
 ];
 
 /**

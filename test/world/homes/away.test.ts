@@ -1,0 +1,92 @@
+// Shows how work ends that needs a shard which doesn't answer.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { event, feature, holdings, t, table, takes, world } from '../../../src/index.ts';
+import { AWAY_MS } from '../../../src/world/homes/letters.ts';
+import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
+import { reasonOf } from '../../support/asked-group.ts';
+import { LinkedHomes } from '../../support/linked-homes.ts';
+
+const ASK_AGAIN = 'too-many-outstanding';
+const to = { to: t.player };
+const fieldParts = feature('regional', { won: event(to) });
+const earn = ({ holdings: goods }, args) => void goods.earn(args.to, 1);
+const bank = feature('linearizable', { holdings, due: table({ to: t.player.key, at: t.time }) })
+  .commands({
+    earn: takes(to, earn),
+    later: takes(to, ({ due, now }, args) => void due.put({ ...args, at: now + 1_000 })),
+  })
+  .requests({ grant: takes(to, earn) })
+  .on(fieldParts, 'won', earn)
+  .at('due.at', earn);
+const field = fieldParts.commands({
+  win: takes(to, ({ send }, args) => send('won', args)),
+  grant: takes(to, ({ ask }, args) => ask(bank, 'grant', args)),
+});
+const game = world({ bank, field }, { stock: [] });
+
+/** Player 1 lives in the second shard, 2 in the third, and 3 in the hub. */
+function without(shard, quietMs = 3_000) {
+  const homes = new LinkedHomes(game);
+  for (const player of [1, 2, 3]) homes.enter(player);
+  homes.pass(quietMs);
+  homes.stopped.add(homes.shards[shard]);
+  return homes;
+}
+
+function goldAfterReturn(homes) {
+  homes.stopped.clear();
+  homes.pass(60_000);
+  assert.deepEqual(homes.faults, []);
+  return [1, 2, 3].map((player) => homes.goodsOf(player).gold);
+}
+
+test('a call or request that needs a home which is away is refused, has no effect, and the next is refused at once', () => {
+  const homes = without(2);
+  const answers = [homes.ask(3, 'bank.earn', { to: 2 }), homes.ask(1, 'field.grant', { to: 2 }, homes.region)];
+  homes.pass(AWAY_MS + 1_000);
+  assert.deepEqual(
+    answers.map((answer) => reasonOf(answer())),
+    [ASK_AGAIN, 'too-many-events-wait'],
+  );
+  assert.equal(reasonOf(homes.play(3, 'bank.earn', { to: 2 })), ASK_AGAIN);
+  assert.deepEqual(homes.hub.query(0, '$homes.standing').value.silent, [homes.shards[2].number]);
+  assert.deepEqual(goldAfterReturn(homes), [0, 0, 0]);
+});
+
+test('an event and a timer leave their lines, others go on, and both run once when the home is back', () => {
+  const homes = without(2);
+  for (const player of [2, 1]) homes.play(3, 'field.win', { to: player }, homes.region);
+  homes.play(3, 'bank.later', { to: 2 });
+  homes.pass(AWAY_MS - 1_000);
+  assert.equal(homes.goodsOf(1).gold, 0);
+  homes.pass(60_000);
+  assert.deepEqual([homes.goodsOf(1).gold, homes.hub.query(0, '$homes.standing').value.late], [1, 1]);
+  assert.deepEqual(goldAfterReturn(homes), [1, 2, 0]);
+});
+
+test("a call for a hub that is away leaves its player's slot at home", () => {
+  const homes = without(0);
+  const answer = homes.ask(1, 'trade.give', { to: 3, gold: 1, items: [] });
+  homes.pass(AWAY_MS + 1_000);
+  assert.equal(reasonOf(answer()), ASK_AGAIN);
+  assert.equal(reasonOf(homes.play(1, 'bank.earn', { to: 1 })), 'done');
+});
+
+test('a call that has left just before the hub stopped is decided once when the hub is back', () => {
+  const homes = without(0, 0);
+  const answer = homes.ask(1, 'bank.earn', { to: 3 });
+  homes.pass(60_000);
+  assert.equal(answer(), undefined);
+  assert.equal(reasonOf(homes.play(1, 'bank.earn', { to: 1 })), 'done');
+  assert.deepEqual([goldAfterReturn(homes), reasonOf(answer())], [[1, 0, 1], 'done']);
+});
+
+test('a full outbox refuses further calls at once, and each call that it took is decided', () => {
+  const homes = without(0, 0);
+  const ask = (at) => homes.ask(10 + at, 'bank.earn', { to: 3 }, homes.shards[1]);
+  const answers = Array.from({ length: ALWAYS_EVENTS_MAX + 1 }, (_, at) => ask(at));
+  assert.equal(reasonOf(answers.pop()()), ASK_AGAIN);
+  assert.deepEqual(goldAfterReturn(homes), [0, 0, ALWAYS_EVENTS_MAX]);
+  assert.ok(answers.every((answer) => answer().kind === 'done'));
+});
