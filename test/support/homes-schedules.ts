@@ -76,6 +76,7 @@ export function playSchedule(seed) {
   }
   // No time limit is reached, so a lost letter shows as a call without an answer.
   homes.settle();
+  homes.pass(1_500);
   assert.deepEqual(
     calls.filter(({ answer }) => answer() === undefined),
     [],
@@ -137,6 +138,7 @@ function compare(homes, calls) {
   }
   for (let player = 1; player <= PLAYERS; player++) assert.equal(homes.goodsOf(player).gold, purses[player]);
   for (const log of homes.shards) {
+    assert.ok(log.replaysAlike(), 'a copy that never restarted has the same state');
     const { waiting, loans } = log.query(0, '$homes.standing').value;
     assert.deepEqual([waiting, loans, log.query(0, 'shards.audit').value.miscounts], [0, 0, 0]);
   }

@@ -26,7 +26,7 @@ class WatchedLog extends AskedGroup {
       return current.versioned.machine;
     };
     super(features, here, machineOf);
-    Object.assign(this, { number: here.number, current });
+    Object.assign(this, { number: here.number, here, current, entries: [] });
   }
 
   stateOf(name) {
@@ -35,8 +35,15 @@ class WatchedLog extends AskedGroup {
 
   apply(command) {
     const reply = super.apply(command);
+    this.entries.push({ index: this.index, timeMs: this.timeMs, command });
     this.onEntry?.(command);
     return reply;
+  }
+
+  replaysAlike() {
+    const { machine } = createVersionedMachine(onlyThese(this.features), this.here);
+    for (const entry of this.entries) machine.apply(entry);
+    return Buffer.compare(machine.snapshot(), this.machine.snapshot()) === 0;
   }
 
   /** Appends an entry if work is due, as a leader does. Returns whether it did. */

@@ -43,7 +43,7 @@ test('if the giver withdraws while the recipient accepts, only one of them succe
   const { homes, offer } = offered();
   homes.stopped.clear();
   const answers = [homes.ask(1, 'trade.withdraw', { offer }), homes.ask(2, 'trade.accept', { offer, stacks: [] })];
-  homes.settle();
+  homes.pass(1_000);
   assert.deepEqual(answers.map((answer) => reasonOf(answer())).toSorted(), ['done', 'no-such-offer']);
   assert.equal(homes.goodsOf(1).gold + homes.goodsOf(2).gold, 200);
   assertNothingLeft(homes);
