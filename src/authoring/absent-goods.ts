@@ -9,6 +9,7 @@ import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
+import { ownerIn } from './item-owners.ts';
 
 /** The ledger gives these refusals for goods that it can't see. */
 const MISSING: readonly string[] = ['not-enough-gold', 'not-yours', 'not-enough-items'];
@@ -25,6 +26,14 @@ export class AbsentGoods {
   /** The rule reads a player's goods. If they are elsewhere, it fails at its end, unless it calls `bring`. */
   noteRead(method: string, player: number): void {
     if (this.#misleads(player)) this.#call.lacksGoods(player, () => this.#fault(method, player));
+  }
+
+  /** Returns the owner that a method's further arguments name. The rule reads their goods if an item isn't here. */
+  ownerOf(method: string, items: readonly number[], further: readonly unknown[]): number | undefined {
+    const owner = ownerIn(further, this.#call);
+    if (owner === undefined || !this.#isAbsent(owner)) return owner;
+    if (items.some((id) => this.#ledger.rows.item(id) === undefined)) this.noteRead(method, owner);
+    return owner;
   }
 
   /** Records and returns a refusal. Throws instead if the goods in the player's own shard might have been enough. */

@@ -11,6 +11,7 @@ import type { StaffRole } from '../wire/staff/staff-calls.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
 import type { Asked } from './request-types.ts';
 import type { ArgsOf, Spending, Taken } from './takes.ts';
+import type { PerZone } from './zones/per-zone.ts';
 
 /** One value, or an object with these fields. */
 type Returned = AnyColumn | Columns;
@@ -56,7 +57,7 @@ export interface Answered {
 }
 
 /** The description that you pass to `call()`: the arguments, the result, the refusals and the options. */
-export interface CallShape<Args, R, Reason> extends Carried {
+export interface CallShape<Args, R, Reason> extends Carried, PerZone {
   /** The arguments, as columns or as a Standard Schema. By default the call takes none. */
   readonly takes?: Args;
   /**
@@ -117,6 +118,7 @@ export function call<
     described,
     {
       written: run,
+      perZone: shape.perZone,
       sees,
       max,
       locates,

@@ -8,6 +8,7 @@ import { playerId } from '../base/id.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { EntryContext, Surroundings } from '../world/feature.ts';
+import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { commandIn } from '../world/ledger/booked.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
 import { refusalOf, type Restriction } from '../wire/economy/restriction-calls.ts';
@@ -23,7 +24,7 @@ import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
-export interface RuleOptions {
+export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */
   readonly at: string;
   readonly pushes: SentPushes;
@@ -78,6 +79,25 @@ function runAtomically(
 ): Decision<unknown> {
   const takeBack = nestedContextOf(entry).mark();
   const context = call.begin(entry, o);
+  let decision: Decision<unknown>;
+  reach.begin(o, entry.here);
+  if (o.findings !== undefined) call.zoned?.check(entry, o.staysHere === true ? 'stays' : 'moves');
+  try {
+    decision = decideRule(call, context, o, work);
+  } catch (cause) {
+    decision = reach.endWith(cause);
+  }
+  decision = reach.end() ?? decision;
+  if (decision.kind === 'rejected') takeBack();
+  return decision;
+}
+
+function decideRule(
+  call: Call,
+  context: object,
+  o: RuleOptions,
+  work: (context: object) => unknown,
+): Decision<unknown> {
   let result: unknown;
   try {
     result = decide(o.at, work, context);
@@ -86,24 +106,15 @@ function runAtomically(
     // Missing goods also explain an exception of the rule, so their fault replaces it.
     if (call.lacking !== undefined) throwFirst(call.lacking.values());
   }
-  if (isRejection(result)) {
-    takeBack();
-    return result;
-  }
+  if (isRejection(result)) return result;
   if (call.refused !== undefined) {
     const advice = call.refused.startsWith('holdings.give ') ? ASK_FIRST : '';
     throw new InvalidInputError(
       `${o.at} went on although ${call.refused}: return reject(…) with that reason, so that nothing happens${advice}`,
     );
   }
-  if (call.restricted !== undefined) {
-    takeBack();
-    return call.restricted;
-  }
-  if (call.isCrowded) {
-    takeBack();
-    return rejected(o.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
-  }
+  if (call.restricted !== undefined) return call.restricted;
+  if (call.isCrowded) return rejected(o.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
   return done(o.answered === undefined ? plain(result) : result);
 }
 
@@ -145,11 +156,11 @@ export class Call implements CallUnderWay {
   /** The calls of the features whose tables this feature writes. */
   #lenders: readonly Call[] | undefined;
 
-  /** `parts`: the tables and capabilities that rules change, by name. `reach`: what rules can ask about places. */
-  sees(parts: Context, reach: Reach): void {
+  /** `parts`: the tables and capabilities that rules change, by name. `asked`: what rules can ask about places. */
+  sees(parts: Context, asked: Reach): void {
     const { tell, tellRegion, send, trySend } = this;
-    const sight = sightWithin(reach, () => this.#now);
-    this.#refusesStandsAt = reach === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
+    const sight = sightWithin(asked, () => this.#now);
+    this.#refusesStandsAt = asked === 'undeclared' && !Object.hasOwn(parts, 'standsAt');
     this.#context = copyTemplate({
       order: 0,
       origin: undefined,

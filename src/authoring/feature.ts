@@ -41,6 +41,7 @@ import { checkPositions } from './positions.ts';
 import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './takes.ts';
+import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -131,6 +132,7 @@ export interface Feature<
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
+    options?: PerZone,
   ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
   /**
    * Adds queries: calls by which players only read. Clients can watch them. With `maxAgeMs`, a watch of these queries runs
@@ -138,7 +140,7 @@ export interface Feature<
    */
   queries<More extends Calls<QueryContext<P>>>(
     calls: More,
-    options?: { readonly maxAgeMs?: number },
+    options?: { readonly maxAgeMs?: number } & PerZone,
   ): Feature<K, P, C, Q & { [Name in keyof More]: CallOf<More[Name]> }>;
   /**
    * Adds requests: commands that only a regional feature can make for a player, with `ask`. Players can't call them.
@@ -159,14 +161,23 @@ export interface Feature<
       outcome: OutcomeOf<RequestsOf<Theirs>[Name]>,
       args: CheckedOf<RequestsOf<Theirs>[Name]>,
     ) => Answer,
+    options?: PerZone,
   ): Feature<K, P, C, Q>;
   /**
    * Adds commands for operators (`bluemarble call`), or also for your own services with a key (`bluemarble key`). A
    * player who calls one gets `not-allowed`. Their context has no `player`.
    */
-  commandsBy<More extends Calls<DueContext<K, P>>>(caller: ByOthers<K>, calls: More): Feature<K, P, C, Q>;
+  commandsBy<More extends Calls<DueContext<K, P>>>(
+    caller: ByOthers<K>,
+    calls: More,
+    options?: PerZone,
+  ): Feature<K, P, C, Q>;
   /** Adds queries for operators, or also for your own services. See `commandsBy`. */
-  queriesBy<More extends Calls<OutsideQueryContext<P>>>(caller: ByOthers<K>, calls: More): Feature<K, P, C, Q>;
+  queriesBy<More extends Calls<OutsideQueryContext<P>>>(
+    caller: ByOthers<K>,
+    calls: More,
+    options?: PerZone,
+  ): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs when `player` enters the world. It runs once until `left`, however many devices the player
    * uses. A connection that breaks for a few seconds doesn't count as leaving.
@@ -174,12 +185,15 @@ export interface Feature<
    * In a regional feature, it runs when the player comes to stand in the region. The player's calls wait for it.
    * Players outside the region get `not-here` from commands, and from queries that read `player`.
    */
-  joined(run: Hearing<K, P>): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q>;
+  joined(
+    run: Hearing<K, P>,
+    options?: PerZone,
+  ): Feature<K, P, K extends 'regional' ? C & { readonly '~joined': true } : C, Q>;
   /**
    * Adds a rule that runs after the last device of `player` has left. It runs a few seconds later, or half a minute
    * later if a server failed. In a regional feature, it runs 5 seconds after the player has left the region.
    */
-  left(run: Hearing<K, P>): Feature<K, P, C, Q>;
+  left(run: Hearing<K, P>, options?: PerZone): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs once for each map and each new instance. Use it to turn the map's objects into rows. It runs
    * again when a publish changes the map, so write the rows with `put`.
@@ -188,6 +202,7 @@ export interface Feature<
     run: K extends 'regional'
       ? (context: DueContext<K, P>, map: GameMap) => Answer
       : 'maps lie in a region: make the feature regional',
+    options?: PerZone,
   ): Feature<K, P, C, Q>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
@@ -213,7 +228,7 @@ export interface Feature<
   at<Column extends keyof Times<P>, Sees extends number | undefined = undefined>(
     column: K extends Merging ? 'copies that change apart have no time in common' : Column,
     run: (context: DueContext<K, P, [Sees] extends [number] ? true : false>, row: Times<P>[Column]) => Answer,
-    options?: LooksAround & { readonly sees?: Sees } & RowLooks<OutsideQueryContext<P>, Times<P>[Column]>,
+    options?: PerZone & LooksAround & { readonly sees?: Sees } & RowLooks<OutsideQueryContext<P>, Times<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
@@ -223,7 +238,7 @@ export interface Feature<
     column: K extends 'regional' ? Column : 'players stand in regions: make the feature regional',
     metres: number,
     run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
-    options?: LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
+    options?: PerZone & LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**
    * Adds a handler for another feature's event. Several features can handle one event, and each fails alone. If several
@@ -233,7 +248,7 @@ export interface Feature<
     from: K extends Merging ? 'only linearizable and regional features have a log that takes events' : Theirs,
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
-    options?: {
+    options?: PerZone & {
       readonly spends?: (
         value: ToldIn<Theirs['parts'], 'event'>[Name],
       ) => (Spending & { readonly player: number }) | Record<string, never>;
@@ -247,6 +262,7 @@ export interface Feature<
     shape: EventShape<Value>,
     run: (context: DueContext<K, P> & { readonly origin: number }, value: Value) => Answer,
     by?: string,
+    options?: PerZone,
   ): Feature<K, P, C, Q>;
 }
 
@@ -290,21 +306,21 @@ function refuseSeen(guarantee: string, parts: Parts): void {
 }
 
 interface Steps extends SomeFeature {
-  commands(more: Runs): Steps;
-  queries(more: Runs, options?: { readonly maxAgeMs?: number }): Steps;
+  commands(more: Runs, options?: PerZone): Steps;
+  queries(more: Runs, options?: { readonly maxAgeMs?: number } & PerZone): Steps;
   requests(more: Runs): Steps;
-  replied(from: SomeFeature, request: string, run: RepliedRun['run']): Steps;
-  commandsBy(caller: OutsideCaller, more: Runs): Steps;
-  queriesBy(caller: OutsideCaller, more: Runs): Steps;
-  joined(run: Run): Steps;
-  left(run: Run): Steps;
-  opened(run: OpenedRun): Steps;
+  replied(from: SomeFeature, request: string, run: RepliedRun['run'], options?: PerZone): Steps;
+  commandsBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
+  queriesBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
+  joined(run: Run, options?: PerZone): Steps;
+  left(run: Run, options?: PerZone): Steps;
+  opened(run: OpenedRun, options?: PerZone): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
-  at(at: string, run: DueRun['run'], options?: LookOptions): Steps;
-  met(at: string, metres: number, run: DueRun['run'], options?: LookOptions): Steps;
-  on(from: SomeFeature, event: string, run: TakenRun['run'], options?: Pick<TakenRun, 'spends'>): Steps;
-  onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string): Steps;
+  at(at: string, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
+  met(at: string, metres: number, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
+  on(from: SomeFeature, event: string, run: TakenRun['run'], options?: Pick<TakenRun, 'spends'> & PerZone): Steps;
+  onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string, options?: PerZone): Steps;
 }
 
 /** A day. */
@@ -327,24 +343,37 @@ function built(plan: FeaturePlan): Steps {
     guarantee,
     parts,
     '~plan': plan,
-    commands: (more) => built({ ...plan, ...by('player', more), commands: { ...commands, ...more } }),
+    commands: (more, options) =>
+      built({ ...plan, ...by('player', more), commands: { ...commands, ...allWithPerZone(more, options) } }),
     queries: (more, options) =>
-      built({ ...withMaxAge(plan, more, options?.maxAgeMs), ...by('player', more), queries: { ...queries, ...more } }),
+      built({
+        ...withMaxAge(plan, more, options?.maxAgeMs),
+        ...by('player', more),
+        queries: { ...queries, ...allWithPerZone(more, options) },
+      }),
     requests: (more) => built({ ...plan, requests: { ...plan.requests, ...more } }),
-    replied: (from, request, run) => built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run }] }),
-    commandsBy: (caller, more) => built({ ...plan, ...by(caller, more), commands: { ...commands, ...more } }),
-    queriesBy: (caller, more) => built({ ...plan, ...by(caller, more), queries: { ...queries, ...more } }),
-    joined: (run) => built({ ...plan, joined: [...plan.joined, run] }),
-    left: (run) => built({ ...plan, left: [...plan.left, run] }),
-    opened: (run) => built({ ...plan, opened: [...(plan.opened ?? []), run] }),
+    replied: (from, request, run, options) =>
+      built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run: withPerZone(run, options) }] }),
+    commandsBy: (caller, more, options) =>
+      built({ ...plan, ...by(caller, more), commands: { ...commands, ...allWithPerZone(more, options) } }),
+    queriesBy: (caller, more, options) =>
+      built({ ...plan, ...by(caller, more), queries: { ...queries, ...allWithPerZone(more, options) } }),
+    joined: (run, options) => built({ ...plan, joined: [...plan.joined, withPerZone(run, options)] }),
+    left: (run, options) => built({ ...plan, left: [...plan.left, withPerZone(run, options)] }),
+    opened: (run, options) => built({ ...plan, opened: [...(plan.opened ?? []), withPerZone(run, options)] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
-    at: (at, run, options = {}) => built({ ...plan, due: [...due, { at, run, ...dueLooks(plan, options) }] }),
+    at: (at, run, options = {}) =>
+      built({ ...plan, due: [...due, { at, run: withPerZone(run, options), ...dueLooks(plan, options) }] }),
     met: (at, metres, run, { sees = metres, ...options } = {}) =>
-      built({ ...plan, due: [...due, { at, run, metres, ...dueLooks(plan, { ...options, sees }) }] }),
+      built({
+        ...plan,
+        due: [...due, { at, run: withPerZone(run, options), metres, ...dueLooks(plan, { ...options, sees }) }],
+      }),
     on: (from, event, run, options) =>
-      built({ ...plan, taken: [...taken, { from, event, run, spends: options?.spends }] }),
-    onEvent: (shape, run, by) => built({ ...plan, taken: [...taken, { event: shape.name, shape, run, by }] }),
+      built({ ...plan, taken: [...taken, { from, event, run: withPerZone(run, options), spends: options?.spends }] }),
+    onEvent: (shape, run, by, options) =>
+      built({ ...plan, taken: [...taken, { event: shape.name, shape, run: withPerZone(run, options), by }] }),
   };
 }
 

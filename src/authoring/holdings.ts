@@ -8,6 +8,7 @@ import type { Ledger } from '../world/ledger/ledger.ts';
 import { watchedView } from './absent-goods.ts';
 import type { Capability } from './capability.ts';
 import { changeItems, type ItemHoldings, readItems } from './item-holdings.ts';
+import { kindsBy, ownerIn } from './item-owners.ts';
 import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
 import type { Mirrorable } from './mirrors/mirror-source.ts';
 import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
@@ -61,7 +62,10 @@ export const holdings: HoldingsPart = {
       });
     },
     has: (player) => (ledger as Ledger).rows.balance(player) !== undefined,
-    kindsOf: (items) => (ledger as Ledger).told(items),
+    kindsOf: (items, ...further) =>
+      kindsBy(ledger as Ledger, items, ownerAtHome(ledger as Ledger, items, further), (ids) =>
+        (ledger as Ledger).told(ids),
+      ),
     restriction: () => {
       throw new InvalidInputError("a query can't ask holdings.restriction(): ask it in the rule that moves the goods");
     },
@@ -125,10 +129,22 @@ function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
   };
   return {
     ...read,
+    kindsOf: (items, ...further) => read.kindsOf(items, ownerAtHome(state, items, further)),
     of: (player) => read.of(atHome('of', player)),
     item: (player, item) => read.item(atHome('item', player), item),
     equipped: (player) => read.equipped(atHome('equipped', player)),
   };
+}
+
+/** Returns the owner that a query passes to `kindsOf`. Throws if one of the items may be in that player's shard. */
+function ownerAtHome(
+  { others, rows }: Ledger,
+  items: readonly number[],
+  further: readonly unknown[],
+): number | undefined {
+  const owner = ownerIn(further);
+  if (owner === undefined || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id))) return owner;
+  throw notInQuery('kindsOf', owner);
 }
 
 function notInQuery(method: string, player: number): InvalidInputError {

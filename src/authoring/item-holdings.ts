@@ -4,12 +4,14 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/economy/goods.ts';
 import type { Props } from '../wire/economy/item-catalogue.ts';
+import { reach } from '../world/findings/rule-reach.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
 import { wholeIfRevised } from '../world/shards/whole-goods.ts';
 import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from './capability.ts';
 import { noteStacks } from './held-record.ts';
+import { kindsBy, namedItem } from './item-owners.ts';
 import { type HeldItem, type Holdings, LedgerHoldings, type Stake, wholeStake } from './ledger-holdings.ts';
 import { mustOwnLocks, takeOffRecords } from './own-locks.ts';
 
@@ -51,8 +53,8 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   of(
     player: number,
   ): { readonly gold: number; readonly items: readonly OwnedItem<P, Slot>[]; readonly stacks: StackCounts } | undefined;
-  /** Returns each of these item IDs with its kind and properties. */
-  kindsOf(items: readonly number[]): readonly ItemWithProps<P>[];
+  /** Returns each of these item IDs with its kind and properties. Name their `owner`, unless they are set aside. */
+  kindsOf(items: readonly number[], owner?: number): readonly ItemWithProps<P>[];
   /** Returns whether a kind has numbered items or stacks, or `undefined` if the catalogue lacks it. */
   kind(name: string): 'item' | 'stack' | undefined;
   /** Returns one of a player's items, or `undefined` if it isn't theirs. */
@@ -75,8 +77,8 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   equip(player: number, item: number): 'not-open' | 'not-yours' | 'item-locked' | 'not-equippable' | undefined;
   /** Puts an equipped item back into the bag. */
   unequip(player: number, item: number): 'not-open' | 'not-yours' | 'not-equipped' | 'bag-full' | undefined;
-  /** Changes some properties of an item. Throws for a value that the property doesn't allow. */
-  setProps(item: number, changes: Partial<P>): 'no-such-item' | 'item-locked' | undefined;
+  /** Changes some properties of an item, if it belongs to `owner`. Throws for a value that the property doesn't allow. */
+  setProps(item: number, changes: Partial<P>, owner?: number): 'no-such-item' | 'item-locked' | undefined;
   /** Sets goods aside. The player still owns them, but can't spend them. */
   hold<const S extends ItemStake>(player: number, stake: S): Short<S> | If<S, 'items', 'item-equipped'> | undefined;
   /** Makes goods that were set aside spendable again. Throws unless this feature may free them. */
@@ -116,9 +118,12 @@ export function readItems(ledger: ItemLedger): Reading {
       };
     },
     has: (player) => rows.balance(player) !== undefined,
-    kindsOf: (items) => ledger.described(items),
+    kindsOf: (items, owner) => kindsBy(ledger, items, owner, (ids) => ledger.described(ids)),
     kind: (name) => (ledger.catalogue.isStack(name) ? 'stack' : ledger.catalogue.has(name) ? 'item' : undefined),
-    equipped: (player) => ledger.equipped(player),
+    equipped(player) {
+      reach.touches(player);
+      return ledger.equipped(player);
+    },
   };
 }
 
@@ -157,6 +162,7 @@ function reading({ ledger, absent }: Tools): Reading {
   const read = readItems(ledger);
   return {
     ...read,
+    kindsOf: (items, ...further) => read.kindsOf(items, absent.ownerOf('holdings.kindsOf', items, further)),
     of: (player) => absent.guarded(read.of(player), player),
     item(player, item) {
       if (ledger.guard === undefined && ledger.rows.item(item) === undefined) absent.noteRead('holdings.item', player);
@@ -235,8 +241,8 @@ function wearing({ ledger, call, absent }: Tools): Pick<ItemHoldings, 'equip' | 
       ledger.equipment.takeOff(item);
       return undefined;
     },
-    setProps(item, changes) {
-      const row = ledger.rows.item(item);
+    setProps(item, changes, ...further) {
+      const row = namedItem(ledger, item, absent.ownerOf('holdings.setProps', [item], further));
       if (row === undefined) return call.refuse('holdings.setProps', 'no-such-item');
       if (row.lockedIn !== 0) return call.refuse('holdings.setProps', 'item-locked');
       ledger.setProps(item, changes);

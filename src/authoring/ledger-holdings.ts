@@ -7,6 +7,7 @@ import type { HeldTable } from '../world/held-rows.ts';
 import { AbsentGoods } from './absent-goods.ts';
 import type { CallUnderWay } from './capability.ts';
 import { noteHeld } from './held-record.ts';
+import { kindsBy } from './item-owners.ts';
 import { mustOwnLocks, takeOffRecords, type Unlocking } from './own-locks.ts';
 
 /** Names the gold and items that you pass to a method of `holdings`. The method handles all of them or none. */
@@ -37,8 +38,8 @@ export interface Holdings {
   of(player: number): { readonly gold: number; readonly items: readonly HeldItem[] } | undefined;
   /** Returns whether a player has holdings. */
   has(player: number): boolean;
-  /** Returns each of these item IDs with its kind. */
-  kindsOf(items: readonly number[]): readonly HeldItem[];
+  /** Returns each of these item IDs with its kind. Name their `owner`, unless they are set aside. */
+  kindsOf(items: readonly number[], owner?: number): readonly HeldItem[];
   /**
    * Returns why a player can't give gold or items away now, or `undefined` if they can. A rule that gives them away
    * anyway is rejected. Queries can't call this.
@@ -116,8 +117,9 @@ export class LedgerHoldings {
     return this.#ledger.rows.balance(player) !== undefined;
   }
 
-  kindsOf(items: readonly number[]): readonly HeldItem[] {
-    return this.#ledger.told(items);
+  kindsOf(items: readonly number[], ...further: readonly unknown[]): readonly HeldItem[] {
+    const owner = this.#absent.ownerOf('holdings.kindsOf', items, further);
+    return kindsBy(this.#ledger, items, owner, (ids) => this.#ledger.told(ids));
   }
 
   restriction(player: number): ReturnType<Holdings['restriction']> {

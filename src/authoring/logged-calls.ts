@@ -16,6 +16,7 @@ import {
   taker,
   travelling,
 } from '../world/feature.ts';
+import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
 import { bookedAs } from '../world/ledger/booked.ts';
 import { callName } from '../world/named-calls.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
@@ -37,6 +38,7 @@ import { runForOutsider } from './outsider-query.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
 import { sentEvents, sentPushes } from './push.ts';
 import type { Requests } from './requests.ts';
+import type { ReadRows, Row } from './rows.ts';
 import { decide } from './rule.ts';
 import { outsideTest, withNotHere } from './visits.ts';
 
@@ -73,6 +75,7 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
     pushes: sentPushes(name, plan.parts, isStock),
     events,
     isStock,
+    findings: plan.findings,
     author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
     heedsOwners: supports(plan, 'restricted-owners'),
   };
@@ -82,7 +85,7 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const usual = optionsOf(o, callName(o, call));
   // Staff take from a player while they hold the player's goods.
   const heedsOwners = usual.heedsOwners && o.plan.callers[call] !== 'operator';
-  const options = { ...usual, heedsOwners, answered: run.answered };
+  const options = { ...usual, heedsOwners, answered: run.answered, hasCaller: true };
   const apply = (state: FeatureState, args: unknown, context: CommandContext): Decision<unknown> =>
     runRule(state, context, options, (given) => run(given, args));
   const { requests, name: feature, plan } = o;
@@ -100,6 +103,7 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
   const name = `${feature}.${call}`;
   const by = plan.callers[call] ?? 'player';
   const isOutside = by === 'player' ? outsideTest(feature, plan) : undefined;
+  const checked = { at: name, findings: plan.findings, hasCaller: true };
   const read = (state: FeatureState, args: unknown, asked: QueryContext): Decision<unknown> => {
     const { player, nowMs, here } = asked;
     const { reading } = state;
@@ -109,13 +113,22 @@ export function queryOf({ name: feature, plan }: Described, call: string, run: R
     // Only stock features get `here`, for `partsOf`.
     const context =
       plan.isStock === true ? { here, ...reading, player, now: nowMs } : { ...reading, player, now: nowMs };
-    return answerOf(
-      run,
-      decide(name, () => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args))),
+    beginQuery(checked, state, asked);
+    return reach.run(() =>
+      answerOf(
+        run,
+        decide(name, () => (isOutside?.(state, player) ? runForOutsider(run, context, args) : run(context, args))),
+      ),
     );
   };
   const described = asDescribed(run, query(by, shapeOf(run), read));
   return isOutside === undefined ? described : withNotHere(described);
+}
+
+/** Starts to look for the findings of a query. */
+export function beginQuery(rule: CheckedRule, { call }: FeatureState, asked: QueryContext): void {
+  reach.begin(rule, asked.here);
+  if (rule.findings !== undefined) call.zoned?.check(asked, 'query');
 }
 
 export function takerOf(
@@ -170,9 +183,19 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
   return new Map(
     o.plan.due.toReversed().map((rule) => {
       const options = { ...optionsOf(o, `${o.name}.${rule.at}`), staysHere: true } as const;
-      return [rule.at, { ...rule, options, table: `${o.name}.${rule.at.split('.')[0]}` }];
+      return [rule.at, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${rule.at.split('.')[0]}` }];
     }),
   );
+}
+
+/** A timer's own row counts as the first thing of its rule. */
+function fromOwnRow({ plan }: Described, { at, run }: DueRun): DueRun['run'] {
+  if (plan.findings === undefined || plan.guarantee !== 'regional') return run;
+  const [part = ''] = at.split('.');
+  return (context, row) => {
+    (context as Readonly<Record<string, ReadRows | undefined>>)[part]?.watch?.startsAt(row as Row);
+    return run(context, row);
+  };
 }
 
 /**

@@ -3,6 +3,7 @@ import { supports } from '../base/api-level.ts';
 import type { Fact } from '../wire/staff/audit-log.ts';
 import type { Correctable } from '../world/corrections.ts';
 import type { Feature } from '../world/feature.ts';
+import type { HasFindings } from '../world/findings/findings.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { PLOTS } from '../world/maps/terrain.ts';
 import type { KnowsItsSpending } from '../world/shards/missing-spends.ts';
@@ -10,7 +11,7 @@ import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
-import { commandOf, type Described, dueWork, optionsOf, queryOf, takerOf, waitingWork } from './logged-calls.ts';
+import { beginQuery, commandOf, type Described, dueWork, optionsOf, queryOf, takerOf, waitingWork } from './logged-calls.ts';
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
@@ -122,6 +123,8 @@ function watchingQueries({ name, plan }: Described): Feature<FeatureState>['quer
     reading: (state) => state.reading,
     partsOf: (state) => state.watched,
     guardOf: (state, context) => state.call.zoned?.follow(context),
+    begin: (state, context, call) =>
+      beginQuery({ at: `${name}.${call}`, findings: plan.findings, hasCaller: true }, state, context),
     isOutside: outsideTest(name, plan),
   });
 }
@@ -135,12 +138,16 @@ function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
   ]);
 }
 
-/** A log uses these parts to change or remove a studio's feature. */
+/** A log uses these parts to change or remove a studio's feature. A node reports its findings. */
 function ofStudios(
-  { apiLevel }: Described['plan'],
+  { apiLevel, findings }: Described['plan'],
   { goods }: TablePlans,
-): Pick<Feature<FeatureState>, 'renaming' | 'goods'> {
-  return { renaming: renamingOf(supports({ apiLevel }, 'renames')), ...(goods === undefined ? {} : { goods }) };
+): Pick<Feature<FeatureState>, 'renaming' | 'goods'> & Pick<HasFindings, '~findings'> {
+  return {
+    '~findings': findings,
+    renaming: renamingOf(supports({ apiLevel }, 'renames')),
+    ...(goods === undefined ? {} : { goods }),
+  };
 }
 
 /** Players see rows of it. */

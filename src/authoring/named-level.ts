@@ -11,6 +11,7 @@ import {
 } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Feature } from '../world/feature.ts';
+import { checkedFeature } from '../world/findings/checked-feature.ts';
 import { promisesIdle, vouched } from '../world/idle-promise.ts';
 import type { SomeFeature } from './plan.ts';
 
@@ -22,7 +23,7 @@ interface GivenWorld {
 }
 
 /** Returns the features at the named level, and the other options. Throws `InvalidInputError`. */
-export function takeNamedLevel(given: GivenWorld): GivenWorld {
+export function takeNamedLevel(given: GivenWorld, isDivisible: boolean): GivenWorld {
   if (!Object.hasOwn(Object(given.options), 'apiLevel')) return given;
   const { apiLevel: named, ...others } = given.options as { readonly apiLevel: unknown };
   const apiLevel = readLevel(named);
@@ -32,10 +33,12 @@ export function takeNamedLevel(given: GivenWorld): GivenWorld {
     name,
     feature?.['~plan'] === undefined ? feature : { ...feature, '~plan': { ...feature['~plan'], apiLevel } },
   ]);
+  const uniform = supports({ apiLevel }, 'uniform-advance') ? given.others.map(withUniformAdvance) : given.others;
+  const isChecked = isDivisible && supports({ apiLevel }, 'findings');
   return {
     features: Object.fromEntries(levelled),
     options: Object.keys(others).length === 0 ? undefined : others,
-    others: supports({ apiLevel }, 'uniform-advance') ? given.others.map(withUniformAdvance) : given.others,
+    others: isChecked ? uniform.map((each) => checkedFeature(each, apiLevel)) : uniform,
   };
 }
 

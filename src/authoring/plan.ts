@@ -3,6 +3,7 @@
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
 import type { EventShape } from '../wire/events/events.ts';
 import type { NeededStates } from '../world/feature.ts';
+import type { Findings } from '../world/findings/findings.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { Fields, Plan } from '../world/tables/plan.ts';
 import type { Answered } from './call.ts';
@@ -110,6 +111,8 @@ export interface FeaturePlan {
   readonly opened?: readonly OpenedRun[];
   /** `world()` sets it for the regional features of a world with maps. */
   readonly maps?: WorldMaps | undefined;
+  /** `world()` sets it for a studio's features, unless the world has `divisible: false`. */
+  readonly findings?: Findings | undefined;
   /** Who makes each call. */
   readonly callers: Readonly<Record<string, 'player' | OutsideCaller>>;
   /** What players who come and go bring about. */

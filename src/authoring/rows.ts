@@ -32,7 +32,7 @@ interface TopOptions extends Omit<RangeOptions, 'from' | 'below' | 'around'> {
 }
 
 export class ReadRows {
-  /** Only a log with zones sets it. */
+  /** Only a table of a zoned feature has it. */
   declare watch: RowWatch | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
@@ -244,7 +244,7 @@ export class WrittenRows extends ReadRows {
   near(place: Spot, metres: number): readonly Row[] {
     if (this.#place === undefined)
       throw new InvalidInputError(`rows of ${this.table.name} stand nowhere: add a column t.place`);
-    this.watch?.looksAround(placeAt(place, this.#following.nowMs()));
+    this.watch?.looksAround(placeAt(place, this.#following.nowMs()), metres);
     return this.listed(rowsNear(this.table, this.#place, { place, metres, nowMs: this.#following.nowMs() }));
   }
 

@@ -2,6 +2,7 @@
 import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
 import type { StackCounts, Stacks } from '../wire/economy/goods.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
+import type { PerZone } from './zones/per-zone.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
@@ -65,7 +66,8 @@ export interface Taking<Context, Args extends Taken, Result> {
 export function takes<Context, Args extends Taken, Result extends Answer, Sees extends number | undefined = undefined>(
   args: Args,
   run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => Result,
-  options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & CommandLooks<Context, ArgsOf<Args>, Sees> = {},
+  options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & PerZone &
+    CommandLooks<Context, ArgsOf<Args>, Sees> = {},
 ): Taking<Context, Args, Result> {
   return Object.assign(
     (context: Context, given?: ArgsOf<Args>) => run(context as Context & Seeing<Sees>, given as ArgsOf<Args>),

@@ -8,6 +8,7 @@ import type { LookResult, LookRequest } from '../wire/clients/live-queries.ts';
 import { REGION_VISITS } from '../wire/accounts/region-visits.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../wire/schema.ts';
 import type { Query, QueryContext } from '../world/feature.ts';
+import { reach } from '../world/findings/rule-reach.ts';
 import { watchQueries } from '../world/watched/watch-queries.ts';
 import type { WatchedPart } from '../world/watched/watched-parts.ts';
 import { zoneHooksOf } from '../world/zones/zone-guard.ts';
@@ -28,6 +29,8 @@ export interface WatchedOptions<State> {
   partsOf(state: State): ReadonlyMap<string, WatchedPart>;
   /** Returns the guard that hears what a query touches, if the feature is zoned. */
   readonly guardOf?: (state: State, context: QueryContext) => ZoneGuard | undefined;
+  /** Starts to look for the query's findings. Only a feature in a log has it. */
+  readonly begin?: (state: State, context: QueryContext, call: string) => void;
   /** Only a regional feature with `joined` has it. */
   readonly isOutside?: ((state: State, player: number) => boolean) | undefined;
 }
@@ -44,7 +47,8 @@ export function watchedQueries<State extends object>(o: WatchedOptions<State>): 
     look(state, request, context, tracked) {
       const guard = guardOf?.(state, context);
       const isOutsider = isOutside?.(state, request.player) === true;
-      const looked = tracked(() => lookAt(o, state, { ...request, nowMs: context.nowMs, isOutsider }));
+      const begin = (): void => (o.begin === undefined ? reach.stop() : o.begin(state, context, request.call));
+      const looked = tracked(() => lookAt(o, state, { ...request, nowMs: context.nowMs, isOutsider }, begin));
       // A shared result is the same for players outside the region.
       if (isOutside === undefined || looked.kind !== 'done' || !looked.value.isOwn) return looked;
       tracked(() => isOutside(state, request.player));
@@ -59,6 +63,7 @@ function lookAt<State>(
   { name, plan, reading, isOutside }: WatchedOptions<State>,
   state: State,
   { player, call, args, nowMs, isOutsider }: LookRequest & { readonly nowMs: number; readonly isOutsider: boolean },
+  begin: () => void,
 ): Decision<LookResult, never> {
   const run = plan.callers[call] === 'player' ? plan.queries[call] : undefined;
   if (run === undefined) return rejected('unknown-call' satisfies GroupRefusal) as Decision<never, never>;
@@ -74,9 +79,12 @@ function lookAt<State>(
     const refused = { reason: 'invalid-input' satisfies GroupRefusal, detail: cause.message };
     return done({ isOwn: false, isTimed: false, reads: [], refused, isList: false, rows: [] });
   }
-  const result = answerOf(
-    run,
-    decide(`${name}.${call}`, () => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said))),
+  begin();
+  const result = reach.run(() =>
+    answerOf(
+      run,
+      decide(`${name}.${call}`, () => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said))),
+    ),
   );
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.
   // Rows that come one by one may read on until then.

@@ -21,6 +21,8 @@ export interface WorldOptions<Listed extends ListedFeature | MadeStock = ListedF
   readonly characters?: number;
   /** Opts into the stricter checks of an API level. The newest is 3, and the default is 2. */
   readonly apiLevel?: number;
+  /** With `false`, rules have no findings, and the world can't get zones or further shards. */
+  readonly divisible?: boolean;
   /** A new world starts with three nodes (`small`) or nine (`standard`, the default). An existing world keeps its nodes. */
   readonly topology?: 'small' | 'standard';
 }
@@ -50,7 +52,7 @@ export function setupBy(options: unknown, own: readonly string[], catalogue?: Ca
       "retired isn't an option of world(): write export const retired = ['…'] on its own line in the world file",
     );
   }
-  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology'], 'world()');
+  refuseUnknownKeys(options, ['stock', 'newPlayers', 'characters', 'apiLevel', 'topology', 'divisible'], 'world()');
   const listed = readStock(options['stock']);
   refuseDoubleNames(listed, own);
   refuseMissingNeeds(listed, own);

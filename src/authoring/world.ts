@@ -5,6 +5,7 @@ import type { Listing, Offering } from '../wire/calls/offer.ts';
 import type { Feature } from '../world/feature.ts';
 import type { WorldMaps } from '../world/maps/plots.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
+import { asIndivisible, takeDivisible, withFindings } from './divisible.ts';
 import type { Taker } from './event-routes.ts';
 import type { OfferedBy } from './feature.ts';
 import { type Described, optionsOf } from './logged-calls.ts';
@@ -26,7 +27,7 @@ import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } f
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
-type LevelAlone = { readonly apiLevel: number; readonly stock?: never };
+type LevelAlone = { readonly apiLevel: number; readonly divisible?: boolean; readonly stock?: never };
 /** The properties of items, if one of the features has a part from `holdings.with()`. */
 type PropsIn<F extends Features> = { [Name in keyof F]: PropsOf<F[Name]['parts'][keyof F[Name]['parts']]> }[keyof F];
 
@@ -52,8 +53,10 @@ export function world<F extends Features, Listed extends ListedFeature | MadeSto
   options?: WorldOptions<Listed> | LevelAlone | Feature,
   ...others: readonly Feature[]
 ): World<WithMadeStock<F, Listed>, Listed['name']> {
-  const all = takeNamedLevel({ ...takeMadeStock(features, options), others });
-  return worldFrom(all.features, all.options, all.others) as World<WithMadeStock<F, Listed>, Listed['name']>;
+  const { isDivisible, options: rest } = takeDivisible(options);
+  const all = takeNamedLevel({ ...takeMadeStock(features, rest), others }, isDivisible);
+  const built = worldFrom(isDivisible ? withFindings(all.features) : all.features, all.options, all.others);
+  return (isDivisible ? built : built.map(asIndivisible)) as World<WithMadeStock<F, Listed>, Listed['name']>;
 }
 
 function worldFrom(features: Features, options: unknown, others: readonly Feature[]): readonly Feature[] {

@@ -66,6 +66,8 @@ export const FIRST_LEVELS = {
   'strict-tables': 3,
   /** A rule can't read the goods of a player on another shard, even those that it has just given. */
   'strict-absent-goods': 3,
+  /** A finding throws in `dev` and in tests. A divided log rejects a rule whose true answer it can't know. */
+  findings: 3,
   /** A feature can't release the locks of another feature. */
   'own-locks': 3,
   /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */

@@ -36,7 +36,7 @@ export function withChangeOptions(command: Command): Command {
 /** Sends the change, waits as the options say, and sets the exit code. `finished` is the sentence for its end. */
 export async function sendChange(
   change: TopologyChange,
-  options: ChangeCommandOptions & { readonly keepKeys?: boolean },
+  options: ChangeCommandOptions & { readonly keepKeys?: boolean; readonly acceptFindings?: boolean },
   finished: ChangeOptions['finished'],
 ): Promise<void> {
   const { runChange } = await import('../host/growth/change-command.ts');
@@ -45,7 +45,7 @@ export async function sendChange(
   const waitMs = wait ? timeout : 0;
   process.exitCode = await runChange(
     change,
-    { folder, isJson, waitMs, finished, keepsKeys },
+    { folder, isJson, waitMs, finished, keepsKeys, acceptsFindings: options.acceptFindings },
     { terminal: openTerminal(), clock },
   );
 }
@@ -213,6 +213,7 @@ export function shardCommand(program: Command): void {
     shard.command('add').option('--members <nodes>', "its global nodes (default: the first shard's)", names),
   )
     .option('--accept-missing-spends', 'add it although rules without `spends` may fail for its players')
+    .option('--accept-findings', 'add it although `status` lists rules that shards would break')
     .summary('add a shard while players play')
     .description('Adds a shard to the economy. It takes new players, and `bluemarble move` gives it others.')
     .argument('[name]', 'the name of the next shard: economy-2, economy-3 and so on')

@@ -30,6 +30,7 @@ export function zoneCommands(program: Command): void {
     .option('--at <lat,lon>', 'move the area around this place, in degrees (default: half of the players)', degrees)
     .option('--km <n>', `its reach in whole km, from 1 to ${KM_MAX} (default: ${DEFAULT_KM})`, wholeNumber(1, KM_MAX))
     .option('--map <name>', 'in a world with maps, move this map, or half of the instances if it is instanced')
+    .option('--accept-findings', 'split although `status` lists rules that zones would break')
     .addHelpText(
       'after',
       `

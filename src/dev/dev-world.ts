@@ -6,6 +6,7 @@
 // 1. A file that a log refuses changes nothing: all logs are decided by the one before again.
 // 2. The nodes run on, whatever a file changes, and players stay connected.
 import { StartError } from '../adapters/node/start-error.ts';
+import { API_LEVEL } from '../base/api-level.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
@@ -22,6 +23,7 @@ import { withAllFeatures } from '../presets/world-topology.ts';
 import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { worldFeatures } from '../presets/registry.ts';
+import { checkedFeature } from '../world/findings/checked-feature.ts';
 import { isOwnFeature } from '../world/stock-mark.ts';
 import type { Feature } from '../world/feature.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
@@ -124,7 +126,7 @@ export class DevWorld {
   }
 
   #reported(features: readonly Feature[]): readonly Feature[] {
-    return worldFeatures(features).map((feature) => reportedRules(feature, this.#o.threw));
+    return worldFeatures(features).map((feature) => reportedRules(checkedFeature(feature, API_LEVEL), this.#o.threw));
   }
 
   /** Throws `StartError` for what the world can't have. */

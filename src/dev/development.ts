@@ -23,6 +23,7 @@ import { proveKept, readWorldFile, unkeptNotes, type WorldFile } from '../host/c
 import type { World } from '../host/world-folder.ts';
 import type { Clock } from '../runtime/ports.ts';
 import type { NodePlan } from '../services/topology/topology.ts';
+import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { DevWorld } from './dev-world.ts';
 
@@ -147,6 +148,11 @@ export class Development {
   #worldIn(folder: DevFolder): DevWorld {
     const [isLand, nodesClock] = [landWhenAsked(), steadyClock(clock)];
     this.#open.push(async () => nodesClock.stop());
+    // From API level 3, the rule throws instead.
+    hearFindings(({ text, isStrict }) => {
+      if (!isStrict) this.#showOnce(text, { kind: 'warning', text: withWayOut(text) });
+    });
+    this.#open.push(async () => void hearFindings(undefined));
     return new DevWorld({
       ...this.#o,
       folder,

@@ -12,6 +12,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Entropy } from '../runtime/ports.ts';
 import { firstTopology, withAllFeatures } from '../presets/world-topology.ts';
 import { type NodePlan, parseTopology, type Topology } from '../services/topology/topology.ts';
+import { shardsForbidden } from '../world/findings/findings.ts';
 import { editedOffline } from './logged-topology.ts';
 import { shardsOf, withShards } from '../services/topology/shards.ts';
 import { validateTopology } from '../services/topology/topology-rules.ts';
@@ -133,6 +134,8 @@ export function planWorld(o: WorldPlanOptions): World {
   const world = former === undefined ? withLogsOutside(grown) : asEdited(former, grown, o);
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
+  const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(o.file?.features ?? []) : undefined;
+  if (forbidden !== undefined) throw new StartError(forbidden);
   if (former !== undefined) refuseMissingSpends(former, world, o);
   const { file, here } = o;
   const stock = todaysStock(file?.features);

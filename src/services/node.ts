@@ -7,6 +7,7 @@ import type { NodeId } from '../base/id.ts';
 import type { PlayerListener } from '../runtime/ports.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
+import { findingsIn } from '../world/findings/findings.ts';
 import { CommonClock, type CommonClockOptions } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { Reconciler } from './changes/reconciler.ts';
@@ -340,6 +341,7 @@ function statusOf(
     ready: role.isReady(),
     residentBytes: machine.residentBytes(),
     processorMs: machine.processorMs?.(),
+    findings: findingsIn(featuresNow(setting)),
     ruleCosts: machine.ruleCosts?.(),
     heapBytes: heap?.liveBytes,
     heapBytesMax: heap?.limitBytes,

@@ -24,6 +24,7 @@ import { ABSENT_MS, attempt, zoneGuardOf, zoneHooksOf } from '../../world/zones/
 import { type RuleOptions, runRule } from '../entry.ts';
 import type { FeatureState } from '../feature-state.ts';
 import type { OpenedRun } from '../plan.ts';
+import { ground } from '../zones/rule-ground.ts';
 import { ZonedRules } from '../zones/zoned-rules.ts';
 import { gameMapOf } from './game-map.ts';
 
@@ -134,7 +135,11 @@ function runOpened(
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {
     const isDone = (run: OpenedRun): boolean =>
-      runRule(state, context, { ...options, staysHere: true }, (given) => run(given, gameMapOf(map))).kind === 'done';
+      runRule(state, context, { ...options, staysHere: true }, (given) => {
+        ground.startAtThing();
+        ground.usesMap('the map that opens', map.spawn);
+        return run(given, gameMapOf(map));
+      }).kind === 'done';
     const end = runs.every(isDone) ? 'done' : 'failed';
     const checked = isAbsent() ? 'absent' : end;
     if (checked !== 'done') takeBack();

@@ -2,6 +2,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
 import { plotAt } from '../../world/maps/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
@@ -9,6 +10,7 @@ import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/revision.ts';
 import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import type { Call, Entry } from '../entry.ts';
+import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
 
@@ -54,10 +56,21 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
 /** Returns the methods for the rules that `call` runs. */
 export function mapsApi(plots: Plots, call: Call): Maps {
   const { register, instances, stays } = plots;
+  // Doors are rows, which only the zone of their map has.
+  const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
+    if (plots.maps.doorColumns.length > 0 && from && to && plotAt(from) === plotAt(to))
+      ground.usesMap("a map's doors", from);
+  };
   return {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
-    walk: (from, to, speed) => walkOn(plots, from, to, { speed, nowMs: call.nowMs }),
-    canSee: (from, to) => canSeeOn(plots, from, to, call.nowMs),
+    walk(from, to, speed) {
+      needDoors(from, to);
+      return walkOn(plots, from, to, { speed, nowMs: call.nowMs });
+    },
+    canSee(from, to) {
+      needDoors(from, to);
+      return canSeeOn(plots, from, to, call.nowMs);
+    },
     open(name, { lastsMs } = {}) {
       beginChange(plots, call, 'maps.open');
       const blueprint = plots.maps.atlas.blueprints.get(name);
@@ -151,6 +164,7 @@ function playerOf({ zoned }: Plots, player: number, method: string): number {
   if (!Number.isSafeInteger(player) || player <= 0)
     throw new InvalidInputError(`${method}() needs a player's number, and got ${String(player)}`);
   zoned?.guard?.touches(player);
+  reach.touches(player);
   return player;
 }
 

@@ -86,14 +86,14 @@ export class Copies {
     // Each copy is parsed once. Values are frozen, so no rule can tell whether it got a remembered one.
     const values = new WeakMap<Copy, unknown>();
     const valueOf = (player: number): unknown => {
-      if (this.zoned.guard !== undefined) touch(this.zoned, player);
+      touch(this.zoned, player);
       const found = this.copyOf(player, this.#senderOf(source));
       if (found === undefined || found.json === '') return undefined;
       if (!values.has(found)) values.set(found, deepFrozen(source.read(JSON.parse(found.json))));
       return values.get(found);
     };
     const status = (player: number): 'ready' | 'missing' | 'too-large' => {
-      if (this.zoned.guard !== undefined) touch(this.zoned, player);
+      touch(this.zoned, player);
       const found = this.copyOf(player, this.#senderOf(source));
       if (found === undefined) return 'missing';
       return found.isTooLarge ? 'too-large' : 'ready';

@@ -4,6 +4,7 @@
 import type { NeededStates } from '../../world/feature.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
 import { TableZoning, type ZonedState, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { objectPlaces } from '../maps/world-maps.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { ReadRows } from '../rows.ts';
 import type { Table } from '../table.ts';
@@ -48,6 +49,7 @@ export class FeatureZoning extends TableZoning<ZonedState> {
     contexts: readonly Readonly<Record<string, unknown>>[],
     needed: NeededStates,
   ): ZonedRules {
+    const placeOfObject = objectPlaces(needed);
     const stored = new Map(created.map((each) => [`${this.#feature}.${each.part}`, each.stored]));
     const tables = this.#tables.map(({ name, plan, home, part, table }) => ({
       name,
@@ -56,6 +58,7 @@ export class FeatureZoning extends TableZoning<ZonedState> {
       stored: stored.get(name) as WatchedTable['stored'],
       anchors: home.kind === 'row' ? stored.get(home.of) : undefined,
       hasId: hasId(table),
+      placeOfObject,
       views: contexts.flatMap((context) => (Object.hasOwn(context, part) ? [context[part] as ReadRows] : [])),
     }));
     const others = [...needed.values()] as readonly (Reachable | undefined)[];

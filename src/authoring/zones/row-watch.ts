@@ -1,15 +1,18 @@
 // Tells the guard of a zoned log which partitions a rule needs from one table.
 //
-// `rows.ts` calls it before each access, but only in a log with zones: `zoned-rules.ts` attaches it there.
+// `rows.ts` calls it before each access, once `zoned-rules.ts` has attached it. It also passes each access to `table-reach.ts`.
 // It reports keys and written values. A scan tells the guard nothing, and sees only the rows of its own log.
 import type { LatLon } from '../../base/earth.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 import { compoundKey } from '../../world/tables/compound-key.ts';
 import { keysOf } from '../../world/tables/plan.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
-import { isPlaced, keyText, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { isPlaced, keyText } from '../../world/zones/table-zoning.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
+import { ground } from './rule-ground.ts';
+import type { ReachedTable, TableReach } from './table-reach.ts';
 
 /** Holds the guard of the rule under way. */
 export interface Guarded {
@@ -20,40 +23,50 @@ export interface Guarded {
   readonly onScan: ((table: string, how: string) => void) | undefined;
 }
 
-export interface WatchedTable extends ZonedTable {
-  readonly stored: Table<AnyRow>;
+export interface WatchedTable extends ReachedTable {
   /** The table of the rows that these rows belong to. */
   readonly anchors: Table<AnyRow> | undefined;
-  /** Whether the world numbers its rows. */
-  readonly hasId: boolean;
 }
 
 export class RowWatch {
   readonly #table: WatchedTable;
   readonly #keys: readonly string[];
+  readonly #isKeyedByPartition: boolean;
   readonly #rule: Guarded;
+  readonly #reach: TableReach | undefined;
 
-  constructor(table: WatchedTable, rule: Guarded) {
+  /** Without `reached`, the table has no findings. */
+  constructor(table: WatchedTable, rule: Guarded, reached?: TableReach) {
+    this.#reach = reached;
     this.#table = table;
     this.#keys = keysOf(table.plan);
+    this.#isKeyedByPartition = !isPlaced(table.home) && this.#keys.includes(table.home.column);
     this.#rule = rule;
   }
 
   /** The rule asks for the row with this key, in the form that `get` takes. */
   finds(key: Value | AnyRow): void {
-    const values = typeof key === 'object' && key !== null ? key : { [this.#keys[0] as string]: key };
     const { kind, column } = this.#table.home;
-    if (!isPlaced(this.#table.home) && this.#keys.includes(column)) this.#needsPartition(values[column]);
-    else if (kind === 'player') this.scans('by a key without its player');
-    else this.#needsRow(values);
+    const isRow = typeof key === 'object' && key !== null;
+    if (this.#isKeyedByPartition)
+      return this.#needsPartition(isRow ? key[column] : this.#keys[0] === column ? key : undefined);
+    if (kind === 'player') this.#rule.onScan?.(this.#table.name, 'by a key without its player');
+    this.#needsRow(isRow ? this.#keyIn(key) : this.#keys.length === 1 ? key : undefined);
+  }
+
+  /** The rule is a timer or a turn of this row. */
+  startsAt(row: AnyRow): void {
+    this.#checked?.startsAt(row);
   }
 
   /** The rule writes these columns of a row. */
   writes(values: AnyRow): void {
     const { home, hasId } = this.#table;
     // Another log may have a row with this key already.
-    if (isPlaced(home) && !hasId) this.#needsRow(values);
-    else this.#needsPartition(values[home.column]);
+    if (isPlaced(home) && !hasId) return this.#needsRow(this.#keyIn(values), values);
+    this.#needsPartition(values[home.column]);
+    const key = hasId ? this.#keyIn(values) : undefined;
+    if (key !== undefined) this.#checked?.writes(key);
   }
 
   /** The rule asks for the rows with this value in an index. For a compound index, it has the first columns' values. */
@@ -68,12 +81,18 @@ export class RowWatch {
   /** The rule reads rows of any partition. `how` ends a sentence for the author. */
   scans(how: string): void {
     this.#rule.onScan?.(this.#table.name, how);
+    this.#checked?.scans(how);
   }
 
   /** The rule asks for the rows around a place. */
-  looksAround(place: LatLon): void {
-    if (this.#table.home.kind === 'place') this.#rule.guard?.looked(place);
-    else this.scans('by place');
+  looksAround(place: LatLon, metres: number): void {
+    if (this.#table.home.kind !== 'place') return this.scans('by place');
+    this.#rule.guard?.looked(place);
+    this.#checked?.looksAround(place, metres);
+  }
+
+  get #checked(): TableReach | undefined {
+    return ground.isChecked ? this.#reach : undefined;
   }
 
   /** The rule gets these rows in a list. */
@@ -93,24 +112,35 @@ export class RowWatch {
     const { home, anchors } = this.#table;
     if (value === undefined || value === null) return;
     if (home.kind === 'player') touch(this.#rule, value);
-    else if (home.kind === 'row') this.#looksUp(home.of, anchors, value as Value);
+    if (home.kind !== 'row') return;
+    this.#looksUp(home.of, anchors, value as Value);
+    this.#checked?.anchors?.uses(value as Value);
   }
 
-  #needsRow(values: AnyRow): void {
+  #keyIn(values: AnyRow): Value | undefined {
     const keys = this.#keys;
-    if (keys.some((name) => values[name] === undefined)) return;
-    const key = keys.length === 1 ? (values[keys[0] as string] as Value) : compoundKey(values, keys);
-    this.#looksUp(this.#table.name, this.#table.stored, key);
+    if (keys.length === 1) return values[keys[0] as string] as Value | undefined;
+    return keys.some((name) => values[name] === undefined) ? undefined : compoundKey(values, keys);
+  }
+
+  #needsRow(key: Value | undefined, written?: AnyRow): void {
+    if (key === undefined) return;
+    const { name, stored, home } = this.#table;
+    if (home.kind !== 'player') this.#looksUp(name, stored, key);
+    this.#checked?.uses(key, written);
   }
 
   #looksUp(name: string, table: Table<AnyRow> | undefined, key: Value): void {
     this.#rule.waits?.reaches(name, key, 'key');
-    if (table?.has(key) === true) this.#rule.guard?.found();
-    else this.#rule.guard?.missed(name, keyText(key));
+    if (this.#rule.guard === undefined) return;
+    if (table?.has(key) === true) this.#rule.guard.found();
+    else this.#rule.guard.missed(name, keyText(key));
   }
 }
 
 /** Reports that a rule needs a player's rows. Arguments may hold any value, and no player has a number below 1. */
 export function touch({ guard }: Guarded, player: unknown): void {
-  if (Number.isSafeInteger(player) && (player as number) > 0) guard?.touches(player as number);
+  if (!Number.isSafeInteger(player) || (player as number) < 1) return;
+  guard?.touches(player as number);
+  reach.touches(player as number);
 }

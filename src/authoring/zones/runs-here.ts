@@ -2,6 +2,7 @@
 //
 // `replies-feature.ts` uses it. Other events leave all this to `$zones`.
 import type { EntryContext } from '../../world/feature.ts';
+import { OutOfReachError } from '../../world/findings/rule-reach.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
 
@@ -12,7 +13,7 @@ export function runsHere(guard: ZoneGuard, context: EntryContext, work: () => vo
     work();
     if (!guard.wasAbsent()) return true;
   } catch (cause) {
-    if (!guard.wasAbsent()) throw cause;
+    if (!guard.wasAbsent() && !(cause instanceof OutOfReachError)) throw cause;
   }
   takeBack();
   return false;

@@ -1,7 +1,7 @@
 // Connects the tables of a regional feature's state with the guard of its log, before each rule.
 //
-// Each such state has one. In a log without zones it only finds that there is no guard, and tables watch nothing.
-import type { Surroundings } from '../../world/feature.ts';
+// Each such state has one. In a log without zones, tables are watched only for findings.
+import { reach } from '../../world/findings/rule-reach.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { zoneGuardOf } from '../../world/zones/zone-guard.ts';
@@ -9,14 +9,12 @@ import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import type { ZoneGuard } from '../../world/zones/zoning.ts';
 import type { ReadRows, Row } from '../rows.ts';
 import { type Guarded, RowWatch, touch, type WatchedTable } from './row-watch.ts';
+import { ground, type Movement, type RuleContext } from './rule-ground.ts';
+import { TableReach } from './table-reach.ts';
 
 export interface ViewedTable extends WatchedTable {
   /** The objects by which rules reach the table. */
   readonly views: readonly ReadRows[];
-}
-
-interface RuleContext {
-  readonly here?: Surroundings | undefined;
 }
 
 function playersOnly(guard: ZoneGuard): Guarded['guard'] {
@@ -32,6 +30,7 @@ export class ZonedRules implements Guarded {
   /** The rules also reach the tables of these states. */
   readonly #needed: readonly ZonedRules[];
   #isWatching = false;
+  #isChecking = false;
   /** A publish replaces the log's features, and may change which features are zoned. */
   #parts: readonly RunningFeature[] | undefined;
   #isZoned = false;
@@ -47,6 +46,8 @@ export class ZonedRules implements Guarded {
    * `staysHere` marks a rule that can't go to another log, such as a timer. Rows that have left are simply gone for it.
    */
   follow(context: RuleContext, staysHere?: boolean): ZoneGuard | undefined {
+    // A time limit may have cut a query off on this node alone. Its checks must not reach this rule's guard.
+    reach.stop();
     const found = zoneGuardOf(context);
     if (found === undefined && this.guard === undefined) return undefined;
     const guard = found !== undefined && this.#isZonedIn(context) ? found : undefined;
@@ -64,6 +65,14 @@ export class ZonedRules implements Guarded {
     this.waits?.reaches(name, stored.keyOf(row), 'key');
     if (home.kind === 'player') touch(this, row[home.column]);
     else if (home.kind === 'row') this.waits?.reaches(home.of, row[home.column], 'key');
+  }
+
+  /** Looks for findings in the rule that has just begun, if the feature would run in zones. */
+  check(context: RuleContext, movement: Movement): void {
+    if (!this.#isZonedIn(context)) return;
+    if (!this.#isChecking) for (const rules of [this, ...this.#needed]) rules.#watch();
+    this.#isChecking = true;
+    ground.begin(context, movement);
   }
 
   /** Reports each scan of the feature's tables from now on, also in a log without zones. */
@@ -90,8 +99,11 @@ export class ZonedRules implements Guarded {
   #watch(): void {
     if (this.#isWatching) return;
     this.#isWatching = true;
+    const reaches = new Map(this.#tables.map((table) => [table.name, new TableReach(table)]));
     for (const table of this.#tables) {
-      const watch = new RowWatch(table, this);
+      const reached = reaches.get(table.name);
+      if (reached !== undefined && table.home.kind === 'row') reached.anchors = reaches.get(table.home.of);
+      const watch = new RowWatch(table, this, reached);
       for (const view of table.views) view.watch = watch;
     }
   }

@@ -25,6 +25,8 @@ export interface ChangeOptions extends AskOptions {
   readonly waitMs: number;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
+  /** Whether the world may be divided although rules have findings. */
+  readonly acceptsFindings?: boolean | undefined;
   /** The sentence for a finished change. */
   readonly finished: string | ((report: Pick<ChangeReport, 'isChanged' | 'zone'>) => string);
 }
@@ -108,13 +110,19 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
 
 async function sendChange(
   change: TopologyChange,
-  { folder, keepsKeys }: ChangeOptions,
+  { folder, keepsKeys, acceptsFindings }: ChangeOptions,
   { clock }: ChangePorts,
 ): Promise<Heard> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {
-    const answer = await askAnySupervisor(folder, { kind: 'wish', wish: change, by: userName(), keepsKeys });
+    const answer = await askAnySupervisor(folder, {
+      kind: 'wish',
+      wish: change,
+      by: userName(),
+      keepsKeys,
+      acceptsFindings,
+    });
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;

@@ -10,10 +10,12 @@ import { awaitedBy, type TopologyChange, parseChange } from '../../services/chan
 import type { EditResult } from '../../services/changes/topology-log.ts';
 import { nodeName, type Topology } from '../../services/topology/topology.ts';
 import { RETURN_MS_MAX, zoneOfSplit } from '../../services/changes/zone-edits.ts';
+import type { Finding } from '../../wire/status/findings.ts';
 import { problemsOf } from '../../wire/status/troubles.ts';
 import type { ChangeAnswer } from '../../wire/topology/change-answer.ts';
 import { type ChangeableWorld, pollUntil } from '../repair/changeable-world.ts';
 import { absenceOf, askUntilClear, type Hindrance, isStarting } from '../repair/hindrances.ts';
+import { findingsRefusal } from '../status/found-rules.ts';
 import { workInHand } from './work-in-hand.ts';
 import { plannedRisks } from '../status/machine-risks.ts';
 import type { WorldView } from '../status/view.ts';
@@ -43,6 +45,8 @@ interface Requester extends Pick<ChangeFacts, 'mayReturn'> {
   readonly by?: string | undefined;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
+  /** Whether the world may be divided although rules have findings. */
+  readonly acceptsFindings?: boolean | undefined;
 }
 
 export type ChangeQuestion =
@@ -84,6 +88,9 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   const { view } = await askUntilClear(world, (now) => startingNode(change, now), START_MS_MAX);
   const busy = hindranceOf(world, change, view) ?? emptySplit(world, change, view);
   if (busy !== undefined) return { kind: 'refused', sentence: `Nothing was changed, because ${busy}.` };
+  const findings = findingsAgainst(world.topology(), change, view);
+  const broken = question.acceptsFindings === true ? undefined : findingsRefusal(findings);
+  if (broken !== undefined) return { kind: 'refused', sentence: broken };
   // The move raises the revision without the log, which would undo even the change of a gateway.
   const move = workInHand(world).find(({ purpose }) => purpose.kind === 'move-log');
   if (move !== undefined) return { kind: 'later', sentence: `Nothing was changed yet, because ${move.work}.` };
@@ -102,6 +109,7 @@ export async function answerChange(world: GrowingWorld, question: ChangeQuestion
   const ended = drained.length > 0 && (topology.salts?.staff ?? '') !== staffSalt ? keyWarnings([widest]) : [];
   const warnings = [
     ...new Set([...drainWarnings(topology, drained, world.machines !== undefined), ...ended, ...ofCode]),
+    ...findings.map(({ text }) => `${text}.`),
   ];
   const notes = { ...(risks.length > 0 && { risks }), ...(warnings.length > 0 && { warnings }) };
   return { kind: 'wished', isChanged, revision: topology.revision ?? 0, ...notes };
@@ -191,6 +199,13 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   // Draining a dead node is one way to let the rules change.
   if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
   return "an upgrade or a publish isn't finished. See `bluemarble status`";
+}
+
+/** Returns the findings of the rules that this change could break. A repeated change divides nothing. */
+function findingsAgainst(now: Topology, change: TopologyChange, { findings = [] }: WorldView): readonly Finding[] {
+  const addsZone = change.kind === 'split-zone' && zoneOfSplit(now, change) === undefined;
+  const addsShard = change.kind === 'add-shard' && now.groups.every(({ name }) => name !== change.shard);
+  return findings.filter(({ breaksIn }) => (breaksIn === 'zones' ? addsZone : addsShard));
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */

@@ -81,6 +81,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...troubleLines(view, size),
     ...warningLines(CHANGE, view.unfinished ?? [], size),
     ...warningLines(RISK, presentRisks(view), size),
+    ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),
@@ -365,6 +366,7 @@ function shortName(name: string): string {
 }
 
 const HEAD = 'TROUBLE  ';
+const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';

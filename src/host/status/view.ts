@@ -26,6 +26,7 @@ import type {
   WorldView,
 } from '../../wire/status/world-view.ts';
 import { agedTroubles, holdingsTotals, stuckSagas } from './audits.ts';
+import { foundRules } from './found-rules.ts';
 import { waitingGifts } from './waiting-gifts.ts';
 import { pausedKeys } from './key-troubles.ts';
 import { lonePrimaries } from './lone-primaries.ts';
@@ -108,6 +109,7 @@ export function viewOf(
       ),
       ...[...now.statuses].flatMap(([node, { troubles }]) => troubles.map((trouble) => ({ node, ...trouble }))),
     ],
+    findings: foundRules(now.statuses.values()),
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
     linkFaults: around.linkFaults,
     inHand: around.inHand,

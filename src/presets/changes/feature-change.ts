@@ -3,8 +3,10 @@
 // `host/code/world-change.ts` and `game.publish` use it. It's pure. It returns the new topology, each log's initial
 // features, and a line for each change. It refuses a change that would lose data or can't be migrated.
 import { withOwnFeatures } from '../../services/topology/own-features.ts';
+import { shardsOf } from '../../services/topology/shards.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
+import { shardsForbidden } from '../../world/findings/findings.ts';
 import { findFeature, findOtherVersion, requiredStockNames, stockFeatures, worldFeatures } from '../registry.ts';
 import { hasStacks } from '../../system/item-holdings.ts';
 import { formerFeatures, foundingVersions } from '../../system/frozen/released-features.ts';
@@ -36,6 +38,8 @@ export function planFeatureChange(
   const change = new Change(world, file, stock);
   const faults = change.faults();
   if (faults.length > 0) return faults.join('\n');
+  const forbidden = shardsOf(world.topology).length > 1 ? shardsForbidden(file?.features ?? []) : undefined;
+  if (forbidden !== undefined) return forbidden;
   const lines = [...change.featureLines(), ...change.codeLines()];
   const topology = lines.length === 0 ? world.topology : change.topology();
   return { lines, topology, logs: change.logsOf(topology) };

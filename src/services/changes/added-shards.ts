@@ -2,6 +2,7 @@
 //
 // The change names the shard, so a second one changes nothing. The hub's leader opens the shard, and records that.
 import { boolean, nullable, object, oneOf } from '../../wire/schema.ts';
+import { shardsForbidden } from '../../world/findings/findings.ts';
 import { missingSpendsRefusal, uncheckedRuleWarnings } from '../../world/shards/missing-spends.ts';
 import { featuresNow } from '../topology/log-rules.ts';
 import { shardsOf, withShardAdded } from '../topology/shards.ts';
@@ -37,6 +38,8 @@ export const addShard: ChangeKind<AddShard> = {
         members === undefined || (members.length === goal.length && members.every((id) => goal.includes(id)));
       return isSame ? now : `There is already a shard ${shard}, on ${namesOf(now, goal)}. See \`bluemarble members\`.`;
     }
+    const forbidden = code && shardsForbidden(featuresNow(code));
+    if (forbidden !== undefined) return forbidden;
     const next = withShardAdded(now, { count: shards.length + 1, members, code });
     const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
     if (typeof next === 'string' || added === undefined) return next;

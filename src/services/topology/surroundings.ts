@@ -7,6 +7,7 @@ import { SHARDS } from '../../wire/economy/journeys.ts';
 import { defaultFeatureNames } from '../../system/frozen/released-features.ts';
 import { isSystemName, systemFeatures } from '../../system/system-features.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
+import { FAILS_EARLY } from '../../world/findings/rule-reach.ts';
 import { regionAt, within } from '../../world/space/region-map.ts';
 import { isSetup } from '../../world/world-setup.ts';
 import { namedRegions } from './growth.ts';
@@ -14,6 +15,8 @@ import { withOwnFeatures } from './own-features.ts';
 import type { Topology } from './topology.ts';
 
 const NO_FEATURES: readonly Feature[] = [];
+/** `dev` and tests give their worlds these names. A folder keeps its name, so any node replays their logs alike. */
+const FAILING_EARLY: readonly string[] = ['dev', 'simulated'];
 
 /** Returns the surroundings of the log with this number. To rules, a zone is its region, and they see no other zones. */
 export function surroundingsOf(topology: Topology, number: number): Surroundings {
@@ -34,6 +37,7 @@ export function surroundingsOf(topology: Topology, number: number): Surroundings
     regionAt: (place) => regionAt(regions, place)?.number,
     ...('westLon' in log ? { holds: ({ lon }) => within(log, lon) } : {}),
     ...(zoneOf === undefined ? {} : { zoneOf }),
+    ...(FAILING_EARLY.includes(topology.world) && { [FAILS_EARLY]: true }),
     ...(shard < 0 ? {} : { shard, hub: shards[0] ?? number }),
   };
 }

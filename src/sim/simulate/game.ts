@@ -32,6 +32,7 @@ import { refuseUnsound } from '../../presets/sound-features.ts';
 import { firstTopology, withAllFeatures } from '../../presets/world-topology.ts';
 import type { Fault } from '../../world/entry-work.ts';
 import type { Feature } from '../../world/feature.ts';
+import { shardsForbidden } from '../../world/findings/findings.ts';
 import { MOVED_PUSH } from '../../world/shown-rows.ts';
 import { isSetup } from '../../world/world-setup.ts';
 import { visitsBy } from '../../authoring/visits-feature.ts';
@@ -110,7 +111,9 @@ export class SimulatedGame implements Growth {
   readonly #erasures: ErasureWatch;
   readonly #story: Story;
   readonly #rules: WatchedRules;
-  readonly #zones = new ZoneCheck();
+  readonly #zones = new ZoneCheck((sentence) => {
+    if (this.#options.isDrawn !== true) this.#warnOnce(sentence);
+  });
   readonly #growth: GameGrowth;
   readonly #options: GameOptions;
   readonly #twin: GameTwin | undefined;
@@ -187,6 +190,7 @@ export class SimulatedGame implements Growth {
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
     if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
+    if (copy === undefined) this.#time.onFinding = this.#zones.note;
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
@@ -472,6 +476,10 @@ export class SimulatedGame implements Growth {
     this.#throwUnasked();
   }
 
+  findings(): readonly string[] {
+    return this.#zones.findings;
+  }
+
   zoning(): ZoningReport {
     const { features, topology } = this.#judged.cluster.world;
     return this.#zones.report(features, topology.regions[0]?.features ?? []);
@@ -619,6 +627,8 @@ function nobodyPlays(): never {
 function newTopology(features: readonly Feature[], shards: number): Topology {
   if (!Number.isSafeInteger(shards) || shards < 1)
     throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
+  const forbidden = shards > 1 ? shardsForbidden(features) : undefined;
+  if (forbidden !== undefined) throw new InvalidInputError(forbidden);
   const topology = withAllFeatures(firstTopology({ world: 'simulated' }, features), features);
   return shards === 1 ? topology : withShards(topology, shards);
 }

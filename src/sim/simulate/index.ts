@@ -90,6 +90,8 @@ export interface Game<World, Where = Position> extends Growth {
   check(): void;
   /** Returns what keeps the world's regions from being split into zones, and the scans of this test's rules so far. */
   zoning(): ZoningReport;
+  /** Lists each access so far that zones or shards would break, with advice. From API level 3, its rule also throws. */
+  findings(): readonly string[];
   /** Ends all faults, and returns the result of the twin test so far. It needs the option `twin`. */
   twin(): Promise<TwinReport>;
   /** The events of the run so far, as the error of a failed test shows them. */

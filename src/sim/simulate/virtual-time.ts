@@ -3,6 +3,7 @@
 // `game.ts` owns one. Between two turns the test does all that it can do by itself, so one seed gives one run as
 // long as the test waits for the game alone.
 // Invariant: where nobody waits nothing is scheduled, so a game never keeps its process alive.
+import { hearFindings } from '../../world/findings/findings.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import { takeSteps } from '../machine/take-steps.ts';
 import { onceIdle } from './this-process.ts';
@@ -26,6 +27,7 @@ export class VirtualTime {
   listeners = 0;
   /** Gets the limits that this world reaches. */
   onLimit: (reached: ReachedLimit) => void = () => {};
+  onFinding: Parameters<typeof hearFindings>[0];
   readonly #judged: Pick<JudgedWorld, 'queue' | 'verdicts'>;
   readonly #whyEnded: () => Error;
   readonly #waiting = new Set<Ended>();
@@ -134,10 +136,12 @@ export class VirtualTime {
     if (isTurnOver()) this.#turn();
   }
 
-  /** Only this world runs during `steps`, so the limits that the process reaches meanwhile are its own. */
+  /** Only this world runs during `steps`, so the process's limits and findings meanwhile are its own. */
   #withLimits(steps: () => boolean): boolean {
     takeReachedLimits();
+    const outer = hearFindings(this.onFinding);
     const result = steps();
+    hearFindings(outer);
     for (const reached of takeReachedLimits()) this.onLimit(reached);
     return result;
   }

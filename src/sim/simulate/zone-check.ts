@@ -1,35 +1,57 @@
 // Finds what would keep a studio's world from having zones, or would change its answers there.
 //
-// `game.ts` has one for `game.zoning()`. Tables name their faults at once. A scan shows only when a test runs its rule.
+// `game.ts` has one for `game.zoning()` and `game.findings()`. Tables name their faults at once. A finding shows only
+// when a test runs its rule.
 import type { FeatureState } from '../../authoring/feature-state.ts';
+import { API_LEVEL } from '../../base/api-level.ts';
 import { ruleUnderWay } from '../../base/rule-guard.ts';
 import { shownTables } from '../../authoring/shown-tables.ts';
+import type { Finding } from '../../wire/status/findings.ts';
 import type { Feature, NeededStates } from '../../world/feature.ts';
+import { checkedFeature } from '../../world/findings/checked-feature.ts';
+import { type FindingKind, withWayOut } from '../../world/findings/findings.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 
-/** What `game.zoning()` returns. Both lists are empty if zones change nothing for your rules. */
+/** What `game.zoning()` returns. `game.findings()` also covers keys of your own, and shards. */
 export interface ZoningReport {
   /** Each sentence names a table that keeps regions from being split, and says what to write. */
   readonly faults: readonly string[];
-  /** Each sentence names a rule that has searched a table in this test. In a zone, it finds only that zone's rows. */
+  /** Each sentence names a rule that has searched a table or used two things in this test. A zone has only some rows. */
   readonly scans: readonly string[];
 }
 
 export class ZoneCheck {
   /** By feature. */
   readonly #scans = new Map<string, Set<string>>();
+  readonly #findings = new Map<string, FindingKind>();
+  readonly #warn: (sentence: string) => void;
+
+  constructor(warn: (sentence: string) => void) {
+    this.#warn = warn;
+  }
+
+  get findings(): readonly string[] {
+    return [...this.#findings.keys()].toSorted();
+  }
+
+  readonly note = ({ text, isStrict }: Finding, kind: FindingKind): void => {
+    if (!isStrict && !this.#findings.has(text)) this.#warn(withWayOut(text));
+    this.#findings.set(text, kind);
+  };
 
   /** Returns a feature that does the same, and notes the scans of its tables. */
   watch(feature: Feature): Feature {
-    if (feature.zoning === undefined || !isOwnFeature(feature)) return feature;
+    if (feature.zoning === undefined || !isOwnFeature(feature)) return checkedFeature(feature, API_LEVEL);
     const scans = this.#scans.get(feature.name) ?? new Set<string>();
     this.#scans.set(feature.name, scans);
     const watched = (state: unknown): unknown => {
       (state as Partial<FeatureState>).call?.zoned?.reportScans((table, how) => {
         const rule = ruleUnderWay();
         const isOfAuthor = rule !== '' && !Object.hasOwn(shownTables, rule.slice(rule.lastIndexOf('.') + 1));
-        if (isOfAuthor) scans.add(`${rule} reads ${table} ${how}, and would find only the rows of one zone`);
+        if (isOfAuthor && !reach.isPerZone)
+          scans.add(`${rule} reads ${table} ${how}, and would find only the rows of one zone`);
       });
       return state;
     };
@@ -44,6 +66,10 @@ export class ZoneCheck {
   /** `names` lists the features of a region's log. */
   report(features: readonly Feature[], names: readonly string[]): ZoningReport {
     const { zoned, faults } = zonedFeatures(features, names);
-    return { faults, scans: zoned.flatMap(({ name }) => [...(this.#scans.get(name) ?? [])]).toSorted() };
+    const scans = zoned.flatMap(({ name }) => [...(this.#scans.get(name) ?? [])]);
+    const atEdges = [...this.#findings].flatMap(([text, kind]) =>
+      kind === 'near' || kind === 'two-things' ? text : [],
+    );
+    return { faults, scans: [...scans, ...atEdges].toSorted() };
   }
 }

@@ -4,6 +4,7 @@
 // times in milliseconds, all counts since the process started unless said otherwise.
 import type { NodeId } from '../../base/id.ts';
 import type { NodeStanding, PlacedRegion } from '../topology/placement.ts';
+import type { Finding } from './findings.ts';
 
 /**
  * The roles of a group's member. A `healing` member's disk has lost entries, so it doesn't vote until it has them
@@ -302,6 +303,8 @@ export interface NodeStatus {
   readonly processorMs?: number | undefined;
   /** The rules and queries that have run. It's absent before 0.3.0, and if several nodes share a process. */
   readonly ruleCosts?: readonly RuleCost[] | undefined;
+  /** The rules that zones or shards would break, since the node loaded their code. It's absent before 0.3.0. */
+  readonly findings?: readonly Finding[] | undefined;
   /** The size of the JavaScript heap without garbage. It's absent before 0.2.0. */
   readonly heapBytes?: number | undefined;
   /** The limit of the JavaScript heap. It's absent before 0.2.0. */

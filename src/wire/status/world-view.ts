@@ -2,6 +2,7 @@
 //
 // `host/status/view.ts` builds the view from the nodes' reports once a second. The live screen,
 // `bluemarble status --json` and the dashboard read it. All times are in milliseconds.
+import type { Finding } from './findings.ts';
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
 
@@ -137,6 +138,8 @@ export interface WorldView {
   readonly store?: readonly StoreCopyView[];
   /** What is wrong, by the nodes' own account. */
   readonly troubles: readonly TroubleView[];
+  /** The rules that zones or shards would break. It's absent if the supervisor runs a release before 0.3.0. */
+  readonly findings?: readonly Finding[];
   /** How far the archive has each log; empty where the world has none, or nobody has said. */
   readonly archive?: readonly ArchivedStatus[];
   /** Faults that an operator laid on the links, by name. */

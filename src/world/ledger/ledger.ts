@@ -18,6 +18,7 @@ import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts'
 import { integer, type Schema } from '../../wire/schema.ts';
 import { type Counting, eachInSlices } from '../counting.ts';
 import type { NeededStates } from '../feature.ts';
+import { reach } from '../findings/rule-reach.ts';
 import { RowChanges } from '../row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
 import { SingleRow } from '../tables/single-row.ts';
@@ -160,6 +161,7 @@ export class Ledger {
   }
 
   allItems(): Iterable<HeldItem> {
+    reach.exceedsShard('ledger-scan', 'reads all items of the ledger');
     return this.#items;
   }
 
@@ -303,6 +305,7 @@ export class Ledger {
 
   /** Reports to the guard that the rule needs this player. Returns the player. */
   touched(player: number): number {
+    reach.touches(player);
     this.guard?.touches(player);
     return player;
   }
@@ -351,6 +354,7 @@ export class Ledger {
 
   /** Counts the players, without the vault. */
   get players(): number {
+    reach.exceedsShard('ledger-scan', "counts the ledger's players or goods");
     return this.#balances.size - Number(this.#balances.has(VAULT));
   }
 
@@ -509,11 +513,13 @@ export class Ledger {
 
   /** An absent player seems to have empty holdings, in a run that will be undone. So a paying loop names all its players. */
   #balance(player: number): BalanceRow | undefined {
+    reach.touches(player);
     const isAbsent = this.guard?.touches(player) === true;
     return this.#balances.get(player) ?? (isAbsent ? { player, gold: 0, goldLocked: 0 } : undefined);
   }
 
   #isOpen(player: number): boolean {
+    reach.touches(player);
     return this.guard?.touches(player) === true || this.#balances.has(player);
   }
 

@@ -58,6 +58,7 @@ export class RuleWatch implements ZoneGuard {
   #call: MovableCall | undefined;
   /** Whether the key of the unknown row may come from a player's row. */
   #hasReadPlayer = false;
+  #isInsisting = false;
   /** Only a rule within `behindTimers` waits for timers. */
   #heedsTimers = false;
   /** A timer has this place among those that wait. Other rules have none. */
@@ -144,6 +145,10 @@ export class RuleWatch implements ZoneGuard {
     if (this.#pointer === undefined) this.#unknownRow ??= rowId(table, key);
   }
 
+  insists(): void {
+    this.#isInsisting = true;
+  }
+
   found(): void {
     this.#hasFound = true;
   }
@@ -168,7 +173,7 @@ export class RuleWatch implements ZoneGuard {
 
   get #needs(): Needs {
     const place = this.#hasFound ? undefined : this.#place;
-    const owner = place && this.#zone?.owners.logAt(place);
+    const owner = place === undefined ? this.#followedTo : this.#zone?.owners.logAt(place);
     return {
       players: [...this.#players],
       lacksPlayers: this.#lacksPlayers,
@@ -180,6 +185,12 @@ export class RuleWatch implements ZoneGuard {
       knownAt: this.#knownAt,
       awaits: this.#awaits,
     };
+  }
+
+  /** An insisting query takes its players to the log that made the row, as it takes them to a place. */
+  get #followedTo(): number | undefined {
+    if (!this.#isInsisting || this.#call?.mode !== 'query' || this.#hasFound || this.#lacksPlayers) return undefined;
+    return this.#zone && this.#unknownRow !== undefined ? birthLog(this.#zone, this.#unknownRow) : undefined;
   }
 
   /** A thing or place that decides the rule's log comes first. Otherwise two logs would send the call to each other. */
@@ -201,5 +212,6 @@ export class RuleWatch implements ZoneGuard {
     this.#place = undefined;
     this.#unknownRow = undefined;
     this.#hasReadPlayer = false;
+    this.#isInsisting = false;
   }
 }

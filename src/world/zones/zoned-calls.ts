@@ -22,7 +22,7 @@ export const BOUNCES_MAX = 16;
 /** The log counts the bounces of this many commands, and forgets the oldest beyond that. */
 const BOUNCED_COMMANDS_MAX = 4_096;
 /** A refusal's detail has room for this many players. */
-const NAMED_PLAYERS_MAX = 30;
+export const NAMED_PLAYERS_MAX = 30;
 
 export interface ZonedCommand {
   readonly command: CommandEnvelope;

@@ -4,6 +4,7 @@
 // Invariant: the answer depends only on the features, so every node and every copy gets the same.
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import type { Feature } from '../feature.ts';
+import { INDIVISIBLE, isIndivisible } from '../findings/findings.ts';
 import { PLOTS } from '../maps/terrain.ts';
 import { traitsOf } from '../stock-mark.ts';
 
@@ -27,7 +28,7 @@ export function zonedFeatures(features: readonly Feature[], names?: readonly str
       (each) => reasons.has(each) || each.isEverywhere === true || traitsOf(each).inZones === 'each',
     ),
     zoned,
-    faults: zoned.flatMap((each) => faultsOf(each, reasons.get(each))),
+    faults: isIndivisible(features) ? [INDIVISIBLE] : zoned.flatMap((each) => faultsOf(each, reasons.get(each))),
   };
 }
 

@@ -1,0 +1,50 @@
+// Finds the item that `setProps` or `kindsOf` names. In a world with shards, only its owner leads to it.
+//
+// The methods of `holdings` call it. Without an owner, the item must be set aside, or the rule must have touched its owner.
+import { reach } from '../world/findings/rule-reach.ts';
+import type { HeldItem, Ledger } from '../world/ledger/ledger.ts';
+import { isRevised } from '../world/revision.ts';
+import type { CallUnderWay } from './capability.ts';
+
+/** No item has this ID. */
+const NO_ITEM = 0;
+
+/**
+ * Returns the owner among a method's further arguments. `lists.map(kindsOf)` passes two of them, and means no owner.
+ * Release 0.2.0 ignores an owner, so a log does too until its revision.
+ */
+export function ownerIn(further: readonly unknown[], call?: CallUnderWay): number | undefined {
+  if (further.length !== 1 || typeof further[0] !== 'number') return undefined;
+  return call === undefined || isRevised(call.here) ? further[0] : undefined;
+}
+
+/** Returns the item of `setProps`, unless it's destroyed or belongs to another player than `owner`. */
+export function namedItem(ledger: Ledger, id: number, owner: number | undefined): HeldItem | undefined {
+  // `itemOf` tells the log that the rule needs the owner's goods.
+  if (owner !== undefined) return ledger.itemOf(owner, id);
+  checkWithoutOwner(ledger, id, 'calls setProps() for an item without its owner');
+  return ledger.rows.item(id);
+}
+
+/** Returns the result of `kindsOf`. It describes another player's item like a destroyed one. */
+export function kindsBy<Item extends { readonly id: number }>(
+  ledger: Ledger,
+  items: readonly number[],
+  owner: number | undefined,
+  describe: (ids: readonly number[]) => readonly Item[],
+): readonly Item[] {
+  if (owner === undefined) {
+    for (const id of items) checkWithoutOwner(ledger, id, 'calls kindsOf() for an item without its owner');
+    return describe(items);
+  }
+  const owned = items.map((id) => (ledger.itemOf(owner, id) === undefined ? NO_ITEM : id));
+  return describe(owned).map((item, at) => ({ ...item, id: items[at] ?? item.id }));
+}
+
+function checkWithoutOwner(ledger: Ledger, id: number, access: string): void {
+  if (!reach.isChecking) return;
+  // This read fetches nobody. The hub has a copy of each item that is set aside.
+  const item = ledger.copyOf(id);
+  if (item === undefined) reach.exceedsShard('no-owner', access);
+  else if (item.lockedIn === 0 && !reach.hasTouched(item.owner)) reach.finds('no-owner', access);
+}

@@ -1,0 +1,31 @@
+// Implements `{ perZone: true }`, by which an author accepts that a rule finds only the rows of one zone.
+//
+// `feature.ts` passes each rule through here.
+import { reach } from '../../world/findings/rule-reach.ts';
+
+/** The option by which a regional rule accepts the rows of one zone. */
+export interface PerZone {
+  /** Whether one zone's rows are enough for the rule. Its scans and its `near` then leave out those of other zones. */
+  readonly perZone?: boolean | undefined;
+}
+
+type Rule = ((...words: never[]) => unknown) & PerZone & { readonly written?: unknown };
+
+/** Returns the rule itself, unless it or `options` sets `perZone`. */
+export function withPerZone<Run extends Rule>(run: Run, options: PerZone | undefined): Run {
+  if (typeof run !== 'function' || (run.perZone ?? options?.perZone) !== true) return run;
+  const accepting = (...words: never[]): unknown => {
+    // The rule's `locates` may have run already.
+    reach.forget();
+    reach.isPerZone = true;
+    return run(...words);
+  };
+  return Object.assign(accepting, run, { written: run.written ?? run });
+}
+
+export function allWithPerZone<Run extends Rule>(
+  runs: Readonly<Record<string, Run>>,
+  options: PerZone | undefined,
+): Readonly<Record<string, Run>> {
+  return Object.fromEntries(Object.entries({ ...runs }).map(([name, run]) => [name, withPerZone(run, options)]));
+}

@@ -1,0 +1,15 @@
+// Describes a finding: an access by a rule that would break once the world has zones or shards.
+
+/** Counts how often one rule has made one kind of access. */
+export interface Finding {
+  /** The rule's name, such as `land.build`. */
+  readonly rule: string;
+  /** The way of dividing the world that would break the rule. */
+  readonly breaksIn: 'zones' | 'shards';
+  /** Says what the rule does, and what to write instead. */
+  readonly text: string;
+  /** Whether the rule has API level 3, so that a divided log may reject it. */
+  readonly isStrict: boolean;
+  /** The number of the rule's runs with this finding. */
+  readonly times: number;
+}
