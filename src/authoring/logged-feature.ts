@@ -11,7 +11,16 @@ import { SHOWN_PUSH } from '../world/shown-rows.ts';
 import { factsOf, ofTables } from '../world/tables/of-tables.ts';
 import { type FeatureState, TablePlans } from './feature-state.ts';
 import { renamingOf } from './hidden-names.ts';
-import { beginQuery, commandOf, type Described, dueWork, optionsOf, queryOf, takerOf, waitingWork } from './logged-calls.ts';
+import {
+  beginQuery,
+  commandOf,
+  type Described,
+  dueWork,
+  optionsOf,
+  queryOf,
+  takerOf,
+  waitingWork,
+} from './logged-calls.ts';
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';

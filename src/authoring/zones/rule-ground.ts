@@ -68,7 +68,7 @@ class RuleGround {
     if (!this.isChecked) return;
     this.uses(what, plotAt(place));
     this.guard?.looked(place);
-    if (this.zone?.serves(place) === false)    reach.lacks('two-things', `needs ${what} from another zone`);
+    if (this.zone?.serves(place) === false) reach.lacks('two-things', `needs ${what} from another zone`);
   }
 }
 

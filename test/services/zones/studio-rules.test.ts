@@ -114,10 +114,10 @@ test('`joined` and `left` notice no edge, no split and no reconnect, but a playe
 test("a zone asks the economy, and the reply's rule finds a stall beyond the edge", nightly, async () => {
   const town = await new EdgeTown(stalls).start();
   const [ann, bob] = [await town.enter('ann', -1), await town.enter('bob', 3)];
-  await town.operate('town.open', { kind: 'rope', place: northOfEdge(1), left: 2 });
+  const stall = await town.operate('town.open', { kind: 'rope', place: northOfEdge(1), left: 2 });
   await town.carryOut(SPLIT);
   const buys = async (buyer: typeof ann) => {
-    const { kind, reason } = await buyer.does('town.buy', { kind: 'rope' });
+    const { kind, reason } = await buyer.does('town.buy', { stall });
     return kind === 'done' || reason === 'sold-out' ? (reason ?? kind) : 'too poor';
   };
   assert.deepEqual(
