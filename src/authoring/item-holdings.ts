@@ -4,7 +4,6 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { type StackCounts, stackCounts, stackList, type Stacks } from '../wire/economy/goods.ts';
 import type { Props } from '../wire/economy/item-catalogue.ts';
-import { reach } from '../world/findings/rule-reach.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../world/ledger/item-ledger.ts';
 import { wholeIfRevised } from '../world/shards/whole-goods.ts';
@@ -120,10 +119,7 @@ export function readItems(ledger: ItemLedger): Reading {
     has: (player) => rows.balance(player) !== undefined,
     kindsOf: (items, owner) => kindsBy(ledger, items, owner, (ids) => ledger.described(ids)),
     kind: (name) => (ledger.catalogue.isStack(name) ? 'stack' : ledger.catalogue.has(name) ? 'item' : undefined),
-    equipped(player) {
-      reach.touches(player);
-      return ledger.equipped(player);
-    },
+    equipped: (player) => ledger.equipped(player),
   };
 }
 

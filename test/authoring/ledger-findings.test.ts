@@ -9,7 +9,7 @@ import { integer, nothing } from '../../src/wire/schema.ts';
 import { type Feature, query } from '../../src/world/feature.ts';
 import { type Ledger, ledgerOf } from '../../src/world/ledger/ledger.ts';
 import { TailedLog, ZonedRegion } from '../sim/steps/zones/zoned-region.ts';
-import { text } from '../support/zoned-logs.ts';
+import { by, text } from '../support/zoned-logs.ts';
 
 const [item, owner] = [t.int, t.player];
 const forge = feature('linearizable', {
@@ -50,6 +50,14 @@ const census: Feature<Ledger> = {
 };
 const worldAt = (apiLevel: number) => world({ forge }, { apiLevel, stock: [] }, census as Feature);
 
+function economy(apiLevel: number, shard: object, revision?: number): TailedLog {
+  const features = worldFeatures(worldAt(apiLevel)).filter(({ name }) =>
+    ['$setup', 'holdings', 'forge', 'census'].includes(name),
+  );
+  const here = { number: 2, name: 'economy', otherRegions: [], homeOf: () => 2, ...shard };
+  return new TailedLog(new ZonedRegion(features, revision), here, features);
+}
+
 test('an item needs its owner, unless it is set aside or the rule has touched that player', async () => {
   const game = await simulate(worldAt(3));
   const ann = (await game.player('ann')).session.player;
@@ -78,11 +86,7 @@ test('a scan of the ledger is a warning for older code, and throws from level 3'
 
 test("only a shard rejects what it can't know, and only from level 3", () => {
   const play = (apiLevel: number, shard: object) => {
-    const features = worldFeatures(worldAt(apiLevel)).filter(({ name }) =>
-      ['$setup', 'holdings', 'forge', 'census'].includes(name),
-    );
-    const here = { number: 2, name: 'economy', otherRegions: [], homeOf: () => 2, ...shard };
-    const log = new TailedLog(new ZonedRegion(features), here, features);
+    const log = economy(apiLevel, shard);
     const said = [
       ...[256, 257].map((size) => log.append('forge.round', { size })),
       log.append('forge.hone', { item: 1, owner: null }),
@@ -93,4 +97,14 @@ test("only a shard rejects what it can't know, and only from level 3", () => {
   const hub = { shard: 0, hub: 2 };
   assert.deepEqual(play(3, hub), ['done', 'across-shards', 'across-shards', 'across-shards', 1]);
   for (const said of [play(3, {}), play(2, hub)]) assert.deepEqual(said, ['done', 'done', 'no-such-item', 'done', 2]);
+});
+
+test('a log ignores the owner until its revision, as older nodes do', () => {
+  const outcomes = [0, 1].map((revision) => {
+    const log = economy(2, {}, revision);
+    log.append('holdings.open', null, by(1, 1));
+    log.append('forge.make', { owner: 1 });
+    return text(log.append('forge.hone', { item: 1, owner: 2 }));
+  });
+  assert.deepEqual(outcomes, ['done', 'no-such-item']);
 });

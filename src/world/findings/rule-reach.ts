@@ -4,6 +4,9 @@
 // Invariant: the outcome depends only on the log's state, the code's API level and the world's name. So replays agree.
 import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
 import { ACROSS_ZONES } from '../../wire/zones/zones.ts';
+import type { Surroundings } from '../feature.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
+import { zoneHooksOf } from '../zones/zone-guard.ts';
 import { describeFinding, divisionOf, type FindingKind, type Findings, withWayOut } from './findings.ts';
 
 /** One rule may touch this many players at any size of the world. */
@@ -14,8 +17,7 @@ export const ACROSS_SHARDS = 'across-shards';
 /** Marks the surroundings of logs in `dev` and in tests. A symbol keeps it out of the type that studios see. */
 export const FAILS_EARLY: unique symbol = Symbol('fails early');
 
-interface Log {
-  readonly hub?: number;
+interface Log extends Surroundings {
   readonly [FAILS_EARLY]?: boolean;
 }
 
@@ -137,7 +139,8 @@ class RuleReach {
     const rule = this.#rule;
     this.stop();
     if (rule === undefined) return undefined;
-    if (this.#first !== undefined) rule.findings?.count(rule.at, this.#first.kind, this.#first.access);
+    if (this.#first !== undefined && !runsAgain(this.#log))
+      rule.findings?.count(rule.at, this.#first.kind, this.#first.access);
     if (this.#error !== undefined) throw this.#error;
     if (this.#unknown === undefined) return undefined;
     const { kind, access } = this.#unknown;
@@ -162,6 +165,11 @@ class RuleReach {
     }
     return this.end() ?? result;
   }
+}
+
+/** A run that lacked rows is undone. Their absence may have caused its finding, so only the last run counts. */
+function runsAgain(here: Log | undefined): boolean {
+  return (zoneHooksOf({ here }) ?? homeHooksOf({ here }))?.isLacking === true;
 }
 
 export const reach: RuleReach = new RuleReach();
