@@ -9,31 +9,47 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodeReply } from '../../src/wire/calls/command.ts';
 import { isDeferred, LATE_PUSH } from '../../src/wire/economy/journeys.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
-import { createVersionedMachine } from '../../src/world/group-machine.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { homeFeatures } from '../../src/world/homes/home-features.ts';
 import { homesFeature } from '../../src/world/homes/homes-feature.ts';
 import { AskedGroup } from './asked-group.ts';
 import { LogLinks } from './log-links.ts';
+import type { AppliedEntry } from '../../src/protocols/state-machine.ts';
+import type { Fault } from '../../src/world/entry-work.ts';
+import type { Feature, Surroundings } from '../../src/world/feature.ts';
 
 const ROUNDS_MAX = 2_000;
 
+// oxlint-disable-next-line typescript/no-explicit-any -- tests read answers and states of any feature
+export type Loose = any;
+
 /** Calls `onEntry` after each entry, and can show the states of its features. */
-class WatchedLog extends AskedGroup {
-  constructor(features, here, faults) {
-    const current = {};
+export class WatchedLog extends AskedGroup {
+  readonly number: number;
+  readonly here: Surroundings;
+  readonly current: { versioned: VersionedMachine };
+  readonly entries: AppliedEntry[] = [];
+  onEntry: ((command: Uint8Array) => void) | undefined;
+
+  constructor(features: readonly Feature[], here: Surroundings, faults: Fault[]) {
+    const current = {} as WatchedLog['current'];
     const machineOf = () => {
       current.versioned = createVersionedMachine(onlyThese(features), here, (fault) => faults.push(fault));
       return current.versioned.machine;
     };
     super(features, here, machineOf);
-    Object.assign(this, { number: here.number, here, current, entries: [] });
+    [this.number, this.here, this.current] = [here.number, here, current];
   }
 
-  stateOf(name) {
-    return this.current.versioned.parts().find(({ feature }) => feature.name === name).state;
+  stateOf(name: string): Loose {
+    return this.current.versioned.parts().find(({ feature }) => feature.name === name)?.state;
   }
 
-  apply(command) {
+  override query(player: number, call: string, args: unknown = null): Loose {
+    return super.query(player, call, args);
+  }
+
+  override apply(command: Uint8Array) {
     const reply = super.apply(command);
     this.entries.push({ index: this.index, timeMs: this.timeMs, command });
     this.onEntry?.(command);
@@ -55,8 +71,12 @@ class WatchedLog extends AskedGroup {
 }
 
 export class LinkedHomes extends LogLinks {
+  readonly shards: [WatchedLog, WatchedLog, WatchedLog, ...WatchedLog[]];
+  readonly hub: WatchedLog;
+  readonly region: WatchedLog;
+  readonly faults: Fault[];
   /** Holds all pushes, in the order in which the logs have decided them. */
-  pushes = [];
+  pushes: { player: number; push: string; value: Loose; log: WatchedLog }[] = [];
   /** These logs neither send nor take anything. */
   stopped = new Set();
   /** Names the log that each player's session asks. */
@@ -64,18 +84,20 @@ export class LinkedHomes extends LogLinks {
   #replies = new Map();
   #numbers = new Map();
 
-  constructor(own, count = 3) {
-    const [all, faults] = [worldFeatures(own), []];
+  constructor(own: readonly Feature[], count = 3) {
+    const [all, faults] = [worldFeatures(own), new Array<Fault>()];
     const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
     const numbers = shardsOf(topology);
-    const named = ({ features }) => featuresNamed(features, all);
+    const named = (log?: { features: readonly string[] }) => featuresNamed(log?.features ?? [], all);
     const inHub = named(topology.groups.find(({ number }) => number === numbers[0]));
-    const open = (features, number) => new WatchedLog(features, surroundingsOf(topology, number), faults);
+    const open = (features: readonly Feature[], number = 0) =>
+      new WatchedLog(features, surroundingsOf(topology, number), faults);
     const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), homesFeature], log));
-    const region = open(named(topology.regions[0]), topology.regions[0].number);
+    const region = open(named(topology.regions[0]), topology.regions[0]?.number);
     const hasEvents = region.features.some(({ events }) => events !== undefined);
     super(new Map([...shards, ...(hasEvents ? [region] : [])].map((log) => [log.number, log])));
-    Object.assign(this, { shards, region, faults, hub: shards[0] });
+    this.shards = shards as LinkedHomes['shards'];
+    [this.hub, this.region, this.faults] = [this.shards[0], region, faults];
     for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
     for (const log of shards) {
       log.serve('$homes.begin', null);
@@ -83,15 +105,19 @@ export class LinkedHomes extends LogLinks {
     }
   }
 
+  override get logs() {
+    return super.logs as readonly WatchedLog[];
+  }
+
   /** Gives a new player a home, and opens their holdings. */
-  enter(player, home = this.shards[player % this.shards.length]) {
+  enter(player: number, home = this.shards[player % this.shards.length] as WatchedLog) {
     this.hub.serve('shards.settle', { player, among: [home.number] });
     this.routes.set(player, home);
     return this.play(player, 'holdings.open');
   }
 
   /** Asks, and lets no letter arrive. The result returns the answer once there is one. */
-  ask(player, call, args = null, log = this.routes.get(player)) {
+  ask(player: number, call: string, args: unknown = null, log: WatchedLog = this.routes.get(player)): () => Loose {
     const number = (this.#numbers.get(player) ?? 0) + 1;
     this.#numbers.set(player, number);
     const knower = log === this.region ? log : this.hub;
@@ -102,7 +128,7 @@ export class LinkedHomes extends LogLinks {
     return () => (this.#replies.has(key) ? knower.answer(call, this.#replies.get(key)) : undefined);
   }
 
-  play(player, call, args = null, log = undefined) {
+  play(player: number, call: string, args: unknown = null, log?: WatchedLog) {
     const answer = this.ask(player, call, args, log);
     this.settle();
     return answer();
@@ -122,7 +148,7 @@ export class LinkedHomes extends LogLinks {
     }
   }
 
-  pass(ms) {
+  pass(ms: number) {
     for (let left = ms; left > 0; left -= 500) {
       this.wait(Math.min(500, left));
       this.settle();
@@ -130,18 +156,18 @@ export class LinkedHomes extends LogLinks {
   }
 
   /** Returns the one log that has a player's goods. */
-  holderOf(player) {
+  holderOf(player: number) {
     const holders = this.shards.filter((log) => log.stateOf('holdings').holder(player) !== undefined);
     assert.equal(holders.length, 1, `one log has player ${player}`);
-    return holders[0];
+    return holders[0] as WatchedLog;
   }
 
-  goodsOf(player) {
+  goodsOf(player: number) {
     return this.holderOf(player).query(player, 'holdings.mine').value;
   }
 
-  #hear(log) {
-    for (const { player, push, value } of log.notices) {
+  #hear(log: WatchedLog) {
+    for (const { player, push, value } of log.notices as LinkedHomes['pushes']) {
       if (push !== LATE_PUSH) this.pushes.push({ player, push, value, log });
       else this.#replies.set(`${value.session}.${value.number}`, value.reply);
     }

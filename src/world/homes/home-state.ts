@@ -113,7 +113,7 @@ function workTables(undoLog: UndoLog) {
   };
 }
 
-export function createHomeState() {
+function create() {
   const undoLog = new UndoLog();
   const first = { isOn: false, serial: 0, rules: 0, nearby: [] };
   const head = new SingleRow({ name: 'head', columns: headColumns, first }, undoLog);
@@ -122,7 +122,8 @@ export function createHomeState() {
   // `rulesInForce` follows from the log's features, so it's saved nowhere.
   return { undoLog, head, ...named, singles: [head], tables, rulesInForce: -1 };
 }
-export type HomeState = ReturnType<typeof createHomeState>;
+export type HomeState = ReturnType<typeof create>;
+export const createHomeState: () => HomeState = create;
 
 export function nextSerial({ head }: HomeState): number {
   const serial = head.get().serial + 1;

@@ -15,7 +15,7 @@ export const homesScenario: Scenario = {
       playSchedule(JSON.stringify(faults));
       return { ...played, wrong: undefined };
     } catch (cause) {
-      return { ...played, wrong: String(cause.message).split('\n')[0] };
+      return { ...played, wrong: (cause as Error).message.split('\n')[0] };
     }
   },
 };

@@ -5,12 +5,12 @@ import { event, feature, holdings, t, table, takes, world } from '../../../src/i
 import { AWAY_MS } from '../../../src/world/homes/letters.ts';
 import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
 import { reasonOf } from '../../support/asked-group.ts';
-import { LinkedHomes } from '../../support/linked-homes.ts';
+import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
 const ASK_AGAIN = 'too-many-outstanding';
 const to = { to: t.player };
 const fieldParts = feature('regional', { won: event(to) });
-const earn = ({ holdings: goods }, args) => void goods.earn(args.to, 1);
+const earn = ({ holdings: goods }: Loose, args: { to: number }) => void goods.earn(args.to, 1);
 const bank = feature('linearizable', { holdings, due: table({ to: t.player.key, at: t.time }) })
   .commands({
     earn: takes(to, earn),
@@ -26,7 +26,7 @@ const field = fieldParts.commands({
 const game = world({ bank, field }, { stock: [] });
 
 /** Player 1 lives in the second shard, 2 in the third, and 3 in the hub. */
-function without(shard, quietMs = 3_000) {
+function without(shard: number, quietMs = 3_000) {
   const homes = new LinkedHomes(game);
   for (const player of [1, 2, 3]) homes.enter(player);
   homes.pass(quietMs);
@@ -34,7 +34,7 @@ function without(shard, quietMs = 3_000) {
   return homes;
 }
 
-function goldAfterReturn(homes) {
+function goldAfterReturn(homes: LinkedHomes) {
   homes.stopped.clear();
   homes.pass(60_000);
   assert.deepEqual(homes.faults, []);
@@ -84,9 +84,9 @@ test('a call that has left just before the hub stopped is decided once when the 
 
 test('a full outbox refuses further calls at once, and each call that it took is decided', () => {
   const homes = without(0, 0);
-  const ask = (at) => homes.ask(10 + at, 'bank.earn', { to: 3 }, homes.shards[1]);
+  const ask = (at: number) => homes.ask(10 + at, 'bank.earn', { to: 3 }, homes.shards[1]);
   const answers = Array.from({ length: ALWAYS_EVENTS_MAX + 1 }, (_, at) => ask(at));
-  assert.equal(reasonOf(answers.pop()()), ASK_AGAIN);
+  assert.equal(reasonOf(answers.pop()?.()), ASK_AGAIN);
   assert.deepEqual(goldAfterReturn(homes), [0, 0, ALWAYS_EVENTS_MAX]);
   assert.ok(answers.every((answer) => answer().kind === 'done'));
 });

@@ -7,7 +7,7 @@ import { ledgerOf } from '../../../src/world/ledger/ledger.ts';
 import { SingleRow } from '../../../src/world/tables/single-row.ts';
 import { integer } from '../../../src/wire/schema.ts';
 import { reasonOf, START_MS } from '../../support/asked-group.ts';
-import { LinkedHomes } from '../../support/linked-homes.ts';
+import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
 let tries = 0;
 const shop = feature('linearizable', {
@@ -27,23 +27,24 @@ const shop = feature('linearizable', {
     }),
     peek: takes({ at: t.player }, ({ holdings: goods }, { at }) => {
       try {
-        return goods.of(at).items[0].kind;
+        return (goods.of(at) as Loose).items[0].kind;
       } catch {
         return 'nothing';
       }
     }),
-    firstOf: takes({ at: t.player }, ({ holdings: goods }, { at }) => goods.of(at).items[0].kind),
+    firstOf: takes({ at: t.player }, ({ holdings: goods }, { at }) => (goods.of(at) as Loose).items[0].kind),
   })
   .at('wages.at', ({ holdings: goods }, { player }) => void goods.earn(player, 5));
 
-function entered(players, ...others) {
+function entered(players: number, ...others: Loose[]) {
   const options = { stock: [auctions], newPlayers: { gold: 100, items: ['rope'] } };
   const homes = new LinkedHomes(world({ shop }, options, ...others));
   for (let player = 1; player <= players; player++) homes.enter(player);
   return homes;
 }
-const entriesOf = ({ shards }) => shards.map(({ index }) => index);
-const goldOf = (homes, upTo) => new Set(Array.from({ length: upTo }, (_, at) => homes.goodsOf(at + 1).gold));
+const entriesOf = ({ shards }: LinkedHomes): Loose => shards.map(({ index }) => index);
+const goldOf = (homes: LinkedHomes, upTo: number) =>
+  new Set(Array.from({ length: upTo }, (_, at) => homes.goodsOf(at + 1).gold));
 
 test('a call that touches only its player takes one entry in their home, and each home numbers its own items', () => {
   const homes = entered(3);
@@ -96,7 +97,7 @@ test('the hub shows a lot after a restart without its seller, and ends it betwee
 });
 
 test('the advance of a hand-written feature waits for the players whom it pays', () => {
-  const create = (needed) => {
+  const create = (needed: Loose) => {
     const ledger = ledgerOf(needed);
     const plan = { name: 'next', columns: { atMs: integer(0, 2 ** 50) }, first: { atMs: START_MS + 1_000 } };
     return { ledger, next: new SingleRow(plan, ledger.undoLog) };
@@ -109,13 +110,13 @@ test('the advance of a hand-written feature waits for the players whom it pays',
     commands: {},
     queries: {},
     create,
-    undoLog: ({ ledger }) => ledger.undoLog,
-    due: ({ next }) => next.get().atMs,
-    advance({ ledger, next }, nowMs) {
+    undoLog: ({ ledger }: Loose) => ledger.undoLog,
+    due: ({ next }: Loose) => next.get().atMs,
+    advance({ ledger, next }: Loose, nowMs: number) {
       for (; next.get().atMs <= nowMs; next.update({ atMs: next.get().atMs + 1_000 }))
         for (const player of [1, 2]) ledger.move(ledger.mint, ledger.holder(player).gold, 1);
     },
-    save: ({ next }, writer) => next.save(writer),
+    save: ({ next }: Loose, writer: Loose) => next.save(writer),
   };
   const homes = entered(2, pension);
   homes.pass(5_500);

@@ -23,14 +23,14 @@ function offered() {
   return { homes, sword, offer };
 }
 
-function assertNothingLeft({ shards }) {
+function assertNothingLeft({ shards }: LinkedHomes) {
   for (const log of shards)
     assert.deepEqual([log.stateOf('trade').offers.size, log.stateOf('holdings').slots.copies.size], [0, 0]);
 }
 
 test('each home shows the offer with its item, and the recipient accepts it', () => {
   const { homes, sword, offer } = offered();
-  for (const player of [1, 2]) {
+  for (const player of [1, 2] as const) {
     const [shown] = homes.shards[player].query(player, 'trade.offers').value;
     assert.deepEqual(shown.details, [{ id: sword, kind: 'sword', props: { bonus: 7 } }]);
   }
