@@ -458,7 +458,7 @@ async function changeTopology(
     by: String(by),
     change: change.kind,
   });
-  const answer = result.kind === 'done' ? { ...result, warnings: warningsOf(change, facts) } : result;
+  const answer = result.kind === 'done' ? { ...result, warnings: warningsOf(result.topology, change, facts) } : result;
   parent.report({ kind: 'answer', number: asked.number, answer });
 }
 

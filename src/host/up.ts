@@ -45,10 +45,11 @@ import { type OwnTopology, movedBy, readOwnTopology, readPlaces, spreadBy } from
 import { planChange } from './code/world-change.ts';
 import { retiredNotes } from './code/retired-notes.ts';
 import { proveKept, unkeptNotes, type WorldFile } from './code/world-file.ts';
-import { uncheckedRuleWarnings } from '../world/shards/missing-spends.ts';
+import { olderShardWarnings } from '../services/changes/added-shards.ts';
 import { addsShards, findWorld, livingNodes, planWorld, withFolder, type World } from './world-folder.ts';
 import { isLogHere } from './publish/fetched-logs.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
+import { worldFeatures } from '../presets/registry.ts';
 
 /**
  * Serves the game's page, and returns its address. `basePort` is the world's first port, or `undefined` for a world on
@@ -268,7 +269,7 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
       ? ['This world exists, so it keeps its nodes. `bluemarble node` changes them.']
       : []),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
-    ...(former && addsShards(former, world) ? uncheckedRuleWarnings(file?.features ?? []) : []),
+    ...(former && addsShards(former, world) ? olderShardWarnings(world.topology, worldFeatures(file?.features ?? [])) : []),
   ];
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);

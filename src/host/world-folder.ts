@@ -34,6 +34,7 @@ import { planChange, type OwnFeatures } from './code/world-change.ts';
 import type { WorldFile } from './code/world-file.ts';
 import { missingSpendsRefusal } from '../world/shards/missing-spends.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
+import { wantsHomes } from '../services/topology/homes.ts';
 
 export const TOPOLOGY_FILE = 'topology.json';
 export const KEY_FILE = 'world.key';
@@ -130,7 +131,7 @@ export function planWorld(o: WorldPlanOptions): World {
   if (there !== undefined) refuseEdited(there);
   const former = o.former ?? there;
   const found = former === undefined ? newWorld(o) : grownWorld(changedWorld(former, o.file), o);
-  const grown = withEngines(moved(sharded(found, o.shards), o.basePort ?? found.basePort), o.engines);
+  const grown = withEngines(moved(sharded(found, o), o.basePort ?? found.basePort), o.engines);
   const world = former === undefined ? withLogsOutside(grown) : asEdited(former, grown, o);
   const fault = validateTopology(world.topology, worldFeatures(o.file?.features ?? [])).join(' ');
   if (fault !== '') throw new StartError(o.own === undefined ? ofFile(fault, o.file) : fault);
@@ -369,7 +370,7 @@ function grownWorld(former: World, { own, here }: WorldPlanOptions): World {
   return { ...former, basePort: own.basePort, topology: asGrown(former, own, here !== undefined) };
 }
 
-function sharded(world: World, count: number | undefined): World {
+function sharded(world: World, { shards: count, file }: WorldPlanOptions): World {
   if (count === undefined) return world;
   if (shardsOf(world.topology).some(({ isAdded }) => isAdded)) {
     // A service file may keep its --shards after `bluemarble shard add`.
@@ -379,7 +380,7 @@ function sharded(world: World, count: number | undefined): World {
   return {
     ...world,
     topology: orRefuse(
-      () => withShards(world.topology, count),
+      () => withShards(world.topology, count, worldFeatures(file?.features ?? [])),
       (why) => why,
     ),
   };
@@ -390,7 +391,7 @@ export function addsShards(former: World, next: World): boolean {
 }
 
 function refuseMissingSpends(former: World, next: World, { file, acceptsMissingSpends }: WorldPlanOptions): void {
-  const isAdding = addsShards(former, next);
+  const isAdding = addsShards(former, next) && !wantsHomes(next.topology);
   const refusal = isAdding && acceptsMissingSpends !== true ? missingSpendsRefusal(file?.features ?? []) : undefined;
   if (refusal !== undefined) throw new StartError(refusal);
 }

@@ -10,7 +10,8 @@ import type { NodeSetting } from './node-role.ts';
 import { Opening } from './opening.ts';
 import { isWorldRevised } from './releases.ts';
 import { logRules } from './topology/log-rules.ts';
-import type { GroupPlan, RegionPlan } from './topology/topology.ts';
+import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
+import { nearbyShards, shardsOf, siteOfShard, wantsHomes } from './topology/homes.ts';
 
 /** What the troubles are about, before the log's name. */
 const RULES_OF = 'rules of ';
@@ -61,9 +62,12 @@ export function openRules(
   releases?.watch(opening.whileOpen(notify));
   opening.atClose(() => troubles.end(about));
   opening.atClose(() => forgetFailures(troubles, name));
+  const nearbyHomes = nearbyHomesOf(setting, plan.number);
   return logRules(plan, setting, {
+    nearbyHomes,
     mayChange,
-    mayRevise: () => isWorldRevised(setting),
+    // No older node can read a topology with homes.
+    mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined,
     revised: () => releases?.upgrade.finish(),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     entropy: (count) => ports.entropy.bytes(count),
@@ -87,6 +91,19 @@ export function openRules(
       troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`);
     },
   });
+}
+
+/** A leader asks before each call, so the result remembers its answer for each topology. */
+function nearbyHomesOf(setting: NodeSetting, log: number): () => readonly number[] | undefined {
+  let known: Topology | undefined;
+  let nearby: readonly number[] | undefined;
+  return () => {
+    if (known === setting.topology) return nearby;
+    known = setting.topology;
+    const shard = wantsHomes(known) ? shardsOf(known).find(({ number }) => number === log) : undefined;
+    nearby = shard && nearbyShards(known, siteOfShard(known, shard));
+    return nearby;
+  };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

@@ -100,6 +100,10 @@ export interface FeatureRegistry {
   readonly wanted?: FeatureVersions | undefined;
   /** What the world will want next. Copies build what it needs, and nothing else goes by it. */
   readonly coming?: FeatureVersions | undefined;
+  /** A further shard wants these instead, once its log has homes on. */
+  atHome?(): Pick<FeatureRegistry, 'wanted' | 'coming'>;
+  /** Returns the shards of the log's site, if the log is a shard whose leader must turn homes on. */
+  nearbyHomes?(): readonly number[] | undefined;
   /** `changed` is to be called when the world wants others while the log runs. */
   watch?(changed: () => void): void;
   /** Whether every node knows the wanted rules by now, so that a leader may change them; always when not said. */

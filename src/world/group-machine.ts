@@ -81,6 +81,7 @@ import { beginRun, endRun, enterCall } from '../base/running-rule.ts';
 import { SkippedRules } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
+import { checkHomesChange, homesOpening } from './homes/home-rules.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -272,7 +273,7 @@ class FeatureMachine implements StateMachine {
     // Refused rules are wanted until others come.
     const next =
       this.#wanted === undefined || this.#isRefused
-        ? (this.#unlessInForce(this.#rules.coming) ?? this.#wanted)
+        ? (this.#unlessInForce(this.#goal.coming) ?? this.#wanted)
         : this.#wanted;
     const chores = next === undefined ? this.#parts.renewals() : this.#parts.preparations(next, this.#rules);
     return chores.length === 0 ? undefined : oneByOne(chores);
@@ -302,9 +303,18 @@ class FeatureMachine implements StateMachine {
     return this.#revision < REVISION && this.#rules.mayRevise?.() === true;
   }
 
+  /** The log's own state chooses a home's features, because a node's topology may be outdated. */
+  get #goal(): Pick<FeatureRegistry, 'wanted' | 'coming'> {
+    return this.#homes.hooks?.shard.isHub === false ? (this.#rules.atHome?.() ?? {}) : this.#rules;
+  }
+
   opening(): Uint8Array | undefined {
     if (this.#isRevisionDue) return REVISE;
-    const change = this.changeTo(this.#wanted);
+    const nearby = this.#rules.nearbyHomes?.();
+    const ofHomes = nearby && homesOpening(this.#here, this.#homes.part, nearby);
+    const ofRules = this.changeTo(this.#wanted);
+    // The wanted rules come first, because the former ones may not fit homes.
+    const change = this.#isRefused ? (ofHomes ?? ofRules) : (ofRules ?? ofHomes);
     return change ?? (this.#drawsChance ? this.#offer.commandFor(this.#secret, this.#timeMs) : undefined);
   }
 
@@ -321,6 +331,7 @@ class FeatureMachine implements StateMachine {
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#isRevisionDue) return true;
+    if (this.#homes.hooks === undefined && this.#rules.nearbyHomes?.() !== undefined) return true;
     const wanted = this.#wanted;
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
@@ -365,8 +376,10 @@ class FeatureMachine implements StateMachine {
   apply(entry: AppliedEntry): Applied {
     beginRun(this.#here.number, entry.index, entry.term ?? 0, entry.timeMs);
     try {
+      const hadHomes = this.#homes.hooks !== undefined;
       const applied = this.#apply(entry);
       this.#homes.follow();
+      if (!hadHomes && this.#homes.hooks !== undefined) this.#settle();
       return this.#zones.hooks?.completed(applied, entry.index) ?? applied;
     } finally {
       endRun();
@@ -524,6 +537,7 @@ class FeatureMachine implements StateMachine {
       checkStockChange(to, before, this.#rules);
       const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
       checkZonedChange(before, next, this.#here);
+      checkHomesChange(before, next);
       if (isRevised(this.#here)) checkMapEdits(before, next, this.#rules);
       this.#parts = next;
       this.#scopes.close();
@@ -592,7 +606,7 @@ class FeatureMachine implements StateMachine {
     )?.code;
     this.#own = code === undefined ? undefined : this.#rules.allBy?.(code);
     for (const { state } of this.#parts.all) if (state instanceof SagaStates) state.knows(this.#rules);
-    this.#wanted = this.#unlessInForce(this.#rules.wanted);
+    this.#wanted = this.#unlessInForce(this.#goal.wanted);
     this.#rules.settled?.(this.#wanted === undefined);
   }
 

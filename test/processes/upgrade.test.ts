@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Client } from '../../src/client/index.ts';
 import { planChange, type FormerWorld } from '../../src/host/code/world-change.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
-import { withShards } from '../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../src/services/topology/shards.ts';
 import { parseTopology, type Topology } from '../../src/services/topology/topology.ts';
 import { filesOf, packageOf, sourcesOf } from '../released/archive.ts';
 import { Fleet } from '../support/fleet.ts';
@@ -109,7 +109,7 @@ test(
   async (t) => {
     const basePort = await freeBasePort();
     const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const fleet = fleetOf(t, 'a7ee562', withShards(withAllFeatures(small, []), 2));
+    const fleet = fleetOf(t, 'a7ee562', withOlderShards(withAllFeatures(small, []), 2));
     await upgrade(t, fleet, basePort, async (players) => {
       for (const name of fleet.names.slice(1).toReversed()) await fleet.change(name, 'today');
       await compareStates(fleet, players);
@@ -136,7 +136,7 @@ test(
       Buffer.from(filesOf('05569ab-shards').get('world.json') ?? []).toString(),
     ) as FormerWorld;
     const small = parseTopology(smallTopology({ basePort, gateways: 0 }));
-    const fleet = fleetOf(t, '05569ab', withShards(withOnly(withAllFeatures(small, []), stock ?? {}), 2), stock);
+    const fleet = fleetOf(t, '05569ab', withOlderShards(withOnly(withAllFeatures(small, []), stock ?? {}), 2), stock);
     await upgrade(t, fleet, basePort, async (players) => {
       await fleet.stop('global-1');
       fleet.start('global-1', 'today');

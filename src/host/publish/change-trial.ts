@@ -180,7 +180,7 @@ async function tryAll(change: ChangeToTry, say: (said: TrialMessage) => void): P
           stored: state,
           here: surroundingsOf(change.topology, number),
           clock: systemClock,
-          rules: (refused) => logRules(plan, code, { refused }),
+          rules: (refused) => logRules(plan, { ...code, topology: change.topology }, { refused }),
           previousRules: previousRules(change, plan, code),
           at: (feature) => say({ kind: 'at', log: name, feature }),
         });
@@ -219,7 +219,7 @@ function previousRules(
 ): LogToTry['previousRules'] {
   if (back === undefined) return undefined;
   const { topology, digest } = back;
-  const previous = { features: worldFeatures(keptFeatures(folder, digest)), studio: studioCode(folder, digest) };
+  const previous = { features: worldFeatures(keptFeatures(folder, digest)), studio: studioCode(folder, digest), topology };
   const planned = [...topology.groups, ...topology.regions].find(({ number }) => number === plan.number) ?? plan;
   return (refused) => ({ ...logRules(planned, previous, { refused }), find: logRules(plan, code).find });
 }

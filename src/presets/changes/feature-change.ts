@@ -146,9 +146,13 @@ class Change {
         featureVersions: featureVersions.toSorted((a, b) => features.indexOf(a.name) - features.indexOf(b.name)),
       };
     });
-    return after
+    const changed = after
       .filter(({ featureVersions }, place) => !areSameVersions(featureVersions, before[place] ?? []))
       .map(({ name }) => name);
+    // Homes run a part of the hub's features, which their plans don't list.
+    const [hub, ...further] = shardsOf(topology);
+    const homes = further.filter((shard) => shard.homes !== undefined && changed.includes(hub?.name ?? ''));
+    return [...new Set([...changed, ...homes.map(({ name }) => name)])];
   }
 
   /**

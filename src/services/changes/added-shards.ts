@@ -9,6 +9,10 @@ import { shardsOf, withShardAdded } from '../topology/shards.ts';
 import { goalOf, membersFault, plainName, plainNames } from './log-members.ts';
 import { changeOf, namesOf, noSuchNode } from './unfinished-changes.ts';
 import type { ChangeKind } from './change-kind.ts';
+import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
+import type { Topology } from '../topology/topology.ts';
+import type { Feature } from '../../world/feature.ts';
+import { unguardedAdvice } from '../../world/homes/home-features.ts';
 
 export interface AddShard {
   readonly kind: 'add-shard';
@@ -26,7 +30,7 @@ export const addShard: ChangeKind<AddShard> = {
     nodes: nullable(plainNames),
     acceptsMissingSpends: nullable(boolean()),
   }),
-  edit(now, { shard, nodes, acceptsMissingSpends }, { code, running }) {
+  edit(now, { shard, nodes, acceptsMissingSpends }, { code, running, isRevised }) {
     const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const members = nodes === null ? undefined : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
@@ -40,17 +44,30 @@ export const addShard: ChangeKind<AddShard> = {
     }
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;
-    const next = withShardAdded(now, { count: shards.length + 1, members, code });
+    const features = code === undefined ? [] : featuresNow(code);
+    const isOlder = isRevised === false || featuresAgainstHomes(now, features).length > 0;
+    const next = withShardAdded(now, { count: shards.length + 1, members, code, isOlder });
     const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
     if (typeof next === 'string' || added === undefined) return next;
     if (added.name !== shard) return `The next shard is called ${added.name}. Use that name.`;
     // A shard can't be removed, and it only opens with its first members.
     const down = now.nodes.find(({ id, name }) => added.members.includes(id) && !running.includes(name));
     const late = down && `${down.name} doesn't run. Start it first, or name other nodes with --members.`;
-    const failing = acceptsMissingSpends === true ? undefined : code && missingSpendsRefusal(featuresNow(code));
+    const failing = acceptsMissingSpends === true || wantsHomes(next) ? undefined : missingSpendsRefusal(features);
     return membersFault(next, added, added.members) ?? late ?? failing ?? next;
   },
-  warnings: (code) => uncheckedRuleWarnings(featuresNow(code)),
+  warnings: (now, code) => olderShardWarnings(now, featuresNow(code)),
   awaited: (now, { shard }) =>
     shardsOf(now).flatMap((plan) => (plan.name === shard ? (changeOf(now, plan) ?? []) : [])),
 };
+
+/** Tells an operator who has added a shard without homes what that means. */
+export function olderShardWarnings(topology: Topology, features: readonly Feature[]): readonly string[] {
+  if (wantsHomes(topology)) return [];
+  const against = featuresAgainstHomes(topology, features);
+  const first = against.length > 0 ? `${unguardedAdvice(against)}. Then` : 'Once all nodes run this release,';
+  return [
+    `These shards use the older protocol, so your rules run in the hub and need \`spends\`. ${first} run \`bluemarble shard switch\`.`,
+    ...uncheckedRuleWarnings(features),
+  ];
+}

@@ -27,7 +27,7 @@ export interface ChangeKind<Change> {
    */
   edit(now: Topology, change: Change, facts: ChangeFacts): Topology | string;
   /** Returns warnings about the world's code. They don't stop the change. */
-  warnings?(code: WorldCode): readonly string[];
+  warnings?(now: Topology, code: WorldCode): readonly string[];
   /** Returns a clause for each unfinished step. Returns a sentence instead if a later change has undone this one. */
   awaited(now: Topology, change: Change, facts: ChangeFacts): readonly string[] | string;
 }

@@ -53,8 +53,8 @@ export function withChange(now: Topology, change: TopologyChange, facts: ChangeF
 }
 
 /** See `ChangeKind.warnings`. */
-export function warningsOf(change: TopologyChange, { code }: ChangeFacts): readonly string[] {
-  return (code && kindOf(change.kind).warnings?.(code)) ?? [];
+export function warningsOf(now: Topology, change: TopologyChange, { code }: ChangeFacts): readonly string[] {
+  return (code && kindOf(change.kind).warnings?.(now, code)) ?? [];
 }
 
 /** See `ChangeKind.awaited`. */

@@ -9,7 +9,7 @@ import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import { type Clock, isLinked, type Logger, type Peers } from '../../runtime/ports.ts';
-import { type ServiceCall, serviceRequest } from '../../wire/calls/command.ts';
+import type { ServiceCall } from '../../wire/calls/command.ts';
 import { encodePeerMessage } from '../../wire/peers/peer.ts';
 import {
   AUTHOR_PART,
@@ -21,8 +21,8 @@ import {
   writeTopology,
 } from '../../wire/topology/topology-calls.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
-import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
-import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import { askService } from '../calls/ask-service.ts';
 import { withAdditionsOf } from '../topology/file-edits.ts';
 import { withHistory } from '../topology/lineage.ts';
 import { type LastFile, StartFile } from '../topology/start-file.ts';
@@ -405,16 +405,7 @@ export function askWorldGroup<Args, Value>(
 ): Promise<Outcome<Value>> {
   const group = worldGroupOf(way.topology())?.number;
   if (group === undefined) return Promise.resolve({ kind: 'uncertain' });
-  const body = serviceRequest(mode, call, args);
-  return new Promise((resolve) => {
-    way.route().ask({
-      group,
-      mode,
-      body,
-      deadlineMs: ASK_DEADLINE_MS,
-      answer: (answer) => resolve(outcomeOf(answer, call.shape.value)),
-    });
-  });
+  return askService(way.route(), { group, mode }, call, args);
 }
 
 /** Adds what a world records when its topology enters the log. */

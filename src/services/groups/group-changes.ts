@@ -7,17 +7,20 @@
 import type { NodeId } from '../../base/id.ts';
 import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
-import { encodeQuery, serviceCommand } from '../../wire/calls/command.ts';
+import { encodeQuery } from '../../wire/calls/command.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
-import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
-import { ASK_DEADLINE_MS } from '../calls/route.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import { askService } from '../calls/ask-service.ts';
+import { HOMES, homesStanding } from '../../wire/economy/homes.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
 
+const JOIN = { name: RULES_JOIN, shape: joinRules };
+const STANDING = { name: `${HOMES}.standing`, shape: homesStanding };
 /** No feature has this query. Only a leader that a majority still follows refuses it. */
 const PROOF = encodeQuery({ player: 0, call: 'leads', args: new Uint8Array(0) });
 
@@ -89,7 +92,7 @@ export class GroupChanges implements TaskSource {
     else if (step.kind === 'confirm') await this.#record(plan, arrived);
     else if (step.kind === 'admit')
       await this.#record(plan, (now) => ({ ...now, admitted: [...(now.admitted ?? []), step.node] }));
-    else if (step.kind === 'open-shard' && (await this.#markHub()))
+    else if (step.kind === 'open-shard' && (await this.#prepareHub(plan)))
       await this.#record(plan, ({ isOpening: _, ...now }) => now);
   }
 
@@ -103,18 +106,14 @@ export class GroupChanges implements TaskSource {
       ports.logger.log('warn', 'step-not-recorded', { group: plan.name, why: result.sentence });
   }
 
-  /** Tells the hub's rules by an entry that there are other shards. Returns whether that entry is committed. */
-  #markHub(): Promise<boolean> {
-    const [hub] = shardsOf(this.#setting.topology);
-    return new Promise((resolve) => {
-      this.#route.ask({
-        group: hub?.number ?? 0,
-        mode: 'command',
-        body: serviceCommand({ name: RULES_JOIN, shape: joinRules }, HUB_MARK),
-        deadlineMs: ASK_DEADLINE_MS,
-        answer: (answer) => resolve(outcomeOf(answer, joinRules.value).kind === 'done'),
-      });
-    });
+  /** Tells the hub's rules by an entry that there are other shards. Returns whether the shard may get players. */
+  async #prepareHub({ homes }: GroupPlan): Promise<boolean> {
+    const group = shardsOf(this.#setting.topology)[0]?.number ?? 0;
+    const marked = await askService(this.#route, { group, mode: 'command' }, JOIN, HUB_MARK);
+    if (marked.kind !== 'done' || homes === undefined) return marked.kind === 'done';
+    // The hub's leader turns homes on as soon as it has this topology.
+    const standing = await askService(this.#route, { group, mode: 'query' }, STANDING, null);
+    return standing.kind === 'done' && standing.value.isOn;
   }
 
   #stuckSentence(group: string, step: Step): string {

@@ -19,6 +19,8 @@ import { isSetup, unlistedIn } from '../../world/world-setup.ts';
 import { featuresNamed } from './surroundings.ts';
 import type { GroupPlan, LogFeatures, RegionPlan, Topology } from './topology.ts';
 import type { Skip } from '../../wire/status/hangs.ts';
+import { homeFeatures } from '../../world/homes/home-features.ts';
+import { shardsOf } from './homes.ts';
 
 /** The code of a studio's features, as the world's logs name it. */
 export interface StudioCode {
@@ -102,13 +104,13 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
   FeatureRegistry,
-  'mayChange' | 'mayRevise' | 'revised' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
+  'nearbyHomes' | 'mayChange' | 'mayRevise' | 'revised' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
 >;
 
-/** Returns the rules of a group or region. */
+/** Returns the rules of a group or region. Without `topology`, a home replays its entries but wants no change. */
 export function logRules(
   plan: PlannedLog & Pick<GroupPlan, 'began'>,
-  { features, studio }: WorldCode,
+  { features, studio, topology }: WorldCode & { readonly topology?: Topology },
   listener: RulesListener = {},
 ): FeatureRegistry {
   const wanted =
@@ -121,6 +123,10 @@ export function logRules(
     },
     get coming() {
       return studio?.live?.coming(plan);
+    },
+    atHome() {
+      const [hub] = topology === undefined ? [] : shardsOf(topology);
+      return hub === undefined ? {} : homeRulesOf(logRules(hub, { features, studio }));
     },
     watch: (changed) => studio?.live?.watch(changed),
     find: (featureVersion) => {
@@ -139,6 +145,15 @@ export function logRules(
       studio?.live?.refused(sentence, rules);
     },
   };
+}
+
+/** Returns the part of the hub's rules that every home runs. */
+function homeRulesOf({ wanted, coming, find }: FeatureRegistry): Pick<FeatureRegistry, 'wanted' | 'coming'> {
+  const atHome = (versions: FeatureVersions): FeatureVersions => {
+    const names = homeFeatures(versions.flatMap((each) => find(each) ?? [])).map(({ name }) => name);
+    return versions.filter(({ name }) => names.includes(name));
+  };
+  return { wanted: wanted && atHome(wanted), coming: coming && atHome(coming) };
 }
 
 /** Finds any version of any stock feature, even one that the world has given up or has gained since the node started. */

@@ -1,8 +1,8 @@
 // Adds shards to a topology. Shards are the groups that share the economy's players and their holdings.
 //
 // `up --shards` calls it for a stopped world, and `shard add` for a running one. The first
-// shard, the hub, has all features that use holdings. The others have only holdings, trade and the features that every
-// log has.
+// shard, the hub, has all features that use holdings. The others begin with holdings, trade and the features that
+// every log has. A home's log adds the rest by an entry (`log-rules.ts`), and no topology lists those.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import { SHARDS, SHARDS_MAX } from '../../wire/economy/journeys.ts';
@@ -13,13 +13,25 @@ import { SETUP } from '../../world/world-setup.ts';
 import { highestOf, nextLogNumber } from './growth.ts';
 import { withFirstRules, type WorldCode } from './log-rules.ts';
 import type { GroupPlan, Topology } from './topology.ts';
+import { featuresAgainstHomes, shardsOf } from './homes.ts';
+
+export { shardsOf };
 
 const NOT_IN_ETCD =
   "This world can't add a shard while the economy's log is in etcd. Move the log to its members first.";
 
-/** Returns the topology with `count` shards. A world can get more shards, but never fewer. Throws `InvalidInputError`. */
-export function withShards(topology: Topology, count: number): Topology {
-  return { ...topology, groups: [...topology.groups, ...furtherShards(topology, count)] };
+/**
+ * Returns the topology with `count` shards. A world can get more shards, but never fewer. With its second shard it gets
+ * homes, if its `features` allow that. Throws `InvalidInputError`.
+ */
+export function withShards(topology: Topology, count: number, features: readonly Feature[] = []): Topology {
+  const isOlder = featuresAgainstHomes(topology, features).length > 0;
+  return { ...topology, groups: [...topology.groups, ...furtherShards(topology, { count, isOlder })] };
+}
+
+/** Adds shards as releases before 0.3.0 did. Tests and the simulator use it. */
+export function withOlderShards(topology: Topology, count: number): Topology {
+  return { ...topology, groups: [...topology.groups, ...furtherShards(topology, { count, isOlder: true })] };
 }
 
 export interface AddedShards {
@@ -29,17 +41,19 @@ export interface AddedShards {
   readonly members?: readonly NodeId[] | undefined;
   /** The code that the world runs. With it, all members found a shard alike even if code is published meanwhile. */
   readonly code?: WorldCode | undefined;
+  /** A second shard then gets no homes. Later shards always follow the second. */
+  readonly isOlder?: boolean;
 }
 
 /**
  * The edit of the topology that adds shards to a running world. It changes nothing if the world has `count` shards
  * already.
  */
-export function withShardAdded(topology: Topology, { count, members, code }: AddedShards): Topology | string {
+export function withShardAdded(topology: Topology, added: AddedShards): Topology | string {
   try {
-    const further = furtherShards(topology, count, members);
+    const further = furtherShards(topology, added);
     if (further.some(({ log }) => log === 'etcd')) return NOT_IN_ETCD;
-    const begun = further.map((shard) => withFirstRules(shard, code));
+    const begun = further.map((shard) => withFirstRules(shard, added.code));
     return begun.reduce(withOpeningShard, topology);
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
@@ -54,10 +68,10 @@ function withOpeningShard(topology: Topology, shard: GroupPlan): Topology {
   return { ...grown, highest: highestOf(grown) };
 }
 
-function furtherShards(topology: Topology, count: number, given?: readonly NodeId[]): readonly GroupPlan[] {
+function furtherShards(topology: Topology, { count, members: given, isOlder }: AddedShards): readonly GroupPlan[] {
   const { groups, regions } = topology;
   const shards = shardsOf(topology);
-  const [hub] = shards;
+  const [hub, second] = shards;
   if (hub === undefined) {
     throw new InvalidInputError(`No group of the topology has the feature "${SHARDS}": add it to that of "holdings".`);
   }
@@ -66,6 +80,9 @@ function furtherShards(topology: Topology, count: number, given?: readonly NodeI
       `The economy has ${shards.length} shards: it may have up to ${SHARDS_MAX}, and never fewer.`,
     );
   }
+  if (second?.homes === 'switching' && count > shards.length)
+    throw new InvalidInputError('The shards are switching. Finish that first with `bluemarble shard switch`.');
+  const hasHomes = second === undefined ? isOlder !== true : second.homes === 'on';
   const isInEach = ({ name, isSharded, isEverywhere }: Feature): boolean =>
     isSharded === true || (isEverywhere === true && hub.features.includes(name));
   const setup = hub.features.filter((name) => name === SETUP);
@@ -88,17 +105,13 @@ function furtherShards(topology: Topology, count: number, given?: readonly NodeI
       members,
       founders: members,
       features,
+      ...(hasHomes ? { homes: 'on' } : {}),
       ...(reads === undefined ? {} : { reads }),
       ...(leaseDriftPerMille === undefined ? {} : { leaseDriftPerMille }),
       ...(log === undefined ? {} : { log }),
     });
   }
   return further;
-}
-
-/** The groups that share the economy, the hub first. A world from before shards existed has none. */
-export function shardsOf({ groups }: Topology): readonly GroupPlan[] {
-  return groups.filter(({ features }) => features.includes(SHARDS));
 }
 
 /**

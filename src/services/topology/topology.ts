@@ -122,6 +122,10 @@ export interface GroupPlan {
   readonly isAdded?: boolean;
   /** Whether this shard has yet to start. It gets no players until then. */
   readonly isOpening?: boolean;
+  /** Says whether this further shard decides its players' calls. It's absent under the protocol of releases before 0.3.0. */
+  readonly homes?: 'switching' | 'on';
+  /** Says how far `shard drain` has moved this shard's players. Such a shard gets no new ones. */
+  readonly drain?: 'moving' | 'done';
   /** The site whose primaries this group appoints. */
   readonly site?: string;
 }

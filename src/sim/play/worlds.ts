@@ -122,6 +122,12 @@ export function asSmall(world: WorldUnderTest): WorldUnderTest {
   return { ...world, topology: onThreeNodes(world.topology), later: world.later.map(asSmall) };
 }
 
+/** Returns the same world with shards of the protocol before 0.3.0. */
+export function withoutHomes(world: WorldUnderTest): WorldUnderTest {
+  const groups = world.topology.groups.map(({ homes: _, ...plan }) => plan);
+  return { ...world, topology: { ...world.topology, groups }, later: world.later.map(withoutHomes) };
+}
+
 /** The stock world, whose players live in so many logs. */
 export function shardedWorld(shards: number): WorldUnderTest {
   return {
@@ -174,7 +180,7 @@ export function simulatedWith(own: readonly Feature[], shards: number = 1, topol
   const without = needsStaff ? IN_SPACE : [...(shards === 1 && !needed.includes(SHARDS) ? [SHARDS] : []), ...leftOut];
   const first = firstTopology({ world: FIRST.world }, own, topologyName);
   const topology = simulated(withAllFeatures(first, own), without.filter(isStock), true);
-  return shards === 1 ? topology : withShards(topology, shards);
+  return shards === 1 ? topology : withShards(topology, shards, worldFeatures(own));
 }
 
 /** A studio's world as one code of it has it; `digest` names the code. */

@@ -17,7 +17,7 @@ import type { CodedFeatures } from '../../services/topology/live-features.ts';
 import type { StudioCode } from '../../services/topology/log-rules.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import { SavedCode } from '../../services/topology/saved-code.ts';
-import { withShards } from '../../services/topology/shards.ts';
+import { withOlderShards, withShards } from '../../services/topology/shards.ts';
 import {
   type LogFeatures,
   logFeaturesOf,
@@ -82,6 +82,8 @@ export interface GameOptions {
   readonly regions: boolean;
   /** The number of the economy's shards. A copied world keeps its own. */
   readonly shards?: number | undefined;
+  /** The shards then run the protocol of releases before 0.3.0. Only our own tests set it. */
+  readonly hasOlderShards?: boolean | undefined;
   readonly zones?: Zones | undefined;
   /** With it, the game is a twin test, and has shards and zones by default. */
   readonly twin?: TwinOptions | undefined;
@@ -147,7 +149,7 @@ export class SimulatedGame implements Growth {
     this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
     refuseUnsound(features);
     this.#published = { file: 'the first world', features, digest: copy?.digest ?? 'simulated' };
-    const planned = copy?.topology ?? newTopology(features, shards);
+    const planned = copy?.topology ?? newTopology(features, shards, options);
     const placed = isDrawn ? withFewCopies(planned) : planned;
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
@@ -624,11 +626,12 @@ function nobodyPlays(): never {
   throw new InvalidInputError('nobody plays by himself in a test');
 }
 
-function newTopology(features: readonly Feature[], shards: number): Topology {
+function newTopology(features: readonly Feature[], shards: number, { hasOlderShards }: GameOptions): Topology {
   if (!Number.isSafeInteger(shards) || shards < 1)
     throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
   const forbidden = shards > 1 ? shardsForbidden(features) : undefined;
   if (forbidden !== undefined) throw new InvalidInputError(forbidden);
   const topology = withAllFeatures(firstTopology({ world: 'simulated' }, features), features);
-  return shards === 1 ? topology : withShards(topology, shards);
+  if (shards === 1) return topology;
+  return hasOlderShards ? withOlderShards(topology, shards) : withShards(topology, shards, worldFeatures(features));
 }

@@ -155,12 +155,12 @@ export function simulate<World extends readonly Feature[], Result>(
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
   world: World,
-  { seed = 1, regions = false, shards, zones, twin = false, walking }: Partial<WalkingOptions> = {},
+  { seed = 1, regions = false, shards, zones, twin = false, walking, hasOlderShards }: Partial<WalkingOptions> & { readonly hasOlderShards?: boolean } = {},
   play?: (game: Game<World, never>) => Promise<Result>,
 ): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
-  const divided = { shards, zones, twin: twin === true ? {} : twin || undefined };
+  const divided = { shards, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
   const simulated = new SimulatedGame(world, { seed, regions, ...divided, walking: walking === true });
   await simulated.start();
   // What players can call is known to the world's type alone.

@@ -55,7 +55,7 @@ function refusalOf(cluster: Cluster, log: LogPlan, topology: Topology, code: Wor
   const state = host?.machines.get(number)?.snapshot();
   if (host === undefined || state === undefined) return undefined;
   let refusal: string | undefined;
-  const rules = { ...logRules(log, code), refused: (sentence: string) => void (refusal = sentence) };
+  const rules = { ...logRules(log, { ...code, topology }), refused: (sentence: string) => void (refusal = sentence) };
   const { machine } = createVersionedMachine(rules, surroundingsOf(topology, number));
   machine.restore(state);
   const command = machine.opening?.();

@@ -15,6 +15,8 @@ export const GATHERED_MAX = 256;
 const MANY = Number.MAX_SAFE_INTEGER;
 const count = integer(0, MANY);
 
+/** Turns homes on in a log that has nothing of the older protocol under way. */
+export const BEGIN_HOMES = { name: `${HOMES}.begin`, shape: shape(nothing, nothing, []) };
 /** Names the shards in which new players of the log's site get their homes. The log guesses unknown homes from them. */
 export const learnShards = shape(list(count, SHARDS_MAX), nothing, []);
 /** Has the hub borrow these players' slots for a query, and keep them for `forMs`. */

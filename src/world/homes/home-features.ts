@@ -30,6 +30,12 @@ export function unguardedFeatures(all: readonly Feature[]): readonly Feature[] {
   });
 }
 
+/** Tells a studio what to do about its unguarded features. */
+export function unguardedAdvice(names: readonly string[]): string {
+  const listed = names.map((name) => `"${name}"`).join(', ');
+  return `No shard can take back a run of ${listed}. Keep the state of such a feature, and of those that it needs, in tables`;
+}
+
 /** Every shard has these features, in the order of `all`. */
 export function homeFeatures(all: readonly Feature[]): readonly Feature[] {
   const chosen = new Set(all.filter(isWantedAtHome).flatMap((feature) => reachedBy(feature, all)));

@@ -25,7 +25,7 @@ export const homesFeature: Feature<HomeState> = {
   version: 1,
   needs: [],
   commands: {
-    begin: command('service', shape(nothing, nothing, []), ({ head }: HomeState) => {
+    begin: command('service', calls.BEGIN_HOMES.shape, ({ head }: HomeState) => {
       head.update({ isOn: true });
       return done(null);
     }),

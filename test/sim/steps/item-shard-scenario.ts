@@ -9,7 +9,7 @@ import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { withShards } from '../../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { encodeCommand, OF_A_SERVICE, SERVICE_SESSION_END_MS } from '../../../src/wire/calls/command.ts';
@@ -58,7 +58,7 @@ const smith = feature('linearizable', { goods }).commands({
 const ALL = worldFeatures(world({ smith }, { stock: [] }));
 const SHARDED = ALL.filter(({ name }) => [SETUP, 'holdings', 'trade', SHARDS].includes(name));
 const FEATURES = [...SHARDED, ...ALL.filter(({ name }) => name === 'smith')];
-const TOPOLOGY: Topology = withShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
+const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
 const LOGS: readonly number[] = shardsOf(TOPOLOGY);
 const HUB: number = LOGS[0] ?? 0;
 

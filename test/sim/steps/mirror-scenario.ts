@@ -10,7 +10,7 @@ import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { Arrivals } from '../../../src/services/space/arrivals.ts';
-import { withShards } from '../../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
@@ -44,7 +44,7 @@ const field = feature('regional', { gear: mirror(goods) }).queries({
 
 const OWN = world({ smith, field }, { stock: [] });
 const ALL = worldFeatures(OWN);
-const TOPOLOGY = withShards(withAllFeatures(seedTopology({ world: 'steps' }), OWN), 2);
+const TOPOLOGY = withOlderShards(withAllFeatures(seedTopology({ world: 'steps' }), OWN), 2);
 const [HUB = 0, SECOND = 0] = shardsOf(TOPOLOGY);
 const REGION = TOPOLOGY.regions[0]?.number ?? 0;
 const SHARDED = [SETUP, 'holdings', 'trade', SHARDS, GOODS_SENDER];

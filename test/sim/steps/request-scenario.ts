@@ -6,7 +6,7 @@ import { feature, holdings as purses, reject, t, table } from '../../../src/auth
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { withShards } from '../../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { FIRST_GOLD, holdings } from '../../../src/system/holdings.ts';
@@ -51,7 +51,7 @@ const square = feature('regional', {
   );
 
 const OWN: readonly Feature[] = world({ vendor, square });
-const TOPOLOGY: Topology = withShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
+const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
 const [HUB = 0, SECOND = 0]: readonly number[] = shardsOf(TOPOLOGY);
 const REGION: number = TOPOLOGY.regions[0]?.number ?? 0;
 const SHARED = [holdings, trade, shards] as readonly Feature[];

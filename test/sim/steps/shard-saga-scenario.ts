@@ -5,7 +5,7 @@
 import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroundings.ts';
 import { IN_SPACE, simulated } from '../../../src/sim/play/worlds.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { withShards } from '../../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { myHoldings, openHoldings } from '../../../src/wire/calls/calls.ts';
 import { encodeCommand, OF_A_SERVICE } from '../../../src/wire/calls/command.ts';
@@ -26,7 +26,7 @@ import { Harness } from './harness.ts';
 
 const OFFICE: SagaFeature = sagaFeature({ name: 'office', version: 1, sagas: [buyTitle] });
 const OWN = [stall, titles, OFFICE] as readonly Feature[];
-const TOPOLOGY: Topology = withShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
+const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
 const [HUB = 0, SECOND = 0]: readonly number[] = shardsOf(TOPOLOGY);
 const LOGS = [HUB, SECOND] as const;
 const SHARED = [holdings, trade, shards] as readonly Feature[];

@@ -3,7 +3,7 @@
 // Whoever leads a shard may die at any step, and any message may be lost, late or doubled. In the end every command has
 // had its one answer, gold and items are what the answers say, and nothing is on its way.
 import { shardsOf, surroundingsOf } from '../../../src/services/topology/surroundings.ts';
-import { withShards } from '../../../src/services/topology/shards.ts';
+import { withOlderShards } from '../../../src/services/topology/shards.ts';
 import { IN_SPACE, simulated } from '../../../src/sim/play/worlds.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -23,7 +23,7 @@ import type { InjectedFault, Played, Scenario } from './scenario.ts';
 import { Harness } from './harness.ts';
 
 const FEATURES = [holdings, trade, shards] as readonly Feature[];
-const TOPOLOGY: Topology = withShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
+const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
 const LOGS: readonly number[] = shardsOf(TOPOLOGY);
 const FAR_MS = 4_000_000_000_000;
 /** They live in the shards after the hub, one in each. */

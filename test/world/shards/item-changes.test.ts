@@ -4,7 +4,7 @@ import test from 'node:test';
 import { feature, holdings, t, takes, world } from 'bluemarble';
 import { listableFeatures, worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
-import { shardsOf, withShards } from '../../../src/services/topology/shards.ts';
+import { shardsOf, withOlderShards } from '../../../src/services/topology/shards.ts';
 import { seedTopology } from '../../../src/services/topology/topology.ts';
 import { decodeReply, encodeQuery } from '../../../src/wire/calls/command.ts';
 import { deliverEvents, encodeEvent } from '../../../src/wire/events/events.ts';
@@ -43,7 +43,7 @@ function fileWith(axe: { readonly stack: number } | { readonly slot: string } = 
 
 /** Ann lives in the second shard, and Bob in the third. */
 function threeShards(file: readonly Feature[]) {
-  const topology = withShards(withAllFeatures(seedTopology({ world: 'stored' }), file), 3);
+  const topology = withOlderShards(withAllFeatures(seedTopology({ world: 'stored' }), file), 3);
   const game = new StoredWorld(file, topology);
   const [, second = 0, third = 0] = shardsOf(topology).map(({ number }) => number);
   game.log(ECONOMY).serve('shards.settle', { player: ANN, among: [second] });
@@ -155,7 +155,7 @@ test('all shards take a catalogue, and a player keeps an item that they got afte
 test('the hub takes a catalogue like an added shard that has no players yet', () => {
   const game = new StoredWorld(
     fileWith(),
-    withShards(withAllFeatures(seedTopology({ world: 'stored' }), fileWith()), 2),
+    withOlderShards(withAllFeatures(seedTopology({ world: 'stored' }), fileWith()), 2),
   );
   const hub = game.log(ECONOMY);
   for (const { number } of shardsOf(game.stored.topology)) game.log(number).apply(REVISE);

@@ -1,0 +1,45 @@
+// Answers whether a world's shards are homes, and which of them take the new players of a site.
+//
+// Each further shard names the protocol in `homes`, so the field reaches other machines along with the shard.
+import { SHARDS } from '../../wire/economy/journeys.ts';
+import type { Feature } from '../../world/feature.ts';
+import { unguardedFeatures } from '../../world/homes/home-features.ts';
+import { findNode, type GroupPlan, type Topology } from './topology.ts';
+
+type Groups = Pick<Topology, 'groups'>;
+type Places = Pick<Topology, 'groups' | 'nodes'>;
+
+/** Returns the groups that share the economy, the hub first. A world from before shards existed has none. */
+export function shardsOf({ groups }: Groups): readonly GroupPlan[] {
+  return groups.filter(({ features }) => features.includes(SHARDS));
+}
+
+/** Returns whether every shard's log has homes on, or will before it decides any command. */
+export function hasHomes(topology: Groups): boolean {
+  const [, second] = shardsOf(topology);
+  return second?.homes === 'on' && second.isOpening !== true;
+}
+
+/** Returns whether the shards' leaders must turn homes on. That begins while the second shard is still opening. */
+export function wantsHomes(topology: Groups): boolean {
+  return shardsOf(topology)[1]?.homes === 'on';
+}
+
+/** Returns the open, undrained shards in which new players of a site get homes. A site without any gets all. */
+export function nearbyShards(topology: Places, site: string | undefined): readonly number[] {
+  const open = shardsOf(topology).filter(({ isOpening, drain }) => isOpening !== true && drain === undefined);
+  const inSite = site === undefined ? [] : open.filter((shard) => siteOfShard(topology, shard) === site);
+  return (inSite.length > 0 ? inSite : open).map(({ number }) => number);
+}
+
+/** Returns the site that has most of a shard's members, so that the shard decides there alone. */
+export function siteOfShard(topology: Places, { members }: GroupPlan): string | undefined {
+  const sites = members.map((id) => findNode(topology, id)?.site);
+  return sites.find((site) => 2 * sites.filter((other) => other === site).length > sites.length);
+}
+
+/** Returns the names of the hub's features that keep the world from having homes. `all` are the world's features. */
+export function featuresAgainstHomes(topology: Groups, all: readonly Feature[]): readonly string[] {
+  const inHub = all.filter(({ name }) => shardsOf(topology)[0]?.features.includes(name));
+  return unguardedFeatures(inHub).map(({ name }) => name);
+}

@@ -1,0 +1,50 @@
+// Brings a shard's log to the rules of homes, and refuses the changes of rules that homes can't follow.
+//
+// `group-machine.ts` calls it. The leader appends each step as an entry, so replays and late members need no topology.
+// A home gets the studio's features only after the guard is on. Otherwise their timers would run in every shard.
+import { serviceCommand } from '../../wire/calls/command.ts';
+import { BEGIN_HOMES, HOMES, learnShards } from '../../wire/economy/homes.ts';
+import { HUB_MARK } from '../../wire/economy/journeys.ts';
+import type { Feature, Surroundings } from '../feature.ts';
+import { joinRules, RULES_JOIN } from '../joined-features.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
+import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
+import type { HomeState } from './home-state.ts';
+
+const JOIN = { name: RULES_JOIN, shape: joinRules };
+const LEARN = { name: `${HOMES}.learn`, shape: learnShards };
+
+/** Returns the next command that turns homes on, or that teaches the log its nearby shards. */
+export function homesOpening(
+  here: Surroundings,
+  part: RunningFeature | undefined,
+  nearby: readonly number[],
+): Uint8Array | undefined {
+  if (here.shard === undefined) return serviceCommand(JOIN, HUB_MARK);
+  if (part === undefined) return serviceCommand(JOIN, HOMES);
+  const head = (part.state as HomeState).head.get();
+  if (!head.isOn) return serviceCommand(BEGIN_HOMES, null);
+  return head.nearby.join() === nearby.join() ? undefined : serviceCommand(LEARN, nearby);
+}
+
+/** Throws `RulesRefused` if a log with `$homes` can't take the next features. */
+export function checkHomesChange(before: RunningFeatures, next: RunningFeatures): void {
+  const [former, coming] = [featuresOf(before), featuresOf(next)];
+  if (!coming.some(({ name }) => name === HOMES)) return;
+  const unguarded = unguardedFeatures(coming).map(({ name }) => name);
+  if (unguarded.length > 0)
+    throw new RulesRefused(`this world's shards decide their players' calls. ${unguardedAdvice(unguarded)}`);
+  const [wereGuarded, areGuarded] = [guardedFeatures(former), guardedFeatures(coming)];
+  for (const feature of coming) {
+    const known = former.find(({ name }) => name === feature.name || name === feature.formerly);
+    if (known === undefined || wereGuarded.includes(known) === areGuarded.includes(feature)) continue;
+    throw new RulesRefused(
+      `the calls of "${feature.name}" would start in another shard, so a repeated call could run twice. ` +
+        'Keep the way in which it and the features that it needs save their state, or add a feature with a new name',
+    );
+  }
+}
+
+function featuresOf({ all }: RunningFeatures): readonly Feature[] {
+  return all.map(({ feature }) => feature);
+}
