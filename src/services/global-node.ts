@@ -18,12 +18,12 @@ import type { GlobalProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting, Storage } from './node-role.ts';
 import { operate } from './calls/operation.ts';
 import { Forwarding } from './calls/forwarding.ts';
+import { SlotQueries } from './calls/slot-queries.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { GroupChanges } from './groups/group-changes.ts';
 import { HeldGroups } from './groups/held-groups.ts';
-import { shardsOf } from './topology/surroundings.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
 import { Witnesses } from './placement/witnesses.ts';
 import { handOverGroups } from './groups/hand-over-groups.ts';
@@ -176,11 +176,12 @@ function openGlobal(
   setting.topologyLog?.watch(() => {
     readHere = readAnywhere(setting.topology);
     late ??= LateAnswers.open(clock, setting.topology);
-    late?.adopt(shardsOf(setting.topology));
+    late?.adopt(setting.topology);
   });
   return new GroupRequestServer({
     ...o,
     forwardsOnRequest: true,
+    slots: new SlotQueries({ ...o, clock }),
     limitQuery: setting.ports.machine.limitQuery,
     regionNodes: regionNodesOf(setting.topology),
     news: new NewsSender({ clock, sender: o.sender, copyOf: (log) => o.groups.get(log) }),

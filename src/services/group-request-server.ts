@@ -16,6 +16,7 @@ import type { LateAnswers } from './calls/late-answers.ts';
 import { limitUntilAnswered } from './calls/limit-until-answered.ts';
 import { type BatchedSender, notifyPlayers } from './calls/batched-sender.ts';
 import type { NewsSender } from './news-sender.ts';
+import type { SlotQueries } from './calls/slot-queries.ts';
 
 /** Asks of one node that are under work; as many as its route may have open altogether. */
 const ASKS_PER_NODE_MAX = 20_000;
@@ -42,6 +43,8 @@ export interface GroupRequestServerOptions {
   readonly memberOf?: (group: number) => NodeId | undefined;
   /** Where several shards share the economy. */
   readonly late?: LateAnswers | undefined;
+  /** Lets the queries of shards wait for slots. */
+  readonly slots?: SlotQueries;
   /** Where the groups are copies of regions, whose commands may ask another log. */
   readonly replies?: LateAnswers;
   /** Without it, gateways poll for changes. */
@@ -66,7 +69,7 @@ export class GroupRequestServer {
 
   /** Every ask gets one answer while the link stands, also one for a group that is not here. */
   asked(from: NodeId, message: AskMessage): void {
-    const { changed, groups, late, readHere, replies } = this.#o;
+    const { changed, groups, late, readHere, replies, slots } = this.#o;
     const { number, group: asked, mode, body } = message;
     const group = groups.get(asked);
     const inWork = this.#inWork.get(from) ?? 0;
@@ -93,10 +96,12 @@ export class GroupRequestServer {
     };
     if (mode === 'query') {
       const read = message.needsTimeLimit === true ? limitUntilAnswered(this.#o.limitQuery, body, answer) : answer;
-      return group.query(body, read, readHere?.has(asked) === true ? 'here' : message.bound);
+      const whole = slots === undefined ? read : (first: GroupAnswer): void => slots.answered(message, first, read);
+      return group.query(body, whole, readHere?.has(asked) === true ? 'here' : message.bound);
     }
     if (late === undefined) return group.propose(body, answer, message.level);
-    const awaiting = late.awaiting(message, answer, () => changed?.(asked));
+    if (late.deferred.takesRepeat(from, number, group, answer)) return;
+    const awaiting = late.awaiting(from, message, answer, () => changed?.(asked));
     // By then the group's log may have moved, and the group is another object.
     late.arriving(message, () => (groups.get(asked) ?? group).propose(body, awaiting, message.level));
   }
@@ -111,6 +116,7 @@ export class GroupRequestServer {
   /** Tells every linked gateway, so that what it asks of another is asked here at once. */
   elected(group: number, term: number): void {
     this.#o.changed?.(group);
+    this.#o.late?.deferred.forget(group);
     for (const node of this.#regionNodes) this.#announceLeads(node, group, term);
   }
 

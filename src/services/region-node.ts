@@ -324,6 +324,9 @@ function knownShards(setting: NodeSetting, route: AskingRoute): KnownShards {
   return new KnownShards({
     route,
     logger: setting.ports.logger,
+    get site() {
+      return setting.topology.nodes.find(({ id }) => id === setting.node)?.site;
+    },
     get topology() {
       return setting.topology;
     },

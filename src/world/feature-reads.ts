@@ -60,7 +60,8 @@ export class FeatureReads {
     const query = readable(request, decodeQuery);
     if (query === undefined) return refusal('unreadable-command', index);
     const homes = homeHooksOf(this.#o);
-    if (homes !== undefined) return homes.read(query, this.#readOrRefuse.bind(this, query, index, timeMs), index);
+    if (homes !== undefined)
+      return homes.read(query, this.#readOrRefuse.bind(this, query, index, timeMs), index, timeMs);
     const zones = zoneHooksOf(this.#o);
     return zones === undefined
       ? this.#readOrRefuse(query, index, timeMs)

@@ -18,10 +18,14 @@ import type { Feature } from '../../world/feature.ts';
 import { isForClients, type NamedCall, namedCalls } from '../../world/named-calls.ts';
 import { ASK_DEADLINE_MS, type Route, type RouteAnswer } from './route.ts';
 import type { Topology } from '../topology/topology.ts';
+import { isDeferred, SHARDS } from '../../wire/economy/journeys.ts';
+import { guardedFeatures, homeFeatures, runsAtHome } from '../../world/homes/home-features.ts';
 
 export interface GroupCall extends NamedCall {
   /** The number of the group that holds it, or `STORE`; `undefined` for one that every region holds. */
   readonly group: number | undefined;
+  /** Says what a player's home does with the call, in a world with homes. Only guarded features have it. */
+  readonly inHomes?: 'runs' | 'passes-on' | undefined;
 }
 
 /** The calls that a world has a place for, by name; those of a renamed feature also by the one that it had. */
@@ -29,15 +33,26 @@ export function groupCalls(
   { groups, regions }: Pick<Topology, 'groups' | 'regions'>,
   features: readonly Feature[],
 ): ReadonlyMap<string, GroupCall> {
+  const inHomes = sortedForHomes(groups, features);
   return new Map(
     [...formerCalls(features), ...namedCalls(features)].flatMap((call) => {
       const holds = (plan: { readonly features: readonly string[] }): boolean =>
         plan.features.includes(call.feature.name);
       const group = isOfStore(call) ? STORE : groups.find(holds)?.number;
       const isHeld = group !== undefined || regions.some(holds);
-      return isHeld ? [[call.name, { ...call, group }] as const] : [];
+      return isHeld ? [[call.name, { ...call, group, inHomes: inHomes.get(call.feature.name) }] as const] : [];
     }),
   );
+}
+
+function sortedForHomes(
+  groups: Topology['groups'],
+  all: readonly Feature[],
+): ReadonlyMap<string, GroupCall['inHomes']> {
+  const hub = groups.find(({ features }) => features.includes(SHARDS));
+  const inHub = all.filter(({ name }) => hub?.features.includes(name));
+  const atHome = homeFeatures(inHub).filter(runsAtHome);
+  return new Map(guardedFeatures(inHub).map((each) => [each.name, atHome.includes(each) ? 'runs' : 'passes-on']));
 }
 
 export function isOfStore({ feature: { promise } }: Pick<NamedCall, 'feature'>): boolean {
@@ -215,7 +230,7 @@ export class GroupCalls {
       o.settle({ kind: 'unavailable', retryAfterMs: HELD_RETRY_MS });
       return;
     }
-    if (this.#o.releases?.isMisread(runs, log) === true) {
+    if (this.#o.releases?.isMisread(runs, call.inHomes === undefined ? log : (call.group ?? log)) === true) {
       o.settle({ kind: 'unavailable', retryAfterMs: UPGRADING_RETRY_MS });
       return;
     }
@@ -277,7 +292,8 @@ export function outcomeOf<Value>(
   if (answer.kind !== 'answered') return answer;
   try {
     const reply = read(answer.reply);
-    if (reply.kind === 'rejected') return reply;
+    // A leader whose topology lacks the other shards doesn't wait for their answers.
+    if (reply.kind === 'rejected') return isDeferred(reply) ? { kind: 'uncertain' } : reply;
     return { kind: 'done', order: reply.order, value: decodeWith(value, reply.value) };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;

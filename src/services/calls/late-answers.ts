@@ -14,9 +14,13 @@ import { decodeWith } from '../../wire/schema.ts';
 import { answered } from '../../world/shards/events.ts';
 import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
+import type { NodeId } from '../../base/id.ts';
+import { HOMES } from '../../wire/economy/homes.ts';
+import { hasHomes } from '../topology/homes.ts';
+import { DeferredAsks, unlessUndone } from './deferred-asks.ts';
 
 /** Then whoever asks asks again: the shard may be away, or this node may not lead any more. */
-const WAIT_MS = 150;
+export const WAIT_MS = 150;
 /** Longer than most groups need until the next command comes. */
 const HOLD_MS = 20;
 const DELIVERY = 'events.deliverAfter';
@@ -24,31 +28,36 @@ const DELIVERY = 'events.deliverAfter';
 type Answer = (answer: GroupAnswer) => void;
 
 export class LateAnswers {
+  /** Holds the commands that wait in logs with homes. */
+  readonly deferred: DeferredAsks;
   readonly #clock: Clock;
-  #shards: ReadonlySet<number>;
+  #shards: ReadonlySet<number> = new Set();
+  #hasHomes = false;
   readonly #waiting = new Map<string, Answer[]>();
   readonly #held: (() => void)[] = [];
   #cancelHold: (() => void) | undefined;
 
-  private constructor(clock: Clock, shards: readonly number[]) {
+  private constructor(clock: Clock) {
     this.#clock = clock;
-    this.#shards = new Set(shards);
+    this.deferred = new DeferredAsks(clock, WAIT_MS);
   }
 
   /** `undefined` where the economy is one log: nobody waits. */
   static open(clock: Clock, topology: Pick<Topology, 'groups'>): LateAnswers | undefined {
-    const shards = shardsOf(topology);
-    return shards.length === 0 ? undefined : new LateAnswers(clock, shards);
+    const late = shardsOf(topology).length === 0 ? undefined : new LateAnswers(clock);
+    late?.adopt(topology);
+    return late;
   }
 
   /** For the copies of regions, whose commands wait for the replies to their requests. */
   static ofRegions(clock: Clock): LateAnswers {
-    return new LateAnswers(clock, []);
+    return new LateAnswers(clock);
   }
 
   /** The economy has these shards now. */
-  adopt(shards: readonly number[]): void {
-    this.#shards = new Set(shards);
+  adopt(topology: Pick<Topology, 'groups'>): void {
+    this.#shards = new Set(shardsOf(topology));
+    this.#hasHomes = hasHomes(topology);
   }
 
   /** Returns `false` unless a region's command has asked another log. `answer` then gets the reply, or `uncertain`. */
@@ -67,16 +76,21 @@ export class LateAnswers {
 
   /** `answer`, unless the group says that it comes later: it has `sent` the command on then. */
   awaiting(
-    { group, body }: { readonly group: number; readonly body: Uint8Array },
+    from: NodeId,
+    { group, body, number }: { readonly group: number; readonly body: Uint8Array; readonly number: number },
     answer: Answer,
     sent: () => void,
   ): Answer {
     if (!this.#shards.has(group)) return answer;
     return (first) => {
-      if (first.kind !== 'answered' || !isDeferred(decodeReply(first.reply))) return answer(first);
+      const reply = first.kind === 'answered' ? decodeReply(first.reply) : undefined;
+      if (reply?.kind !== 'rejected') return answer(first);
+      if (!isDeferred(reply)) return answer(this.#hasHomes ? unlessUndone(first) : first);
       const head = decodeCommandHead(body);
-      // Without a session nobody is told more.
-      if (head.session === 0) answer(first);
+      const id = head.session === 0 ? { session: 0, number: reply.order } : head;
+      if (reply.detail === HOMES) this.deferred.add({ from, number, group }, keyOf(group, id), answer);
+      // Without homes, only a session gets a late answer.
+      else if (head.session === 0) answer(first);
       else this.#wait(keyOf(group, head), answer);
       sent();
     };
@@ -113,6 +127,7 @@ export class LateAnswers {
 
   #notify(group: number, late: LateAnswer): void {
     const key = keyOf(group, late);
+    this.deferred.answered(key, late.reply);
     const answers = this.#waiting.get(key) ?? [];
     this.#waiting.delete(key);
     for (const answer of answers) answer({ kind: 'answered', reply: late.reply });

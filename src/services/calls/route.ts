@@ -256,6 +256,8 @@ export class Route {
         else this.#pause(open, from, Math.max(answer.retryAfterMs, NO_LEADER_PAUSE_MS));
         return;
       case 'uncertain':
+        // The leader has the query, which waits for a slot.
+        if (open.ask.mode === 'query') open.leaderlessSinceMs = this.#o.clock.monotonicMs();
         this.#pause(open, from, NO_LEADER_PAUSE_MS);
     }
   }

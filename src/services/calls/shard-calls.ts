@@ -9,7 +9,7 @@ import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
 import { decodeReply, type Reply, serviceRequest } from '../../wire/calls/command.ts';
 import { stacksToBring } from '../../wire/economy/goods.ts';
-import { redirectOf, carriedReply, carry, firstHomeOf, LATER, shardOf } from '../../wire/economy/journeys.ts';
+import { redirectOf, carriedReply, carry, firstHomeOf, shardOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
 import { settlePlayer, whereLives } from '../../wire/economy/shard-calls.ts';
 import type { Travel } from '../../world/feature.ts';
@@ -19,12 +19,17 @@ import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AskingRoute, type GroupCall, outcomeOf } from './group-calls.ts';
 import { ASK_DEADLINE_MS } from './route.ts';
+import { hasHomes, nearbyShards } from '../topology/homes.ts';
+import { HomeQueries } from './home-queries.ts';
+import { wayOf } from '../../wire/economy/query-ways.ts';
 
 /** A player who moves is followed so often; then the client asks again later. */
 const FOLLOWED_MAX = 8;
 const MOVING_RETRY_MS = 20;
 /** Log-in waits no longer to know the best shard: any will do. */
 const SETTLE_MS_MAX = 500;
+/** A home decides its players' calls, so it's worth a wait for a far hub. A log-in asks twice at most. */
+const HOME_MS_MAX: number = ASK_DEADLINE_MS / 2;
 
 /** The answer to a call that waits for the gateway's topology. */
 export const SHARD_UNKNOWN: Outcome<never> = { kind: 'unavailable', retryAfterMs: 100 };
@@ -41,9 +46,12 @@ export interface ShardCallsOptions {
   readonly route: AskingRoute;
   readonly logger: Logger;
   readonly topology: Topology;
+  /** New players get their homes in this site. */
+  readonly site?: string | undefined;
 }
 
 export class ShardCalls {
+  readonly hasHomes: boolean;
   readonly #o: ShardCallsOptions;
   readonly #logs: readonly [number, ...number[]];
   /** The shards that run. Only they get new players. */
@@ -52,6 +60,7 @@ export class ShardCalls {
   private constructor(options: ShardCallsOptions, logs: readonly [number, ...number[]]) {
     this.#o = options;
     this.#logs = logs;
+    this.hasHomes = hasHomes(options.topology);
     const opening = options.topology.groups.filter(({ isOpening }) => isOpening === true).map(({ number }) => number);
     this.#opened = logs.filter((log) => !opening.includes(log));
   }
@@ -67,9 +76,9 @@ export class ShardCalls {
     return this.#logs;
   }
 
-  /** Whether it matters to a call where its player lives. */
+  /** Whether `ask` must take the call, unless its session has a home. */
   concerns(call: GroupCall): boolean {
-    return concernsShards(call);
+    return concernsShards(call) && !(this.hasHomes && call.mode === 'query' && call.inHomes !== undefined);
   }
 
   /** The arguments of `shards.carry` for a command. */
@@ -91,11 +100,14 @@ export class ShardCalls {
 
   /** Where the commands of a new session go: where its player lives, if that can be known quickly. */
   async homeOf(player: number): Promise<number> {
+    const among = this.hasHomes ? nearbyShards(this.#o.topology, this.#o.site) : this.#opened;
+    // Any shard passes calls on. While the hub is away, the player's likely home serves them best.
+    const likely = this.hasHomes ? (firstHomeOf(player, among) ?? 0) : 0;
     const known = await this.#serve('query', 'shards.where', whereLives, { player });
-    if (known.kind !== 'done') return 0;
+    if (known.kind !== 'done') return likely;
     if (known.value.isKnown) return known.value.log;
-    const settled = await this.#serve('command', 'shards.settle', settlePlayer, { player, among: this.#opened });
-    return settled.kind === 'done' ? settled.value.log : 0;
+    const settled = await this.#serve('command', 'shards.settle', settlePlayer, { player, among });
+    return settled.kind === 'done' ? settled.value.log : likely;
   }
 
   #ask(
@@ -145,9 +157,9 @@ export class ShardCalls {
         if (outcomes.size < logs.length) return;
         const all = logs.map((each) => outcomes.get(each) ?? outcome);
         const missing = all.find(({ kind }) => kind !== 'done');
-        settle(
-          missing ?? done(all.flatMap((each) => (each.kind === 'done' ? (each.value as readonly unknown[]) : []))),
-        );
+        const rows = all.flatMap((each) => (each.kind === 'done' ? (each.value as readonly unknown[]) : []));
+        // If homes have just begun, two shards may have had the same slot, one after the other.
+        settle(missing ?? done([...new Map(rows.map((row) => [JSON.stringify(row), row])).values()]));
       });
     }
   }
@@ -163,7 +175,7 @@ export class ShardCalls {
         group: this.#logs[0],
         mode,
         body: serviceRequest(mode, { name: call, shape }, args),
-        deadlineMs: SETTLE_MS_MAX,
+        deadlineMs: this.hasHomes ? HOME_MS_MAX : SETTLE_MS_MAX,
         answer: (answer) => settle(outcomeOf(answer, shape.value)),
       });
     });
@@ -172,6 +184,7 @@ export class ShardCalls {
 
 /** Follows a gateway's topology, so that it uses a new shard without a restart. */
 export class KnownShards {
+  readonly queries: HomeQueries = new HomeQueries();
   readonly #o: ShardCallsOptions;
   #known: { readonly topology: Topology; readonly calls: ShardCalls | undefined } | undefined;
 
@@ -192,9 +205,15 @@ export class KnownShards {
    * Whether the call must wait, because its session's shard is newer than this gateway's topology. No other shard may
    * get it, or a repeat would be decided twice.
    */
-  isAhead(shard: number, call: GroupCall): boolean {
+  isAhead(shard: number, call: GroupCall, isHome: boolean): boolean {
     if (shard === 0 || this.calls?.logs.includes(shard) === true) return false;
-    return concernsShards(call) && shard > highestOf(this.#o.topology).log;
+    return (concernsShards(call) || (isHome && call.inHomes !== undefined)) && shard > highestOf(this.#o.topology).log;
+  }
+
+  /** Returns the log of a session's shard if it has homes, and the hub otherwise. */
+  homeFor(shard: number, { group = 0 }: GroupCall, isHome: boolean): number {
+    const { calls } = this;
+    return calls?.logs.includes(shard) === true && (isHome || calls.hasHomes) ? shard : group;
   }
 }
 
@@ -234,8 +253,8 @@ export function replyTo({ value }: Pick<GroupCall, 'value'>, bytes: Uint8Array):
 function withoutPlace(outcome: Outcome<unknown>): Outcome<unknown> {
   if (outcome.kind === 'done') return { kind: 'done', value: outcome.value };
   if (outcome.kind !== 'rejected') return outcome;
-  // A leader whose topology lacks the other shards doesn't wait for their answers.
-  if (outcome.reason === LATER) return { kind: 'uncertain' };
+  // A shard may have homes before this gateway's topology says so.
+  if (wayOf(outcome) !== undefined) return SHARD_UNKNOWN;
   const { kind, reason, detail } = outcome;
   return detail === undefined ? { kind, reason } : { kind, reason, detail };
 }

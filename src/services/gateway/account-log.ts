@@ -82,8 +82,16 @@ export class AccountLog {
     if (isBoundSession(session)) this.tellEconomy(opened);
     // The world may accept a loss while the shard is looked up.
     const secrets = signingAfter(this.#o.secrets, this.guard.rewind?.id);
-    const shard = (await this.#o.shards?.calls?.homeOf(player)) ?? 0;
-    const token = issueToken(secrets, { player, session, expiresAtMs, shard, isGuest });
+    const shards = this.#o.shards?.calls;
+    const shard = (await shards?.homeOf(player)) ?? 0;
+    const token = issueToken(secrets, {
+      player,
+      session,
+      expiresAtMs,
+      shard,
+      isGuest,
+      isHome: shards?.hasHomes === true,
+    });
     return { ...opened, value: { player, session, expiresAtMs, token, region: this.#o.region, isGuest, isRemembered } };
   }
 

@@ -2,7 +2,6 @@
 //
 // `live-queries.ts` calls it. A node of 0.2.0 knows only `$look` and reports no rows, so its results count as timed.
 import type { Outcome } from '../../base/errors.ts';
-import type { PlayerId } from '../../base/id.ts';
 import { serviceQuery } from '../../wire/calls/command.ts';
 import { ANY_READ, type News, news, type NewsQuestion, run, type RunResult } from '../../wire/clients/live-news.ts';
 import { LOOK, look } from '../../wire/clients/live-queries.ts';
@@ -11,6 +10,8 @@ import { type CallAsk, type GroupCalls, isOfStore } from '../calls/group-calls.t
 import { isRedirect } from '../calls/zone-calls.ts';
 import type { AskedRequest } from './live-requests.ts';
 import { isUnknownCall, type LiveSource } from './live-source.ts';
+import type { Watch } from './live-query.ts';
+import { GATHERED } from '../../wire/economy/query-ways.ts';
 
 type Calls = Pick<GroupCalls, 'ask'>;
 type Settle<Value> = CallAsk<Value>['settle'];
@@ -23,11 +24,17 @@ export function askNews(calls: Calls, source: LiveSource, question: NewsQuestion
   calls.ask({ ...placeOf(source), call: source.news, value: news.value, body, prefer: source.teller, settle });
 }
 
-export function askResult(calls: Calls, asked: AskedRequest, player: PlayerId, settle: Settle<RunResult>): void {
+export function askResult(
+  calls: Calls,
+  asked: AskedRequest,
+  { watcher: { player }, place }: Watch,
+  settle: Settle<RunResult>,
+): void {
   const { call, args, source } = asked;
   // The player may use a former name of the feature.
   const request = { player, call: call.name.slice(call.name.indexOf('.') + 1), args };
-  const ask = { ...placeOf(source), call: source.run, runs: call.name };
+  const bound = place?.mustGather === true ? GATHERED : undefined;
+  const ask = { bound, ...placeOf(source), call: source.run, runs: call.name };
   const askOldNode = (): void =>
     calls.ask({
       ...ask,

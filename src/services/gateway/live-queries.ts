@@ -14,7 +14,7 @@ import { done, InvalidInputError, type Outcome, rejected } from '../../base/erro
 import type { NodeId, PlayerId } from '../../base/id.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import { ELSEWHERE } from '../../wire/economy/journeys.ts';
+import { type QueryWay, wayOf } from '../../wire/economy/query-ways.ts';
 import { NEWS_EVERY_MS } from '../../wire/clients/live-news.ts';
 import { unwatchArgs, WATCH, watchArgs, type WatchRefusal } from '../../wire/clients/live-queries.ts';
 import type { CommonRefusal } from '../../wire/clients/player.ts';
@@ -28,6 +28,7 @@ import { longNameOf } from './live-frames.ts';
 import { LiveQuery, type Watch } from './live-query.ts';
 import { type AskedRequest, LiveRequests, type LiveRequestsOptions, type Watcher } from './live-requests.ts';
 import { type LiveSource, sourceKey } from './live-source.ts';
+import { HomeQueries, type QueryPlace } from '../calls/home-queries.ts';
 
 const LOOK_MS: number = NEWS_EVERY_MS;
 /** Queries that look at the time are asked again so often. */
@@ -54,6 +55,8 @@ const REST = 20;
 const KEPT_MAX: number = 64 * 1024 * 1024;
 /** Of one link: a page shows a few. */
 const WATCHES_MAX = 64;
+/** A watch that still lacks a slot after so many runs is unavailable, and then runs once a second. */
+const STEPS_MAX = 12;
 const RETRY_AFTER_MS = 1_000;
 const BAD_ARGUMENTS: CommonRefusal = 'bad-arguments';
 
@@ -72,6 +75,7 @@ export class LiveQueries {
   /** By what is asked, and of whom. */
   readonly #queries = new Map<string, LiveQuery>();
   readonly #requests: LiveRequests;
+  readonly #homes = new HomeQueries();
   /** By the client's number. */
   readonly #watches = new Map<Watcher, Map<number, Watch>>();
   /** These watches may have to move to another query. */
@@ -127,7 +131,8 @@ export class LiveQueries {
     const former = this.#watches.get(watcher)?.get(as);
     if (former !== undefined && (former.read.key !== read.key || former.wanted.region !== wanted.region))
       return settle(refused('already-watched', `this link watches another query as ${as}: use another number`));
-    const asked = this.#requests.requestFor({ watcher, wanted, read });
+    const place = this.#firstPlace({ watcher, read });
+    const asked = this.#requests.requestFor({ watcher, wanted, read, place });
     if (asked === undefined) return settle({ kind: 'unavailable', retryAfterMs: LOOK_MS });
     // A repeat begins again with the whole result, since changes to the stated one may be on their way.
     const knows = former === undefined && state !== null ? longNameOf(state) : null;
@@ -143,6 +148,7 @@ export class LiveQueries {
       wanted,
       read,
       asked,
+      place,
       number: 0,
       knows,
       usedUntilMs: former?.usedUntilMs ?? 0,
@@ -186,6 +192,7 @@ export class LiveQueries {
     for (const mine of this.#watches.values()) {
       for (const watch of mine.values()) {
         watch.read = this.#requests.read(watch.watcher.player, watch.wanted);
+        watch.place = this.#firstPlace(watch);
         this.#review(watch);
       }
     }
@@ -336,6 +343,8 @@ export class LiveQueries {
     if (question === undefined) return;
     askNews(calls, source, question, (outcome, epoch) => {
       source.answered(outcome, epoch, clock.monotonicMs());
+      if (outcome.kind === 'unavailable' && source.run.inHomes === 'runs')
+        for (const { key } of [...source.queries]) this.#goAround(this.#queries.get(key), outcome);
       this.#runDue(source);
       this.#goOn();
     });
@@ -377,7 +386,7 @@ export class LiveQueries {
     const { player } = first.watcher;
     query.isUnderWay = true;
     const askedAtMs = this.#o.clock.monotonicMs();
-    askResult(this.#o.calls, asked, player, (outcome, epoch) => {
+    askResult(this.#o.calls, asked, first, (outcome, epoch) => {
       query.isUnderWay = false;
       if (this.#queries.get(query.key) !== query) return;
       const looked = shownOf(outcome);
@@ -385,6 +394,7 @@ export class LiveQueries {
       const { isOwn, isTimed, reads, maxAgeMs } = looked;
       const shown = this.#placed(query, { isOwn, player });
       if (shown === undefined || shown.isUnderWay) return;
+      for (const watch of first.place?.steps ? shown.watches : []) watch.place &&= { log: watch.place.log, steps: 0 };
       const order = 'order' in outcome ? (outcome.order ?? 0) : 0;
       const nowMs = this.#o.clock.monotonicMs();
       const workedMs = Math.max(0, nowMs - askedAtMs - source.answeredInMs);
@@ -404,18 +414,47 @@ export class LiveQueries {
     source.record(query, undefined);
     source.askAgain();
     this.#lookAt(0);
-    if (outcome.kind === 'rejected' && outcome.reason === ELSEWHERE) return this.#follow(query, Number(outcome.detail));
+    const way = wayOf(outcome);
+    if (way !== undefined) return this.#follow(query, source, player, way);
+    this.#goAround(query, outcome);
     if (!isRedirect(outcome)) return this.#askLater(query);
     this.#o.zones?.gather(source.log ?? 0, outcome);
     this.#followZone(query, player, outcome);
   }
 
-  /** The player lives in another shard. The next look asks there, so a player between two shards causes no busy loop. */
-  #follow(query: LiveQuery, shard: number): void {
-    for (const watch of [...query.watches]) {
-      watch.shard = shard;
-      this.#review(watch);
+  #firstPlace({ watcher, read }: Pick<Watch, 'watcher' | 'read'>): QueryPlace | undefined {
+    if ('refused' in read || read.call.inHomes === undefined || watcher.homeFor === undefined) return undefined;
+    return this.#homes.first(read.call, watcher.homeFor(read.call));
+  }
+
+  /** The query has lacked something in this shard. The next look asks again, so a moving slot causes no busy loop. */
+  #follow(asked: LiveQuery, source: LiveSource, player: PlayerId, way: QueryWay): void {
+    // Other players' slots may be here, so they get queries of their own.
+    const query = way.players.includes(player) ? this.#placed(asked, { isOwn: true, player }) : asked;
+    const [first] = query?.watches ?? [];
+    if (query === undefined || first === undefined || 'refused' in first.read) return;
+    const { call } = first.read;
+    const place = this.#homes.next(call, first.place ?? { log: call.group ?? 0, steps: 0 }, way);
+    if (place.steps > STEPS_MAX) this.#askLater(query);
+    for (const watch of [...query.watches]) this.#moveTo(watch, place);
+    const restsUntilMs = this.#o.clock.monotonicMs() + RETRY_AFTER_MS;
+    if (place.steps > STEPS_MAX) source.rest(query, restsUntilMs);
+  }
+
+  /** A shard is unavailable. Watches that may not need it try another one. */
+  #goAround(query: LiveQuery | undefined, outcome: Outcome<unknown>): void {
+    for (const watch of [...(query?.watches ?? [])]) {
+      const { read, place, watcher } = watch;
+      if ('refused' in read || place === undefined) continue;
+      const next = this.#homes.around(read.call, watcher.homeFor?.(read.call) ?? place.log, place, outcome);
+      if (next !== undefined) this.#moveTo(watch, next);
     }
+  }
+
+  #moveTo(watch: Watch, place: QueryPlace): void {
+    watch.place = place;
+    // The answer to another watch may just have closed a slow link.
+    if (watch.query !== undefined) this.#review(watch);
   }
 
   /** Only the player in whose name the query ran goes on to the other log. The next look asks again. */

@@ -10,6 +10,7 @@ import type { Clock } from '../../runtime/ports.ts';
 import { ChangeFrames, frameOf, type Result, resultOf, type Shown, type WholeResult } from './live-frames.ts';
 import type { Detour, QueryRequest, ParsedRequest, RefusedRequest, Watcher, WatchRequest } from './live-requests.ts';
 import type { Seen } from './live-source.ts';
+import type { QueryPlace } from '../calls/home-queries.ts';
 
 /** A newer result replaces an older one, so there is no use in a long line of them. */
 const UNREAD_MAX: number = 16 * 1024;
@@ -26,8 +27,8 @@ export interface Watch {
   readonly wantsEdits: boolean;
   readonly watcher: Watcher;
   readonly wanted: WatchRequest;
-  /** A log has said that the player lives in this shard. */
-  shard?: number;
+  /** Says which shard of the economy is asked. */
+  place: QueryPlace | undefined;
   zone?: Detour;
   read: ParsedRequest | RefusedRequest;
   asked: QueryRequest;

@@ -13,12 +13,15 @@ import { type GroupCall, type GroupCalls, refusedToPlayers } from '../calls/grou
 import { argsRefusal, parseArgs } from '../calls/parse-args.ts';
 import { LiveSource, sourceKey } from './live-source.ts';
 import type { Survey } from './survey.ts';
+import type { QueryPlace } from '../calls/home-queries.ts';
 
 /** A player's link. */
 export interface Watcher {
   readonly player: PlayerId;
   /** False if they have more than `unreadMax` bytes to read: nothing was sent. */
   offer(frame: string, unreadMax: number): boolean;
+  /** Returns the player's likely home, or the call's own group in a world without homes. */
+  homeFor?(call: GroupCall): number;
   /** Returns the sanction that keeps the player from making this call now. */
   barredFrom?(call: GroupCall): { readonly reason: string; readonly detail?: string | undefined } | undefined;
 }
@@ -57,7 +60,7 @@ interface WatchedBy {
   readonly watcher: Watcher;
   readonly wanted: WatchRequest;
   readonly read: ParsedRequest | RefusedRequest;
-  readonly shard?: number;
+  readonly place: QueryPlace | undefined;
   readonly zone?: Detour;
 }
 
@@ -123,14 +126,14 @@ export class LiveRequests {
    * if nobody knows yet in which region the player will be.
    */
   requestFor(watch: WatchedBy, current?: QueryRequest): QueryRequest | undefined {
-    const { watcher, wanted, read, shard, zone } = watch;
+    const { watcher, wanted, read, zone } = watch;
     if ('refused' in read) return read;
     const { call, run, news } = read;
     const barred = watcher.barredFrom?.(call);
     if (barred !== undefined) return refusedRequest(barred.reason, barred.detail ?? null);
     const isRegional = call.group === undefined;
     if (isRegional && wanted.region === null && this.#o.isBetweenRegions?.(watcher.player) === true) return undefined;
-    const first = isRegional ? this.firstLogOf(watch) : shard;
+    const first = isRegional ? this.firstLogOf(watch) : watch.place?.log;
     const isDetoured = zone !== undefined && zone.first === first;
     const log = isDetoured ? zone.log : first;
     if (current !== undefined && 'source' in current && current.args === read.args && current.source.log === log)

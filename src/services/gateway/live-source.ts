@@ -123,6 +123,12 @@ export class LiveSource implements SourceOptions {
     if (seen !== undefined && this.queries.has(query)) this.#unchecked.add(seen);
   }
 
+  /** The query has no result, and doesn't run before that time. */
+  rest(query: SeenQuery, restsUntilMs: number): void {
+    this.record(query, undefined);
+    query.seen = { order: 0, epoch: undefined, reads: [], untilMs: OUTDATED, restsUntilMs };
+  }
+
   remove(query: SeenQuery): void {
     this.record(query, undefined);
     this.queries.delete(query);

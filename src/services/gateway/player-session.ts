@@ -37,7 +37,7 @@ import type { Entrant } from './accounts.ts';
 import { Arrival } from './arrival.ts';
 import type { GatewayParts } from './gateway-parts.ts';
 import type { SessionGateway } from './session-gateway.ts';
-import { shardIn } from './token.ts';
+import { namesHome, shardIn } from './token.ts';
 import { type BucketLimits, CallPaces, TokenBucket } from './token-bucket.ts';
 import { commandBody, type GroupCall, isOfStore, misplacedIn, refusedToPlayers } from '../calls/group-calls.ts';
 import { type AppointedRegion, LostNotices } from './lost-notices.ts';
@@ -83,6 +83,8 @@ export class PlayerSession implements Viewer {
   #arrival: Arrival | undefined;
   #identity: OpenedSession | undefined;
   #shard = 0;
+  /** The token alone says so, and a repeat therefore takes the same way at every gateway. */
+  #hasHome = false;
   #isLoggingIn = false;
   /** Of its place in the line of log-ins: a wrong password does not cost the place. */
   #slip: string | undefined;
@@ -257,9 +259,10 @@ export class PlayerSession implements Viewer {
     if (args === undefined) return;
     const barred = call.mode === 'query' ? this.#gateway.parts.sanctions.refusalOf(identity, call) : undefined;
     if (barred !== undefined) return this.#answer(frame.id, barred);
-    const known = this.#gateway.parts.shards;
-    if (known?.isAhead(this.#shard, call) === true) return this.#answer(frame.id, SHARD_UNKNOWN);
-    const shards = known?.calls?.concerns(call) === true ? known.calls : undefined;
+    const { shards: known, calls } = this.#gateway.parts;
+    if (known?.isAhead(this.#shard, call, this.#hasHome) === true) return this.#answer(frame.id, SHARD_UNKNOWN);
+    const goesHome = this.#hasHome && call.inHomes !== undefined;
+    const shards = !goesHome && known?.calls?.concerns(call) === true ? known.calls : undefined;
     const bytes = encodeWith(call.args, args.value);
     const asked =
       call.mode === 'query'
@@ -275,8 +278,15 @@ export class PlayerSession implements Viewer {
     const settle = (outcome: Outcome<unknown>): void => this.#settled(id, call, outcome);
     if (isOfStore(call)) this.#askStore(call, frame, body, settle);
     else if (shards !== undefined) shards.ask({ call, body, shard: this.#shard, settle });
-    else if (call.group !== undefined) this.#gateway.parts.calls.ask({ call, value: call.value, body, settle });
+    else if (call.mode === 'query' && call.inHomes !== undefined && known !== undefined)
+      known.queries.ask(calls, { call, body, home: this.homeFor(call), settle });
+    else if (goesHome) calls.ask({ call, value: call.value, body, log: this.homeFor(call), settle });
+    else if (call.group !== undefined) calls.ask({ call, value: call.value, body, settle });
     else this.#askRegion(call, frame, body);
+  }
+
+  homeFor(call: GroupCall): number {
+    return this.#gateway.parts.shards?.homeFor(this.#shard, call, this.#hasHome) ?? call.group ?? 0;
   }
 
   #askRegion(call: GroupCall, frame: PlayerFrame, body: Uint8Array): void {
@@ -440,6 +450,7 @@ export class PlayerSession implements Viewer {
       this.#identity = { player, session, expiresAtMs };
       this.#slip = undefined;
       this.#shard = shardIn(outcome.value.token);
+      this.#hasHome = namesHome(outcome.value.token);
       this.#cancelDeadline?.();
       this.#cancelDeadline = undefined;
       this.#gateway.admitted(this.player, this);

@@ -15,6 +15,8 @@ const TOKEN_VERSION = 1;
 const SHARD_VERSION = 2;
 /** The same, of a guest. Between them are other texts that are signed with the same key. */
 const GUEST_VERSION = 7;
+/** The session has opened in a world with homes. */
+const HOME_VERSION = 18;
 /** Stands before the facts when the tag is computed, in a world that was rewound. */
 const AFTER_REWIND = 17;
 const FACTS_BYTES_MAX = 64;
@@ -23,18 +25,26 @@ export { toBase64Url };
 
 type Signer = Pick<Secrets, 'sign' | 'verify'>;
 
+const UNCHECKED: Signer = { sign: (facts) => facts, verify: () => true };
+
 /** A session, and the log that all its commands about gold and items are asked of, where there are several. */
 export interface TokenFacts extends OpenedSession {
   readonly shard?: number;
   readonly isGuest?: boolean;
+  /** The shard gets all the session's commands for the economy, as plain commands. */
+  readonly isHome?: boolean;
 }
 
-export function issueToken(secrets: Signer, { shard = 0, isGuest = false, ...session }: TokenFacts): string {
+export function issueToken(
+  secrets: Signer,
+  { shard = 0, isGuest = false, isHome = false, ...session }: TokenFacts,
+): string {
   const writer = new ByteWriter(FACTS_BYTES_MAX)
-    .u8(isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
+    .u8(isHome ? HOME_VERSION : isGuest ? GUEST_VERSION : shard === 0 ? TOKEN_VERSION : SHARD_VERSION)
     .varint(session.player)
     .varint(session.session)
     .varint(session.expiresAtMs);
+  if (isHome) return seal(secrets, writer.varint(shard).u8(Number(isGuest)).finish());
   return seal(secrets, (shard === 0 && !isGuest ? writer : writer.varint(shard)).finish());
 }
 
@@ -84,13 +94,18 @@ export function unseal(secrets: Signer, text: string, bytesMax: number = FACTS_B
 
 /** Returns the shard that a token names, or 0. It checks no signature, so pass only a token that was just issued or read. */
 export function shardIn(token: string): number {
-  return readToken({ sign: (facts) => facts, verify: () => true }, token)?.shard ?? 0;
+  return readToken(UNCHECKED, token)?.shard ?? 0;
+}
+
+/** Returns whether that shard is the session's home. It checks no signature either. */
+export function namesHome(token: string): boolean {
+  return readToken(UNCHECKED, token)?.isHome === true;
 }
 
 function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   const reader = new ByteReader(bytes);
   const version = reader.u8();
-  if (version !== TOKEN_VERSION && version !== SHARD_VERSION && version !== GUEST_VERSION) return undefined;
+  if (![TOKEN_VERSION, SHARD_VERSION, GUEST_VERSION, HOME_VERSION].includes(version)) return undefined;
   const session: OpenedSession = {
     player: reader.varint(),
     session: reader.varint(),
@@ -98,6 +113,7 @@ function readFacts(bytes: Uint8Array): TokenFacts | undefined {
   };
   const facts =
     version === TOKEN_VERSION ? session : { ...session, shard: reader.varint(), isGuest: version === GUEST_VERSION };
+  const whole = version === HOME_VERSION ? { ...facts, isGuest: reader.u8() === 1, isHome: true } : facts;
   reader.end();
-  return facts;
+  return whole;
 }

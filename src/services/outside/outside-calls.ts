@@ -308,9 +308,10 @@ export class OutsideCalls {
     const unnoted = (await this.#unknown(player)) ?? (await this.#unnoted([player], asked, by));
     if (unnoted !== undefined) return unnoted;
     const body = encodeQuery({ player, call: call.name, args: prepared.args });
-    const shards = this.#o.shards?.calls;
-    if (shards?.concerns(call) !== true) return this.#send(call, prepared.log, body);
-    return new Promise((settle) => shards.ask({ call, body, shard: 0, settle }));
+    const { calls: shards, queries } = this.#o.shards ?? {};
+    if (shards?.concerns(call) === true) return new Promise((settle) => shards.ask({ call, body, shard: 0, settle }));
+    if (queries === undefined || call.inHomes === undefined) return this.#send(call, prepared.log, body);
+    return new Promise((settle) => queries.ask(this.#o.calls, { call, body, home: prepared.log, settle }));
   }
 
   #prepared(call: GroupCall, asked: OutsideCall, by: string): Prepared | Outcome<never> {

@@ -18,7 +18,7 @@ const PLACED_VERSION = 2;
 const LOOKING_VERSION = 3;
 const CALL_NAME_MAX = 64;
 const REASON_MAX = 64;
-const DETAIL_MAX = 512;
+export const DETAIL_MAX = 512;
 const REJECTED = 0;
 const DONE = 1;
 

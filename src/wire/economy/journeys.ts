@@ -113,7 +113,7 @@ export function isDeferred(reply: Reply): boolean {
 
 /** The log that is to be asked instead; `undefined` for any other reply. */
 export function redirectOf(reply: Reply): number | undefined {
-  return reply.kind === 'rejected' && reply.reason === ELSEWHERE ? Number(reply.detail) : undefined;
+  return reply.kind === 'rejected' && reply.reason === ELSEWHERE ? Number.parseInt(reply.detail ?? '', 10) : undefined;
 }
 
 /** Where a log stands, as `Surroundings` of `world/feature` say. */

@@ -1,5 +1,5 @@
 // Ends a job, and gives its outcome to whoever waits for it: a session, a region or another shard.
-import { decodeReply } from '../../wire/calls/command.ts';
+import { decodeReply, encodeReply } from '../../wire/calls/command.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { homeFound } from '../../wire/economy/homes.ts';
 import { carryReply } from '../../wire/economy/journeys.ts';
@@ -39,14 +39,16 @@ function answerShard(shard: Shard, { sender, sendersJob, work }: Job, { result, 
   post(shard, sender, { kind: 'answer', body: { job: sendersJob, result, reply, neededCaller, homes } });
 }
 
-function answerSession({ means }: Shard, { id, work }: Job, { result, reply }: Outcome): void {
+function answerSession({ means }: Shard, { id, index, work }: Job, { result, reply }: Outcome): void {
   const { session, number, player, rule: call, kind } = work;
   const isUndone = result === 'undone';
   const decoded = isUndone ? undefined : decodeReply(reply);
   if (decoded?.kind === 'rejected' && decoded.reason === 'faulty-call') means.countFault({ player, call });
   // A call that hasn't waited is answered by its own entry.
   if (id === NEW_JOB) return isUndone ? means.undo() : undefined;
-  const late = isUndone ? ASK_AGAIN : kind === 'carried' ? carryReply(reply) : reply;
+  // A repeat compares the reply's position with the last change of this log's rules. So it must be one of this log.
+  const own = decoded && encodeReply({ ...decoded, order: index });
+  const late = own === undefined ? ASK_AGAIN : kind === 'carried' ? carryReply(own) : own;
   means.answerLate({ session, number, reply: late, isUndone });
 }
 

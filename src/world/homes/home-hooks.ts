@@ -7,6 +7,7 @@ import type { LATER } from '../../wire/economy/journeys.ts';
 import type { EventTaker, Feature, Surroundings } from '../feature.ts';
 import type { NestedCommand } from '../nested-context.ts';
 import type { SlotGuard } from './slot-part.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
 
 /** A symbol keeps the hooks out of the type that studios see. */
 const HOLDER: unique symbol = Symbol('home hooks');
@@ -31,6 +32,8 @@ export interface TakenEvent {
 
 export interface HomeHooks {
   readonly guard: SlotGuard;
+  /** Names the undo logs of the tables that say where slots are. */
+  readonly placesOfSlots: ReadonlyMap<string, UndoLog>;
   /** It's true if the rule under way will be undone. An exception is then no fault of its feature. */
   readonly isLacking: boolean;
   /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
@@ -38,7 +41,7 @@ export interface HomeHooks {
   /** Returns whether the guard watches this feature's rules. */
   watches(feature: string): boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */
-  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array;
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number, timeMs: number): Uint8Array;
   /** Decides the call inside a `shards.carry`. */
   carry(command: NestedCommand): Decision<Uint8Array, typeof LATER>;
   /** Runs an event's handler. Returns `undefined` if the event waits, or runs in another shard. */

@@ -53,6 +53,11 @@ export class HomeLog implements HomeHooks {
     return needs !== undefined && isDoomed(this.shard, needs);
   }
 
+  get placesOfSlots(): HomeHooks['placesOfSlots'] {
+    const { state, ledger } = this.shard;
+    return new Map(Object.entries({ [HOMES]: state.undoLog, $directory: ledger.undoLog }));
+  }
+
   takesFrom(origin: number): boolean {
     const { jobs, peers } = this.shard.state;
     return jobs.size < JOBS_MAX / 2 || peers.has(origin);
@@ -71,9 +76,9 @@ export class HomeLog implements HomeHooks {
     return this.shard.guarded(feature) !== undefined;
   }
 
-  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array {
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number, timeMs: number): Uint8Array {
     this.guard.reset();
-    return readGuarded(this.shard, query, read, index);
+    return readGuarded(this.shard, query, read, { order: index, nowMs: timeMs });
   }
 
   /** Returns whether the entry's own command becomes a job. */
@@ -87,12 +92,12 @@ export class HomeLog implements HomeHooks {
     const outcome = this.#submit(this.#callWork('call', command));
     return outcome?.result === 'decided'
       ? outcome.reply
-      : encodeReply({ ...rejected(LATER), order: this.shard.step.index });
+      : encodeReply({ ...rejected(LATER, HOMES), order: this.shard.step.index });
   }
 
   carry(command: NestedCommand): Decision<Uint8Array, typeof LATER> {
     const outcome = this.#submit(this.#callWork('carried', command));
-    return outcome?.result === 'decided' ? done(outcome.reply) : rejected(LATER);
+    return outcome?.result === 'decided' ? done(outcome.reply) : rejected(LATER, HOMES);
   }
 
   takeRouted({ serial, taker, body }: RoutedEvent, origin: number): void {

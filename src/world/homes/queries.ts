@@ -1,16 +1,51 @@
-// Answers a query under the guard, or says where to ask.
-import { rejected } from '../../base/errors.ts';
-import { encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
+// Answers a query under the guard, or says what it has lacked and where to ask.
+//
+// A query writes no entry, so it can't borrow. `services/calls/slot-queries.ts` does that for it.
+import type { QueryEnvelope } from '../../wire/calls/command.ts';
+import { PREVIEW } from '../../wire/calls/preview.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
-import { ELSEWHERE } from '../../wire/economy/journeys.ts';
+import { type QueryWay, wayReply } from '../../wire/economy/query-ways.ts';
+import { runsAtHome } from './home-features.ts';
+import { isSilent } from './letters.ts';
 import type { Shard } from './shard.ts';
 import { Needs } from './slot-watch.ts';
 
-export function readGuarded(shard: Shard, query: QueryEnvelope, read: () => Uint8Array, order: number): Uint8Array {
-  if (shard.guarded(query.call.split('.')[0] ?? '') === undefined) return read();
+export function readGuarded(
+  shard: Shard,
+  query: QueryEnvelope,
+  read: () => Uint8Array,
+  { order, nowMs }: { readonly order: number; readonly nowMs: number },
+): Uint8Array {
+  const feature = shard.guarded(query.call.split('.')[0] ?? '')?.feature;
+  if (feature === undefined && query.call !== PREVIEW) return read();
   const needs = new Needs();
-  const reply = shard.watch.during(needs, callerOf(query).player, read);
+  const caller = callerOf(query).player;
+  if (caller > 0 && feature !== undefined && !runsAtHome(feature)) needs.cause = feature.name;
+  const reply = shard.watch.during(needs, caller, read);
   if (!shard.watch.lacks(needs)) return reply;
-  const [absent = 0] = needs.absent;
-  return encodeReply({ ...rejected(ELSEWHERE, String(shard.isHub ? shard.homeOf(absent) : shard.hub)), order });
+  const way = shard.isHub ? wayFromHub(shard, needs, caller, nowMs) : wayFromHome(shard, needs);
+  return wayReply({ ...way, players: [...new Set([...needs.absent, ...needs.players])] }, order);
+}
+
+type Way = Omit<QueryWay, 'players'>;
+
+/** Only a player's query goes on to a home, because other askers know only the hub. */
+function wayFromHub(shard: Shard, { players, absent, cause }: Needs, caller: number, nowMs: number): Way {
+  const { hub, state } = shard;
+  const [first = 0] = players;
+  if (caller > 0 && cause === undefined && players.size === 1) return { log: shard.homeOf(first), lacks: 'slot' };
+  const homes = [...absent].flatMap((player) => state.peers.get(shard.homeOf(player)) ?? []);
+  return { log: hub, lacks: homes.some((home) => isSilent(home, nowMs)) ? 'away' : 'slots' };
+}
+
+function wayFromHome(shard: Shard, { players, absent, cause }: Needs): Way {
+  const { hub, state } = shard;
+  const [first = 0] = absent;
+  if (cause !== undefined) return { log: hub, lacks: 'shared' };
+  // The hub may have a missed item, or the remaining rows of a slot with an outdated layout.
+  if (absent.size === 0 || shard.holds(first)) return { log: hub, lacks: 'slots' };
+  const isVisiting = (player: number): boolean => (state.away.get(player)?.log ?? hub) !== hub;
+  if ([...absent].every(isVisiting)) return { log: shard.number, lacks: 'slot' };
+  if (players.size > 1) return { log: hub, lacks: 'slots' };
+  return { log: state.away.has(first) ? hub : shard.homeOf(first), lacks: 'slot' };
 }

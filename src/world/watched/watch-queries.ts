@@ -21,6 +21,7 @@ import { readWith } from '../tables/table-reader.ts';
 import type { ZoneHooks } from '../zones/zone-guard.ts';
 import { ReadSet } from './read-set.ts';
 import { type WatchedPart, WatchedParts } from './watched-parts.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 /** Runs the part of a query on whose reads the result depends. */
 export type Tracked = <Result>(read: () => Result) => Result;
@@ -96,11 +97,14 @@ function watchedNow<State extends object>(
 ): WatchedState {
   const undoLog = feature.zonesOf?.(state, context)?.undoLog;
   const running = runningFeaturesOf(context);
-  const basis = [feature.rulesOf(state), running.length === 0 ? undefined : running, undoLog];
+  const homes = homeHooksOf(context);
+  const basis = [feature.rulesOf(state), running.length === 0 ? undefined : running, undoLog, homes];
   const known = watchedStates.get(state);
   if (known?.basis.every((each, place) => each === basis[place]) === true) return known;
   const parts = new Map(feature.partsOf(state));
   if (undoLog !== undefined) parts.set(ZONES_PART, { undoLog, readsTables: true });
+  // The guard reads where each touched slot is. So a slot that leaves is a change, even if the query found no row.
+  for (const [name, undoLog] of homes?.placesOfSlots ?? []) parts.set(name, { undoLog, readsTables: true });
   const watched = { parts: new WatchedParts(parts), basis, beganAt: context.order ?? 0 };
   watchedStates.set(state, watched);
   return watched;
