@@ -35,7 +35,7 @@ const land = feature('regional', {
     name: takes({ place }, ({ signs }, at) => signs.put({ name: 'inn', ...at })),
     grow: takes({ id }, ({ stores, notes, tasks }, args) => {
       notes.add(args.id, { count: 1 });
-      stores.add(stores.insert({ place: stores.add(args.id, { ore: 1 }).place }).id, { ore: 1 });
+      stores.update(stores.insert({ place: stores.update(args.id, { ore: 1 }).place }).id, { ore: 1 });
       tasks.insert({ player: 7 });
       return tasks.by('player', 7).map((task) => tasks.get(task.id)?.id)[0];
     }),
@@ -59,7 +59,7 @@ const land = feature('regional', {
   })
   .queries({ here: ({ stores }) => stores.count }, { perZone: true })
   .at('carts.arrivesAt', ({ stores, carts }, cart) => {
-    if (stores.get(cart.to)) stores.add(cart.to, { ore: 5 });
+    if (stores.get(cart.to)) stores.update(cart.to, { ore: 5 });
     carts.delete(cart.id);
   });
 
