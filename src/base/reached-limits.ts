@@ -32,6 +32,7 @@ export type Limit =
   | 'removed-maps'
   | 'line-places'
   | 'zone-erasures'
+  | 'slot-repairs'
   | 'staff-name'
   | 'item-kind'
   | 'compared-results'

@@ -277,6 +277,9 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
     last = movesOf(now);
     return isCalm;
   });
+  // The last players may still be between two shards.
+  const playersOf = (shards: readonly ShardView[]): number => shards.reduce((all, { players }) => all + players, 0);
+  if (done) await pauseUntil(world.clock, BEGIN_MS_MAX, async () => playersOf(await look()) >= playersOf(before));
   const count = (await look()).find((each) => each.shard === shard)?.players ?? 0;
   const who = from === upTo ? `player ${from}, if there is one,` : `players ${from} to ${upTo}`;
   const [lives, is] = from === upTo ? ['lives', 'is'] : ['live', 'are'];

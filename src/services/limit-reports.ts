@@ -51,7 +51,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'line-places':
     'Over 100,000 players left the log-in line of a gateway, so the earliest lose their places. Add gateways',
   'zone-erasures':
-    'A zone remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
+    'A zone or shard remembers 100,000 erased players, and now forgets the oldest. Finish moves that `bluemarble status` lists',
+  'slot-repairs': 'A shard names 10,000 repaired players, and now forgets the oldest. Save `bluemarble status --json`',
   'staff-name': 'The by= of a call was cut to 64 characters, also in the audit log. Send a shorter name',
   'item-kind':
     'An item has a kind of over 32 characters, so players and other logs get only the first 32. Replace it with an item of a shorter kind',

@@ -3,7 +3,7 @@
 // `bluemarble remove-guests` calls it after `idle-guests.ts`. Guarantee: linearizable, in the first log of `holdings`.
 // 1. The gold and items go back to the mint, so sums balance.
 // 2. Open offers and letters need their players' holdings, so these count as in use.
-// 3. So do the holdings of a player who lives in another shard or has goods there. This log can't see those.
+// 3. Without homes, so do the holdings of a player who lives in another shard or has goods there.
 // 4. Nothing records what a player started with. So the starting goods are those of today's `newPlayers`, or those of a
 //    world file without options. A guest who started under any other setting stays.
 import type { Capability } from '../authoring/capability.ts';
@@ -19,6 +19,7 @@ import { type StartingGoods, startingGoodsOf } from './holdings.ts';
 import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import type { Ledger } from '../world/ledger/ledger.ts';
 import type { Trade } from './trade.ts';
+import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 interface Ties {
   has(player: number): boolean;
@@ -76,8 +77,10 @@ const calls = desk
 function useOf(seen: Seen, player: number): 'none' | 'untouched' | 'in-use' {
   const { offers, elsewhere } = seen;
   const { rows } = seen.ledger;
-  if (offers.has(player) || elsewhere.has(player) || hasLetters(seen, player)) return 'in-use';
+  // With homes, this read brings the player's slot here.
   const balance = rows.balance(player);
+  const isElsewhere = homeHooksOf(seen) === undefined && elsewhere.has(player);
+  if (offers.has(player) || isElsewhere || hasLetters(seen, player)) return 'in-use';
   if (balance === undefined) return 'none';
   const held = rows.itemsOf(player);
   const holdsOnly = ({ gold, items: kinds }: StartingGoods): boolean => {

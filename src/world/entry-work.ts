@@ -276,7 +276,8 @@ export class EntryWork {
         });
         this.#blame.taking = outer;
         if (!isTaken) return failed(...words);
-        this.effects.attribution.eventTaken(this.#moved(), name);
+        // The events of `$homes` only carry other work, which names itself.
+        if (feature.name !== HOMES) this.effects.attribution.eventTaken(this.#moved(), name);
         return undefined;
       },
     };
@@ -431,7 +432,7 @@ export class EntryWork {
 
   #reply(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
     if (!step.isFaulty && this.#homes?.takesOver(asked) === true)
-      return this.#homes.answer(command, this.#answer.bind(this, step, asked, command));
+      return this.#homes.answer(command, this.#answerJob.bind(this, command, asked));
     if (this.#zones === undefined) return this.#answer(step, asked, command);
     return this.#zones.answer(asked, command, this.#answer.bind(this, step, asked, command));
   }
@@ -452,9 +453,8 @@ export class EntryWork {
   }
 
   /** Decides the command of a job. One entry may decide many, and the audit log names each. */
-  #answerJob(command: NestedCommand): Uint8Array {
+  #answerJob(command: NestedCommand, asked = this.#o.command(command.call)): Uint8Array {
     const step = this.#step as Step;
-    const asked = this.#o.command(command.call);
     if (asked === undefined) return refusal('unknown-call', step.index);
     if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
     let reply = NO_REPLY;

@@ -82,6 +82,8 @@ import { SkippedRules } from './skipped-rules.ts';
 import { HomeHolder } from './homes/home-holder.ts';
 import { withHomeHooks } from './homes/home-hooks.ts';
 import { checkHomesChange, homesOpening } from './homes/home-rules.ts';
+import { bookedMs } from './homes/books.ts';
+import { HOLDINGS } from './homes/home-features.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -398,7 +400,7 @@ class FeatureMachine implements StateMachine {
     const asked =
       release ?? recovery ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
     const wanted = command && editsIn(command);
-    const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
+    const elsewhere = wanted && (this.#zones.hooks ?? this.#homes.hooks)?.refusalOf(wanted, index);
     const edits = elsewhere === undefined ? wanted : undefined;
     const step: Step = {
       index,
@@ -489,11 +491,12 @@ class FeatureMachine implements StateMachine {
     return this.#parts.command(call)?.part.feature.drawsChance === true;
   }
 
-  #keepBooks({ command, index: order, timeMs: atMs }: Step): void {
+  #keepBooks({ command, index: order, timeMs }: Step): void {
     this.#scopes.takeReports(this.#factsBefore);
     this.#factsBefore = NO_FACTS;
     const { moves, facts } = this.#scopes;
     if (moves.length === 0 && facts.length === 0) return;
+    const atMs = this.#homes.hooks === undefined ? timeMs : bookedMs(this.#homes.hooks.shard, timeMs);
     const { call, player, commandId, shares } = this.#work.effects.attribution.of(command, moves.length);
     // Nearly every entry writes a line, so the usual ones are made without spreads.
     const line: AuditLine =
@@ -557,7 +560,9 @@ class FeatureMachine implements StateMachine {
       const isKnown =
         before.featureVersions.some((known) => isSameRule(known, featureVersion)) ||
         before.handsOver(feature, to, this.#rules);
-      if (!isKnown) feature.noteAll?.(state);
+      // The archive adds up the moves of all homes. One shard's balances must not replace those sums.
+      const isSummed = this.#homes.hooks !== undefined && feature.name === HOLDINGS;
+      if (!isKnown && !isSummed) feature.noteAll?.(state);
     }
     const isNewCode = to.some(
       ({ code, isAsleep }) =>

@@ -22,8 +22,8 @@ export const inHomes: readonly PlantedFault[] = [
     changes: [
       {
         file: 'world/homes/inbox.ts',
-        from: '    slot &&= takeSlot(shard, slot.player);',
-        to: '    slot = outcome === LACKING ? null : slot && takeSlot(shard, slot.player);',
+        from: '    slot &&= takeSlot(shard, slot.player, slot.ticket);',
+        to: '    slot = outcome === LACKING ? null : slot && takeSlot(shard, slot.player, slot.ticket);',
       },
     ],
   },

@@ -13,6 +13,7 @@ import { compareByNeed } from '../../world/sagas/running-saga.ts';
 import { inAllShards } from '../../world/shards/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { CopyReader } from '../ask-node.ts';
+import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
 
 /** These operator queries return the counts. */
 const HOLDINGS_AUDIT = 'holdings.audit';
@@ -93,7 +94,8 @@ export function holdingsTotals({
   const counted = copies.flatMap(({ facts }) => {
     const totals = readFact(itemsAudit.value, facts[HOLDINGS_AUDIT]);
     const traffic = readFact(auditShards.value, facts[SHARDS_AUDIT]);
-    return totals === undefined ? [] : [{ ...(traffic ?? NO_TRAFFIC), ...totals, traffic: traffic?.stacks }];
+    const homes = readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name]);
+    return totals === undefined ? [] : [{ ...(traffic ?? NO_TRAFFIC), ...totals, homes, traffic: traffic?.stacks }];
   });
   if (counted.length === 0) return undefined;
   const { goldOnItsWay, itemsOnTheirWay, ...all } = inAllShards(counted);

@@ -35,6 +35,9 @@ import { gatewayLines, instanceLines, loadLines, lossLines, regionLines, storeLi
 import { type GroupView, type NodeCondition, type NodeView, type WorldView } from './view.ts';
 import type { HoldingsTotals } from '../../wire/status/world-view.ts';
 
+/** The JSON lists all rules that need the hub. */
+const HUB_RULES_MAX = 3;
+
 export interface ScreenSize {
   readonly columns: number;
   readonly rows: number;
@@ -295,6 +298,7 @@ function outcomeLines(view: WorldView): readonly Line[] {
   const { crowd, holdings } = view;
   if (holdings !== undefined)
     lines.push(holdingsLine(holdings), ...stackLines(holdings), ...ageLines(holdings), ...asideLines(holdings));
+  lines.push(...hubLines(view));
   if (crowd === undefined) return lines;
   const busiest = crowd.calls
     .filter(({ call }) => call !== ALL_CALLS)
@@ -354,6 +358,15 @@ function asideLines({ gold, items, between }: HoldingsTotals): readonly Line[] {
       return [piece(`${name}  `, 'faint'), piece(`${grouped(some)} gold, ${grouped(others)} items   `)];
     }),
   ];
+}
+
+/** Names the rules that need the hub most often. A cause with a dot is a shared table. */
+function hubLines({ homes = [] }: WorldView): readonly Line[] {
+  const rules = homes.flatMap(({ inHub }) => inHub).slice(0, HUB_RULES_MAX);
+  const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);
+  if (rules.some(({ cause }) => cause.includes('.')))
+    lines.push("If a table's rows belong to players, add .ownedBy('player') and run `bluemarble publish`");
+  return lines.map((text, at) => [piece((at === 0 ? 'IN THE HUB' : '').padEnd(12), 'faint'), piece(text)]);
 }
 
 function callHead(): string {

@@ -40,6 +40,7 @@ import { unfinishedPlans } from './unfinished-plans.ts';
 import { zoneView } from './zone-view.ts';
 import { hangingRules } from './hanging-rules.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
+import { homesIn, homeTroubles } from './homes-view.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -72,6 +73,7 @@ export function viewOf(
 ): WorldView {
   const { revision } = topology;
   const audited = [...now.audits.values()].flatMap(({ groups }) => groups);
+  const homes = homesIn(audited, topology);
   const nodes = around.nodes.map((facts) => nodeView(topology, facts, now));
   const down = topology.nodes.filter(({ name }) => !now.statuses.has(name)).map(({ id }) => id);
   const regions = topology.regions.map((plan) => {
@@ -102,6 +104,7 @@ export function viewOf(
       ...mostlyBlankRegions(regions, now.statuses),
       ...emptySites(topology, nodes),
       ...overloadedRegions(regions),
+      ...homeTroubles(homes),
       ...slowRules(now.statuses),
       ...waitingErrands([...now.statuses.values()].flatMap(({ store }) => store ?? [])),
       ...[stuckSagas, unfinishedPlans, waitingGifts, pausedKeys, strandedGoods, keptEvents].flatMap((find) =>
@@ -118,6 +121,7 @@ export function viewOf(
     spareNodes: spareNodes(topology, unreliableNodes(topology, now)),
     crowd: around.crowd,
     holdings: holdingsTotals(now),
+    ...(homes.length === 0 ? {} : { homes }),
   };
 }
 

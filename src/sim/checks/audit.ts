@@ -18,6 +18,7 @@ import { inAllShards } from '../../world/shards/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { StartingGoods } from '../../system/holdings.ts';
 import type { Verdicts } from './violation.ts';
+import { HOMES_AUDIT, type HomesAudit } from '../../wire/economy/homes.ts';
 
 const BOOKS = { name: 'holdings.audit', shape: itemsAudit };
 const HOLDINGS = { name: 'holdings.of', shape: itemShapes().of };
@@ -40,7 +41,9 @@ const NO_TRAFFIC = {
 type RowCounts = Readonly<Record<string, number>>;
 /** Undefined where the log has no such call. */
 type Ask = <Value>(call: { readonly name: string; readonly shape: Shape<null, Value> }) => Value | undefined;
-type ShardBooks = Audit & Omit<ShardsAudit, 'residents' | 'moves' | 'oldestVisitMs' | 'stacks'> & ShardStacks;
+type ShardBooks = Audit &
+  Omit<ShardsAudit, 'residents' | 'moves' | 'oldestVisitMs' | 'stacks'> &
+  ShardStacks & { readonly homes: HomesAudit | undefined };
 
 export interface BooksOptions {
   readonly hasOwnMint: boolean;
@@ -92,7 +95,10 @@ export class Books {
   /** Nothing is on its way between shards, and nobody waits for one. */
   get areAtRest(): boolean {
     const { goldOnItsWay, itemsOnTheirWay } = inAllShards([...this.#logs.values()]);
-    const isQuiet = [...this.#logs.values()].every(({ openVisits, leaving }) => openVisits === 0 && leaving === 0);
+    const isQuiet = [...this.#logs.values()].every(
+      ({ openVisits, leaving, homes }) =>
+        openVisits + leaving + (homes?.standing.waiting ?? 0) + (homes?.standing.loans ?? 0) === 0,
+    );
     const areStacksHome = stacksInAllShards([...this.#logs.values()]).every(({ underWay }) => underWay === 0);
     return isQuiet && areStacksHome && goldOnItsWay === 0 && itemsOnTheirWay === 0;
   }
@@ -103,13 +109,15 @@ export class Books {
     const books = ask(BOOKS);
     if (books === undefined) return;
     const traffic = this.#hasShards ? ask(TRAFFIC) : undefined;
-    const own = { ...books, ...(traffic ?? NO_TRAFFIC), stacks: books.stacks, traffic: traffic?.stacks };
+    const homes = this.#hasShards ? ask(HOMES_AUDIT) : undefined;
+    const own = { ...books, homes, ...(traffic ?? NO_TRAFFIC), stacks: books.stacks, traffic: traffic?.stacks };
     const before = this.all;
     this.#logs.set(log, own);
     const all = this.all ?? books;
     this.#countNewPlayers(before, all);
-    this.#haveMoved ||= this.#haveTotalsMoved(all) || this.#hasAnyPlayerMoved(books.players, index, machine);
-    const isRight = isBalanced(own) && own.miscounts === 0 && (this.#hasOwnMint || this.#isByStockRules(all, ask));
+    this.#haveMoved ||= this.#haveTotalsMoved(all) || this.#hasAnyPlayerMoved(all.players, index, machine);
+    const isWhole = own.miscounts === 0 && (homes?.repaired.length ?? 0) === 0;
+    const isRight = isBalanced(own) && isWhole && (this.#hasOwnMint || this.#isByStockRules(all, ask));
     if (isRight) return;
     const story = this.#hasShards
       ? `${JSON.stringify(own)}, of all shards ${JSON.stringify(all)}`

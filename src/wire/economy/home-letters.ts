@@ -39,6 +39,8 @@ export const slotSchema = object({
   player: count,
   /** Names the owned tables that the sender knows. */
   layout: count,
+  /** The home gives each journey a higher ticket. It's 0 for a slot that starts in the hub. */
+  ticket: count,
   goods,
   /** Holds the player's rows of other features. */
   parts: list(object({ feature: name, bytes }), MANY),
@@ -47,7 +49,14 @@ export const slotSchema = object({
 export type Slot = Infer<typeof slotSchema>;
 
 /** The totals say how much the sender had sent this way before. So a lost or doubled coin shows with the next slot. */
-const counted = object({ slot: slotSchema, goldBefore: count, itemsBefore: count, stacksBefore: list(count, MANY) });
+const counted = object({
+  slot: slotSchema,
+  goldBefore: count,
+  itemsBefore: count,
+  stacksBefore: list(count, MANY),
+  /** The slot left at this time of the sender's audit log. */
+  bookedMs: count,
+});
 export type CountedSlot = Infer<typeof counted>;
 
 export const workSchema = object({
@@ -87,6 +96,8 @@ const answer = object({
 });
 export type JobAnswer = Infer<typeof answer>;
 
+const search = object({ beforeMs: count, players: list(count, MANY), jobs: list(count, MANY) });
+
 const BODIES = {
   ping: nothing,
   pong: nothing,
@@ -98,6 +109,9 @@ const BODIES = {
   /** The hub gathers the slots for this work. Any other log tries it once. */
   job: object({ job: count, work: workSchema, guest: nullable(counted) }),
   answer,
+  /** The sender asks about the slots and jobs that it sent before `beforeMs`. The reply lists those that aren't there. */
+  overdue: search,
+  missing: search,
 };
 export type LetterKind = keyof typeof BODIES;
 export type LetterBody<Kind extends LetterKind> = Infer<(typeof BODIES)[Kind]>;
@@ -118,8 +132,8 @@ export function decodeLetter(letter: Uint8Array): Letter {
   return { kind, body: BODIES[kind].decode(reader) } as Letter;
 }
 
-/** `rules` names the sender's code, and `sentMs` is its log's time. */
-const piece = object({ rules: count, sentMs: count, isLast: boolean(), bytes: octets(PIECE_BYTES_MAX) });
+/** `rules` names the sender's code, and `sentMs` is its log's time. `part` counts a letter's pieces from 0. */
+const piece = object({ rules: count, sentMs: count, part: count, isLast: boolean(), bytes: octets(PIECE_BYTES_MAX) });
 export type HomePiece = Infer<typeof piece>;
 export const homePiece: EventShape<HomePiece> = { name: `${HOMES}.piece`, args: piece };
 

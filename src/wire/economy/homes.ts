@@ -45,6 +45,22 @@ const standing = object({
 export type HomesStanding = Infer<typeof standing>;
 export const homesStanding = shape(nothing, standing, []);
 
+const audit = object({
+  log: count,
+  standing,
+  /** The hub counts the players with holdings in all shards. A home has 0 here. */
+  players: count,
+  /** `holdings.audit` counts both as minted: the items that a home has numbered, and those that have come back or in. */
+  itemsMade: count,
+  itemsArrived: count,
+  /** A log has lost entries within the last week, so these players may have lost or gained goods. */
+  repaired: list(count, MANY),
+});
+export type HomesAudit = Infer<typeof audit>;
+export const HOMES_AUDIT = { name: `${HOMES}.audit`, shape: shape(nothing, audit, ['unknown-call']) };
+/** A shard notes this fact when its first slot comes or goes. The key is its number, and the row has the hub's. */
+export const HOMES_FACT = `${HOMES}.shards`;
+
 const routed = object({ serial: count, taker: text(1, EVENT_NAME_MAX), body: octets(EVENT_BYTES_MAX) });
 export type RoutedEvent = Infer<typeof routed>;
 /** Carries a request or an event from a region to one handler, in any shard. */

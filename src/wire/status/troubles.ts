@@ -30,6 +30,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^audit log$/, 'A disk is filling up'],
   [/^(clock$|store of )/, 'The clock is wrong'],
   [/^hang$/, 'A rule hangs'],
+  [/^homes$/, 'A shard is away'],
   [/^sagas$/, 'A saga is stuck'],
   [/^(undo$|gifts$|erasures)/, "Work on players isn't finished"],
   [/^keys$/, 'Keys are paused'],

@@ -5,6 +5,7 @@
 import type { Finding } from './findings.ts';
 import type { ArchivedStatus, InstanceCount, LoadStage, NodeStatus, OutcomeCounts, TroubleStatus } from './status.ts';
 import type { Hang } from './hangs.ts';
+import type { HomesStanding } from '../economy/homes.ts';
 
 /**
  * `silent`: the process is there and does not answer. `restarting`: it ended by itself and is started
@@ -157,6 +158,8 @@ export interface WorldView {
   readonly crowd: CrowdStats | undefined;
   /** `undefined` while no copy could be counted. */
   readonly holdings: HoldingsTotals | undefined;
+  /** Only an economy with homes has it. */
+  readonly homes?: readonly HomeView[];
 }
 
 /** The nodes with one `host`. */
@@ -189,6 +192,13 @@ export interface HoldingsTotals {
   readonly between?: GoodsInTransit;
   /** How old the oldest of the counts is. Absent if no node says. */
   readonly ageMs?: number;
+}
+
+/** Describes one shard of an economy with homes. `HomesAudit` explains the counts. */
+export interface HomeView extends Pick<HomesStanding, 'waiting' | 'late' | 'loans' | 'unfit' | 'inHub'> {
+  readonly shard: string;
+  readonly silent: readonly string[];
+  readonly repaired: readonly number[];
 }
 
 export interface GoodsInTransit {

@@ -79,11 +79,14 @@ export class EconomyReplay {
           return ledger === undefined ? [] : faultsOf(ledger, name, log).map((fault) => `${name}: ${fault}`);
         })
         .slice(0, FAULTS_MAX);
+    const ledgers = [...this.#logs.values()].flatMap((log) => ledgerIn(log) ?? []);
     return {
       ...this.#scope,
       stacks: inLedgers(stackFaults),
       slots: inLedgers((_ledger, _name, { slotFaults }) => slotFaults),
-      audit: inLedgers((ledger, name) => this.#audit.differences(name, ledger)),
+      audit: ledgers.some(({ guard }) => guard !== undefined)
+        ? this.#audit.differencesOfHomes(ledgers).slice(0, FAULTS_MAX)
+        : inLedgers((ledger, name) => this.#audit.differences(name, ledger)),
       requests: this.#requests.faults.slice(0, FAULTS_MAX),
       openRequests: this.#requests.open.slice(0, FAULTS_MAX),
       activity: { ...this.#audit.activity, ...this.#requests.activity },

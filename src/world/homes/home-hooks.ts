@@ -8,6 +8,7 @@ import type { EventTaker, Feature, Surroundings } from '../feature.ts';
 import type { NestedCommand } from '../nested-context.ts';
 import type { SlotGuard } from './slot-part.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
+import type { ShardsAudit } from '../../wire/economy/shard-calls.ts';
 
 /** A symbol keeps the hooks out of the type that studios see. */
 const HOLDER: unique symbol = Symbol('home hooks');
@@ -29,6 +30,8 @@ export interface TakenEvent {
   readonly origin: number;
   readonly body: Uint8Array;
 }
+
+export type HomeTraffic = Pick<ShardsAudit, 'residents' | 'openVisits' | 'oldestVisitMs'>;
 
 export interface HomeHooks {
   readonly guard: SlotGuard;
@@ -56,6 +59,8 @@ export interface HomeHooks {
   isPaused(feature: Feature): boolean;
   /** Returns whether a player has holdings in any shard. Only the hub knows. */
   hasHoldings(player: number): boolean;
+  /** Returns the counts of `shards.audit` that `$homes` keeps. */
+  traffic(nowMs: number): HomeTraffic;
   /** Gives a player another home. Only the hub can. */
   move(player: number, to: number): void;
 }

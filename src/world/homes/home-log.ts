@@ -14,7 +14,7 @@ import type { NestedCommand } from '../nested-context.ts';
 import type { LocatedCall, Step } from '../rollback-scope.ts';
 import { finish } from './answers.ts';
 import { runsAtHome } from './home-features.ts';
-import type { DueTimer, HomeHooks, TakenEvent } from './home-hooks.ts';
+import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from './home-hooks.ts';
 import { firstDue } from './home-state.ts';
 import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
 import { dueOwners, readLetters } from './inbox.ts';
@@ -26,6 +26,12 @@ import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
 import { isDoomed, NO_REPLY, Try, tryJob } from './tries.ts';
+import type { RowEdit } from '../../wire/personal.ts';
+import { UNDER_WAY } from '../../wire/zones/zones.ts';
+import { tablesOf } from '../personal/declared-rows.ts';
+import { blankArrived, finishErasures } from '../zones/moving-erasures.ts';
+import { trafficOf } from './books.ts';
+import { searchOverdue } from './losses.ts';
 
 type NewWork = Pick<Work, 'kind' | 'rule' | 'feature'> & Partial<Work>;
 
@@ -68,6 +74,7 @@ export class HomeLog implements HomeHooks {
     this.shard.step = step;
     this.shard.effort = 0;
     this.shard.guest = 0;
+    this.shard.hasSentSlot = false;
     this.#begun = 0;
     this.#serial = 0;
   }
@@ -170,6 +177,18 @@ export class HomeLog implements HomeHooks {
     return shard.has(player) ? shard.shards.hasHoldings(player) : !shard.state.unopened.has(player);
   }
 
+  traffic(nowMs: number): HomeTraffic {
+    return trafficOf(this.shard, nowMs);
+  }
+
+  /** Refuses all edits if one is for an owned row that isn't here. An erasure would take that row for a stubborn one. */
+  refusalOf(edits: readonly RowEdit[], index: number): Uint8Array | undefined {
+    const owned = this.shard.owning.flatMap(tablesOf).filter(({ plan }) => plan.owner !== undefined);
+    const absent = edits.find(({ of, key }) => owned.some((table) => table.name === of && !table.has(key as never)));
+    const why = "isn't in this shard now. Ask the home of its player";
+    return absent && encodeReply({ ...rejected(UNDER_WAY, `a row of ${absent.of} ${why}`), order: index });
+  }
+
   move(player: number, to: number): void {
     move(this.shard, player, to);
   }
@@ -183,6 +202,7 @@ export class HomeLog implements HomeHooks {
   finish(): void {
     const { shard } = this;
     announceRules(shard);
+    const changed = shard.means.changed();
     readLetters(shard);
     if (shard.effort > 0) this.#runArrivedTimers();
     // Each stage has its own share of the entry, so that a flood of letters starves neither jobs nor loans.
@@ -195,6 +215,12 @@ export class HomeLog implements HomeHooks {
     }
     shard.effort = 0;
     settleLoans(shard);
+    searchOverdue(shard);
+    if (shard.state.erased.size === 0) return;
+    const erasing = { state: shard.state, zoned: shard.parts.filter(({ feature }) => this.watches(feature.name)) };
+    // Slots have brought rows, or jobs have written them.
+    if (shard.means.changed() > changed) blankArrived(erasing);
+    finishErasures(erasing);
   }
 
   #runArrivedTimers(): void {

@@ -1,15 +1,17 @@
 // The tables of `$homes`: where slots are, which work waits, and which letters are unread.
 //
 // The hub's directory of homes is the table `homes` of `shards`, because older worlds have it there.
-import { slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
+import { type Slot, slotSchema, workSchema } from '../../wire/economy/home-letters.ts';
 import { boolean, integer, list, nullable, octets, text } from '../../wire/schema.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
+import { RowChanges } from '../row-changes.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
+const SERIALS_PER_MS = 1_024;
 const count = integer(0, MANY);
 const name = text(0, MANY);
 const bytes = octets(MANY);
@@ -25,6 +27,10 @@ const headColumns = {
   /** Names the code that the log has last told its peers of. */
   rules: count,
   nearby: list(count, MANY),
+  /** No further line of the audit log has an earlier time. */
+  bookedMs: count,
+  /** The log then looks for overdue slots and jobs. */
+  searchMs: dueMs,
 };
 
 const jobColumns = {
@@ -64,19 +70,39 @@ const peerColumns = { log: count, rules: count, heardMs: count, pingedMs: nullab
 export type Peer = RowOf<typeof peerColumns>;
 
 /** The hub has the slot if `isHere`, and has asked for it otherwise. It keeps the slot at least until `dueMs`. */
-const loanColumns = { player: count, isHere: boolean(), sinceMs: count, askedMs: count, keepMs: count, dueMs };
+const loanColumns = {
+  player: count,
+  isHere: boolean(),
+  sinceMs: count,
+  askedMs: count,
+  keepMs: count,
+  ticket: count,
+  dueMs,
+};
+
+/** The log has just made the slot itself, so it needs no check. */
+const ownSlot = { ...slotSchema, parse: (slot: unknown) => slot as Slot };
+const awayColumns = { player: count, log: count, sinceMs: count, copy: ownSlot };
 
 function slotTables(undoLog: UndoLog) {
   return {
     /** A home lists its players. A player from before the switch has no row until their slot has passed the hub. */
-    residents: createTable({ ...OF_PLAYERS, name: 'residents', columns: { player: count, layout: count } }, undoLog),
-    /** A home lists the slots that it has sent to the hub, or on a visit. */
-    away: createTable({ ...OF_PLAYERS, name: 'away', columns: { player: count, log: count, sinceMs: count } }, undoLog),
+    residents: createTable(
+      { ...OF_PLAYERS, name: 'residents', columns: { player: count, layout: count, ticket: count } },
+      undoLog,
+    ),
+    /** A home lists the slots that it has sent to the hub, or on a visit. Only `losses.ts` brings a copy back. */
+    away: createTable({ ...OF_PLAYERS, name: 'away', columns: awayColumns }, undoLog),
     /** A home owes the hub these slots. */
     wanted: createTable({ ...OF_PLAYERS, ...TIMED, name: 'wanted', columns: { player: count, dueMs } }, undoLog),
     loans: createTable({ ...OF_PLAYERS, ...TIMED, name: 'loans', columns: loanColumns }, undoLog),
     /** The hub lists the absent players who have no holdings. */
     unopened: createTable({ ...OF_PLAYERS, name: 'unopened', columns: { player: count } }, undoLog),
+    repaired: createTable({ ...OF_PLAYERS, name: 'repaired', columns: { player: count, atMs: count } }, undoLog),
+    erased: createTable(
+      { ...OF_PLAYERS, ...TIMED, name: 'erased', columns: { player: count, from: name, dueMs } },
+      undoLog,
+    ),
     /** These slots have arrived, but their rows don't fit the log's tables. */
     unfit: createTable(
       { ...OF_PLAYERS, ...TIMED, name: 'unfit', columns: { player: count, slot: slotSchema, origin: count, dueMs } },
@@ -115,18 +141,19 @@ function workTables(undoLog: UndoLog) {
 
 function create() {
   const undoLog = new UndoLog();
-  const first = { isOn: false, serial: 0, rules: 0, nearby: [] };
+  const first = { isOn: false, serial: 0, rules: 0, nearby: [], bookedMs: 0, searchMs: null };
   const head = new SingleRow({ name: 'head', columns: headColumns, first }, undoLog);
   const named = { ...slotTables(undoLog), ...workTables(undoLog) };
   const tables = Object.values(named) as readonly unknown[] as readonly Table[];
   // `rulesInForce` follows from the log's features, so it's saved nowhere.
-  return { undoLog, head, ...named, singles: [head], tables, rulesInForce: -1 };
+  return { undoLog, head, ...named, singles: [head], tables, facts: new RowChanges(undoLog), rulesInForce: -1 };
 }
 export type HomeState = ReturnType<typeof create>;
 export const createHomeState: () => HomeState = create;
 
-export function nextSerial({ head }: HomeState): number {
-  const serial = head.get().serial + 1;
+/** Numbers grow with the time, so a log that has lost entries uses none twice. */
+export function nextSerial({ head }: HomeState, nowMs: number): number {
+  const serial = Math.max(head.get().serial + 1, nowMs * SERIALS_PER_MS);
   head.update({ serial });
   return serial;
 }
@@ -154,12 +181,21 @@ export function firstDue<Row extends { readonly dueMs: number | null }>(
 }
 
 /** Returns when the log next has work of `$homes`. */
-export function dueOf({ head, rulesInForce, jobs, peers, loans, wanted, unfit }: HomeState): number | undefined {
-  const { isOn, rules } = head.get();
+export function dueOf({
+  head,
+  rulesInForce,
+  jobs,
+  peers,
+  loans,
+  wanted,
+  unfit,
+  erased,
+}: HomeState): number | undefined {
+  const { isOn, rules, searchMs } = head.get();
   if (!isOn) return undefined;
   if (rules !== rulesInForce) return 0;
-  let earliestMs = Infinity;
-  for (const table of [jobs, peers, loans, wanted, unfit])
+  let earliestMs = searchMs ?? Infinity;
+  for (const table of [jobs, peers, loans, wanted, unfit, erased])
     earliestMs = Math.min(earliestMs, (table.least('dueMs') as number | undefined) ?? Infinity);
   return earliestMs === Infinity ? undefined : earliestMs;
 }

@@ -14,13 +14,15 @@ import type { HomeLog } from './home-log.ts';
 import { createHomeState, dueOf, type HomeState } from './home-state.ts';
 import { isSilent, takePiece } from './letters.ts';
 import { borrow } from './loans.ts';
+import { noteErased } from '../zones/moving-erasures.ts';
+import { countsOf } from './books.ts';
 
 const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
 
 export const homesFeature: Feature<HomeState> = {
   name: calls.HOMES,
   stockName: calls.HOMES,
-  stockTraits: { personal: { showsNoPlay: true } },
+  stockTraits: { personal: { edit: noteErased, showsNoPlay: true } },
   promise: 'linearizable',
   version: 1,
   needs: [],
@@ -42,6 +44,11 @@ export const homesFeature: Feature<HomeState> = {
     relay: command('player', shape(nothing, nothing, ['unknown-call']), () => rejected('unknown-call')),
   },
   queries: {
+    audit: query('operator', calls.HOMES_AUDIT.shape, (state: HomeState, _none, context) => {
+      const [log, { nowMs }] = [logOf(context), context];
+      if (log === undefined) return rejected('unknown-call');
+      return done({ ...countsOf(log.shard, nowMs), standing: standingOf(state, nowMs) });
+    }),
     standing: query('service', calls.homesStanding, (state: HomeState, _none, { nowMs }) =>
       done(standingOf(state, nowMs)),
     ),
@@ -59,6 +66,7 @@ export const homesFeature: Feature<HomeState> = {
   slices,
   load,
   undoLog,
+  facts: ({ facts }) => facts.take(),
   // The work that is due runs at the end of the entry: `home-log.ts`.
   advance() {},
   due: dueOf,

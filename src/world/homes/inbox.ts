@@ -8,10 +8,12 @@ import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
 import { isCall, JOBS_MAX, type Outcome, UNDONE } from './jobs.ts';
 import { post } from './letters.ts';
 import { newJob, park, wakeAll } from './lines.ts';
-import { forgetResident, noteWanted, postSlot, receive } from './loans.ts';
+import { followMove, forgetResident, noteWanted, postSlot, receive } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countTaken, putSlot, takeSlot } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
+import { bookArrival } from './books.ts';
+import { answerSearch, takeMissing } from './losses.ts';
 
 /** A letter waits for its sender's time, so that a player's time never goes back. It doesn't wait for a wrong clock. */
 const SKEW_MS_MAX = 500;
@@ -30,10 +32,12 @@ function readNext(shard: Shard, { log, rules, pingedMs }: Peer): void {
     return void state.peers.update(log, { dueMs: null });
   if (next.sentMs > nowMs && next.sentMs - nowMs <= SKEW_MS_MAX)
     return void state.peers.update(log, { dueMs: next.sentMs });
+  const letter = decodeLetter(next.bytes);
+  if (!bookArrival(shard, letter)) return void (shard.effort = Infinity);
   state.letters.delete(next.place);
   state.peers.update(log, { heardMs: nowMs, pingedMs: null });
   if (pingedMs !== null) wakeAll(shard, 'awaitedLog', log);
-  read(shard, log, decodeLetter(next.bytes));
+  read(shard, log, letter);
 }
 
 function read(shard: Shard, origin: number, { kind, body }: Letter): void {
@@ -47,9 +51,15 @@ function read(shard: Shard, origin: number, { kind, body }: Letter): void {
     case 'slot':
       return receive(shard, origin, countTaken(shard, origin, body));
     case 'moved':
-      return forgetResident(shard, body.player, body.log);
+      return shard.isHub
+        ? followMove(shard, origin, body.player, body.log)
+        : forgetResident(shard, body.player, body.log);
     case 'job':
       return takeJob(shard, origin, body);
+    case 'overdue':
+      return answerSearch(shard, origin, body);
+    case 'missing':
+      return takeMissing(shard, origin, body);
     case 'answer':
       return takeAnswer(shard, origin, body);
   }
@@ -68,10 +78,10 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
   let slot = guest && countTaken(shard, job.sender, guest);
   let outcome = LACKING;
   const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
-  if (isAlike && (slot === null || putSlot(shard, slot) === undefined)) {
+  if (isAlike && (slot === null || (!shard.holds(slot.player) && putSlot(shard, slot) === undefined))) {
     shard.guest = slot?.player ?? 0;
     if (dueOwners(shard).length === 0) outcome = outcomeOf(shard, tryJob(shard, job));
-    slot &&= takeSlot(shard, slot.player);
+    slot &&= takeSlot(shard, slot.player, slot.ticket);
     shard.guest = 0;
   }
   if (slot !== null) postSlot(shard, job.sender, slot);

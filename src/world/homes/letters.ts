@@ -14,14 +14,23 @@ import type { Shard } from './shard.ts';
 const FRESH_MS = 2_000;
 /** A shard counts as away if a ping has waited this long. An election takes much less. */
 export const AWAY_MS = 10_000;
+/** A log that writes letters looks this often for those that were lost. */
+export const SEARCH_MS = 30_000;
 
 export function post(shard: Shard, to: number, letter: Letter): void {
   const { state, rules, nowMs, events, step } = shard;
   if (!state.peers.has(to)) state.peers.insert(peerIn(state, to));
+  if (state.head.get().searchMs === null) state.head.update({ searchMs: nowMs + SEARCH_MS });
   const whole = encodeLetter(letter);
   for (let from = 0; from < whole.length; from += PIECE_BYTES_MAX) {
     const end = from + PIECE_BYTES_MAX;
-    const piece = { rules, sentMs: nowMs, isLast: end >= whole.length, bytes: whole.subarray(from, end) };
+    const piece = {
+      rules,
+      sentMs: nowMs,
+      part: from / PIECE_BYTES_MAX,
+      isLast: end >= whole.length,
+      bytes: whole.subarray(from, end),
+    };
     const how = { keep: 'always', isAnswer: true, order: step.index, nowMs } as const;
     events.state.outboxes.emit(to, encodeEvent(homePiece, piece), how);
   }
@@ -30,8 +39,13 @@ export function post(shard: Shard, to: number, letter: Letter): void {
 /** With the last piece, the whole letter waits to be read at the end of the entry. */
 export function takePiece(state: HomeState, piece: HomePiece, { origin, nowMs }: EventContext): void {
   const { pieces, letters, peers } = state;
-  const { rules, sentMs, isLast, bytes } = piece;
-  const id = nextSerial(state);
+  const { rules, sentMs, part, isLast, bytes } = piece;
+  const id = nextSerial(state, nowMs);
+  if (pieces.count('origin', origin) !== part) {
+    // One of the logs has lost entries, and with them a part of a letter.
+    for (const each of pieces.by('origin', origin)) pieces.delete(each.id);
+    if (part > 0) return;
+  }
   if (!isLast) return void pieces.insert({ id, origin, bytes });
   const before = pieces.by('origin', origin);
   for (const each of before) pieces.delete(each.id);

@@ -63,7 +63,7 @@ export function timerBefore({ state: { jobs } }: Shard, { id, work }: Job, { tim
 
 /** Stores a job. It then waits only for what `changes` names, and for the slots that it needs. */
 export function park(shard: Shard, job: Job, changes: Partial<Job>): Job {
-  const id = job.id === NEW_JOB ? nextSerial(shard.state) : job.id;
+  const id = job.id === NEW_JOB ? nextSerial(shard.state, shard.nowMs) : job.id;
   const { line = job.line, needs = job.needs } = changes;
   const place = line === '' ? null : placeIn(line, id);
   const stored = shard.state.jobs.put({

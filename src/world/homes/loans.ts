@@ -5,11 +5,12 @@
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
-import { firstDue } from './home-state.ts';
+import { firstDue, nextSerial } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
 import { wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
+import { admits, noteRepair, withoutDoubles } from './doubles.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -22,7 +23,15 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
   const { nowMs, state } = shard;
   const home = shard.shards.homeOf(player);
   if (home === undefined) return true;
-  const loan = state.loans.get(player) ?? { player, isHere: false, sinceMs: nowMs, askedMs: 0, keepMs, dueMs: null };
+  const loan = state.loans.get(player) ?? {
+    player,
+    isHere: false,
+    sinceMs: nowMs,
+    askedMs: 0,
+    keepMs,
+    ticket: 0,
+    dueMs: null,
+  };
   if (loan.isHere) {
     if (keepMs > 0) state.loans.update(player, { dueMs: Math.max(loan.dueMs ?? 0, nowMs + keepMs) });
     return true;
@@ -37,13 +46,20 @@ export function borrow(shard: Shard, player: number, keepMs: number = 0): boolea
 /** Notes that the hub wants a slot. One that is lent already is on its way there. */
 export function noteWanted(shard: Shard, player: number): void {
   const { away, wanted } = shard.state;
+  const log = shard.isResident(player) ? undefined : shard.shards.tables.hints.get(player)?.log;
+  // A hub that has lost a move asks the former home.
+  if (log !== undefined && log !== shard.hub) {
+    // Two wrong hints must not send the hub back and forth.
+    shard.shards.tables.hints.delete(player);
+    return post(shard, shard.hub, { kind: 'moved', body: { player, log } });
+  }
   if (away.get(player)?.log !== shard.hub) wanted.put({ player, dueMs: away.has(player) ? null : shard.nowMs });
 }
 
 /** Takes a resident's slot out for another log. */
 export function sendAway(shard: Shard, player: number, log: number): Slot {
-  const slot = takeSlot(shard, player);
-  shard.state.away.insert({ player, log, sinceMs: shard.nowMs });
+  const slot = takeSlot(shard, player, nextSerial(shard.state, shard.nowMs));
+  shard.state.away.insert({ player, log, sinceMs: shard.nowMs, copy: slot });
   return slot;
 }
 
@@ -60,32 +76,35 @@ export function postSlot(shard: Shard, to: number, slot: Slot): void {
 export function receive(shard: Shard, origin: number, slot: Slot): void {
   const { nowMs, state } = shard;
   const { player } = slot;
-  const failure = putSlot(shard, slot);
+  state.unfit.delete(player);
+  if (!admits(shard, origin, slot)) return;
+  const failure = putSlot(shard, slot) && putSlot(shard, withoutDoubles(shard, slot));
   if (failure !== undefined) {
     state.unfit.put({ player, slot, origin, dueMs: nowMs + UNFIT_AGAIN_MS });
-    if (!shard.isHub) state.away.put({ player, log: origin, sinceMs: state.away.get(player)?.sinceMs ?? nowMs });
+    if (!shard.isHub)
+      state.away.put({ player, log: origin, sinceMs: state.away.get(player)?.sinceMs ?? nowMs, copy: slot });
     return shard.means.failed(HOMES, failure.cause);
   }
-  state.unfit.delete(player);
-  if (shard.isHub) keepInHub(shard, player);
+  if (shard.isHub) keepInHub(shard, player, slot.ticket);
   else keepAtHome(shard, origin, slot);
   wakeAll(shard, 'needing', player);
 }
 
-function keepInHub(shard: Shard, player: number): void {
+function keepInHub(shard: Shard, player: number, ticket: number): void {
   const { nowMs, state, shards } = shard;
   const dueMs = nowMs + (state.loans.get(player)?.keepMs ?? 0);
-  state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, dueMs });
+  state.loans.put({ player, isHere: true, sinceMs: nowMs, askedMs: 0, keepMs: 0, ticket, dueMs });
   state.unopened.delete(player);
   const to = shards.tables.leaving.get(player)?.log;
   if (to !== undefined) move(shard, player, to);
 }
 
-function keepAtHome({ state, shards, hub, nowMs }: Shard, origin: number, { player, layout }: Slot): void {
+function keepAtHome({ state, shards, hub, nowMs }: Shard, origin: number, { player, layout, ticket }: Slot): void {
   state.away.delete(player);
   if (state.wanted.has(player)) state.wanted.update(player, { dueMs: nowMs });
+  // Only the hub can give a slot another layout.
+  state.residents.put({ player, ticket, layout: origin === hub ? layout : (state.residents.get(player)?.layout ?? 0) });
   if (origin !== hub) return;
-  state.residents.put({ player, layout });
   shards.tables.homes.delete(player);
   shards.tables.hints.delete(player);
 }
@@ -100,17 +119,30 @@ export function move(shard: Shard, player: number, to: number): void {
     shards.leavesFor(player, to);
     return void borrow(shard, player);
   }
-  if (from === hub) keepInHub(shard, player);
+  if (from === hub) keepInHub(shard, player, 0);
   else post(shard, from, { kind: 'moved', body: { player, log: to } });
+  state.loans.update(player, { ticket: 0 });
   if (to !== hub) return shards.livesIn(player, to);
   shards.tables.homes.delete(player);
   state.loans.delete(player);
 }
 
-export function forgetResident({ state, shards }: Shard, player: number, home: number): void {
+export function forgetResident(shard: Shard, player: number, home: number): void {
+  const { state, shards } = shard;
+  // The slot is here only if a log has lost entries.
+  if (shard.holds(player)) noteRepair(shard, takeSlot(shard, player, 0).player);
+  state.wanted.delete(player);
   state.residents.delete(player);
   state.away.delete(player);
   shards.wasMetIn(player, home);
+}
+
+/** Corrects the directory of a hub that has lost a move. */
+export function followMove(shard: Shard, origin: number, player: number, home: number): void {
+  if (shard.homeOf(player) !== origin || shard.has(player)) return;
+  noteRepair(shard, player);
+  shard.shards.livesIn(player, home);
+  post(shard, home, { kind: 'want', body: player });
 }
 
 /** Ends an entry: a home lends the slots that it owes, and the hub returns those that it no longer needs. */
@@ -125,7 +157,7 @@ export function settleLoans(shard: Shard): void {
 function giveBack(shard: Shard, player: number): void {
   const { loans, jobs, unopened } = shard.state;
   if (jobs.count('needing', player) > 0) return void loans.update(player, { dueMs: null });
-  const slot = takeSlot(shard, player);
+  const slot = takeSlot(shard, player, loans.get(player)?.ticket ?? 0);
   loans.delete(player);
   if (!slot.goods.isOpen) unopened.put({ player });
   postSlot(shard, shard.homeOf(player), slot);

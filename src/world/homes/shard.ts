@@ -65,6 +65,8 @@ export class Shard {
   effort = 0;
   /** Names the player whose slot visits this log for the current try. */
   guest = 0;
+  /** A slot has left in this entry, so the time of its audit line can't change any more. */
+  hasSentSlot = false;
 
   constructor(here: Surroundings, parts: readonly RunningFeature[], means: HomeMeans) {
     [this.here, this.parts, this.means] = [here, parts, means];

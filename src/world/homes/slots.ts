@@ -8,11 +8,12 @@ import type { CountedSlot, Slot } from '../../wire/economy/home-letters.ts';
 import type { Purse } from '../ledger/stake.ts';
 import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
+import { bookDeparture } from './books.ts';
 
 /** A feature's row takes at least about this many bytes in a slot. */
 const ROW_BYTES = 32;
 
-export function takeSlot(shard: Shard, player: number): Slot {
+export function takeSlot(shard: Shard, player: number, ticket: number): Slot {
   // The hub's features may show items that they have set aside.
   if (shard.isHub) shard.ledger.copyLocked(player);
   const parts = shard.owning.flatMap(({ feature, state }) => {
@@ -21,7 +22,7 @@ export function takeSlot(shard: Shard, player: number): Slot {
   });
   shard.shards.tables.standings.delete(player);
   shard.shards.tables.reported.delete(player);
-  const slot = { player, layout: shard.layout, goods: shard.ledger.takeSlot(player), parts };
+  const slot = { player, layout: shard.layout, ticket, goods: shard.ledger.takeSlot(player), parts };
   shard.effort += rowsIn(slot);
   return slot;
 }
@@ -53,11 +54,18 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
 }
 
 /** Counts a slot's goods as under way to a log. Call it right before the letter is posted. */
-export function countSent({ shards }: Shard, to: number, slot: Slot): CountedSlot {
+export function countSent(shard: Shard, to: number, slot: Slot): CountedSlot {
+  const { shards } = shard;
   const purse = purseOf(slot);
   const { goldBefore, itemsBefore, stacks = [] }: Transfer = shards.loaded(to, purse);
   shards.sent(to, purse);
-  return { slot, goldBefore, itemsBefore, stacksBefore: stacks.map(({ before = 0 }) => before) };
+  return {
+    slot,
+    goldBefore,
+    itemsBefore,
+    stacksBefore: stacks.map(({ before = 0 }) => before),
+    bookedMs: bookDeparture(shard),
+  };
 }
 
 export function countTaken({ shards }: Shard, origin: number, { slot, stacksBefore, ...before }: CountedSlot): Slot {

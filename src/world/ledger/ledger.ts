@@ -160,6 +160,10 @@ export class Ledger {
     return balance !== undefined && sumOf(balance) + this.#items.count('owner', player) > 0;
   }
 
+  allBalances(): Iterable<BalanceRow> {
+    return this.#balances;
+  }
+
   allItems(): Iterable<HeldItem> {
     reach.exceedsShard('ledger-scan', 'reads all items of the ledger');
     return this.#items;
@@ -250,7 +254,9 @@ export class Ledger {
       const missing = Math.max(0, id - itemsMinted) - 1;
       // No shard sends an item that is here already. One that did would move it.
       this.#items.delete(id);
-      this.#totals.update({ itemsMinted: Math.max(itemsMinted, id), itemsConsumed: itemsConsumed + missing });
+      // With homes, only `undo` calls this. An item of another shard's span must not change this log's next number.
+      if (this.guard !== undefined) this.slots.add('arrived', 1);
+      else this.#totals.update({ itemsMinted: Math.max(itemsMinted, id), itemsConsumed: itemsConsumed + missing });
       this.#put({ id: itemId(id), kind, owner: holder.player, lockedIn: 0 }, 0);
     }
   }
@@ -539,7 +545,7 @@ export class Ledger {
   }
 
   /** Returns whether an item's own row is in this log. */
-  protected isHere(id: number): boolean {
+  isHere(id: number): boolean {
     return this.#items.has(id);
   }
 

@@ -13,6 +13,7 @@ import { argsOf, mayCommand } from '../replies.ts';
 import { type HeldFeature, personalRulesOf, tablesOf } from './declared-rows.ts';
 import { editSkipped, keepsEvents, SKIPPED_ROWS } from './skipped-rows.ts';
 import { writtenColumns } from './written-columns.ts';
+import { HOMES } from '../../wire/economy/homes.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -36,7 +37,7 @@ export function holderOf<Part extends HeldFeature>(
   { of }: Pick<RowEdit, 'of'>,
 ): Part | undefined {
   if (of === SKIPPED_ROWS) return parts.find(keepsEvents);
-  if (of === ERASED) return parts.find(({ feature }) => feature.name === ZONES);
+  if (of === ERASED) return parts.find(({ feature }) => feature.name === ZONES || feature.name === HOMES);
   return parts.find((part) => part.feature.name === of || tablesOf(part).some(({ name }) => name === of));
 }
 

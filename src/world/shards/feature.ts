@@ -19,7 +19,15 @@ import {
   whereLives,
 } from '../../wire/economy/shard-calls.ts';
 import { type Piece, widePiece } from '../../wire/events/wide-events.ts';
-import { command, type EntryContext, type EventContext, type Feature, query, taker } from '../feature.ts';
+import {
+  command,
+  type EntryContext,
+  type EventContext,
+  type Feature,
+  query,
+  type QueryContext,
+  taker,
+} from '../feature.ts';
 import { isIdle, vouched } from '../idle-promise.ts';
 import { ledgerOf } from '../ledger/ledger.ts';
 import { nestedContextOf, redeliverOf } from '../nested-context.ts';
@@ -51,6 +59,7 @@ import {
   waitsUntilMs,
 } from './transfers.ts';
 import { homeHooksOf } from '../homes/home-hooks.ts';
+import type { HomesAudit } from '../../wire/economy/homes.ts';
 
 export const shards: Feature<Shards> = vouched<Feature<Shards>>({
   name: SHARDS,
@@ -93,7 +102,7 @@ export const shards: Feature<Shards> = vouched<Feature<Shards>>({
     where: query('service', whereLives, (state: Shards, { player }) =>
       done({ log: state.homeOf(player) ?? 0, isKnown: state.isKnown(player) }),
     ),
-    audit: query('operator', auditPlainShards, (state: Shards, _none, { nowMs }) => done(auditOf(state, nowMs))),
+    audit: query('operator', auditPlainShards, (state: Shards, _none, context) => done(auditOf(state, context))),
   },
   events: [
     { ...taker(remoteCommand, takeRemoteCommand), spoiled: spoilRemoteCommand },
@@ -160,7 +169,8 @@ function move(state: Shards, player: number, to: number, context: EntryContext):
   return true;
 }
 
-export function auditOf({ residents, tables }: Shards, nowMs: number): ShardsAudit {
+export function auditOf({ residents, tables }: Shards, context: QueryContext): ShardsAudit {
+  const { nowMs } = context;
   const flows = [...tables.flows];
   const sum = (of: (flow: Flow) => number): number => flows.reduce((all, flow) => wrappedSum(all, of(flow)), 0);
   const remoteCommands = [...tables.remoteCommands].flatMap(({ open }) => open);
@@ -175,11 +185,14 @@ export function auditOf({ residents, tables }: Shards, nowMs: number): ShardsAud
     openVisits: remoteCommands.length,
     oldestVisitMs: oldestMs,
     ...tables.counters.get(),
+    ...homeHooksOf(context)?.traffic(nowMs),
   };
 }
 
 /** What one shard sent to others and took from them, ever. */
 export type Traffic = Pick<ShardsAudit, 'goldSent' | 'goldTaken' | 'itemsSent' | 'itemsTaken'>;
+
+type ShardBooks = Audit & Traffic & { readonly homes?: HomesAudit | undefined };
 
 export interface Totals extends Audit {
   readonly goldOnItsWay: number;
@@ -191,17 +204,19 @@ export interface Totals extends Audit {
  * counts as held. Shards may be counted at different moments: each is counted with what it ever sent and without what it ever
  * took, and that sum does not change while goods travel.
  */
-export function inAllShards(books: readonly (Audit & Traffic)[]): Totals {
-  const sum = (of: (books: Audit & Traffic) => number): number => books.reduce((all, each) => all + of(each), 0);
+export function inAllShards(books: readonly ShardBooks[]): Totals {
+  const sum = (of: (books: ShardBooks) => number): number => books.reduce((all, each) => all + of(each), 0);
   const total = (field: keyof Traffic): number => books.reduce((all, each) => wrappedSum(all, each[field]), 0);
   const goldOnItsWay = lead(total('goldSent'), total('goldTaken'));
   const itemsOnTheirWay = sum(({ itemsSent, itemsTaken }) => itemsSent - itemsTaken);
   // The first shard gives items their numbers; each other one counts all up to the highest that it has seen as made, and
-  // those that it has not as consumed.
-  const itemsMinted = Math.max(0, ...books.map((each) => each.itemsMinted));
+  // those that it has not as consumed. Homes number further items themselves.
+  const made = ({ homes }: ShardBooks): number => homes?.itemsMade ?? 0;
+  const ofHub = books.map((each) => each.itemsMinted - made(each) - (each.homes?.itemsArrived ?? 0));
+  const itemsMinted = Math.max(0, ...ofHub) + sum(made);
   return {
-    // In the first shard everybody has holdings, whether they live there or not.
-    players: Math.max(0, ...books.map(({ players }) => players)),
+    // The first shard counts everybody, whether they live there or not.
+    players: Math.max(0, ...books.map(({ players, homes }) => homes?.players ?? players)),
     goldMinted: goldOnItsWay + sum(({ goldMinted }) => goldMinted),
     goldHeld: goldOnItsWay + sum(({ goldHeld }) => goldHeld),
     goldLocked: sum(({ goldLocked }) => goldLocked),

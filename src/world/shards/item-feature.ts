@@ -25,8 +25,8 @@ export const itemShards: Feature<ItemShards> = vouched<Feature<ItemShards>>({
   migrate: { [shards.version]: withItemColumns },
   queries: {
     ...plain.queries,
-    audit: query('operator', auditShards, (state: ItemShards, _none, { nowMs }) =>
-      done({ ...auditOf(state, nowMs), stacks: state.traffic() }),
+    audit: query('operator', auditShards, (state: ItemShards, _none, context) =>
+      done({ ...auditOf(state, context), stacks: state.traffic() }),
     ),
   },
   events: [

@@ -219,10 +219,12 @@ export class Shards implements OtherShards {
     this.ledger.others = this.#replaced;
   }
 
-  /** Of all who have holdings here: at the hub everybody has. */
+  /** Counts the players who have holdings here, and don't live elsewhere. */
   get residents(): number {
     let guests = 0;
-    for (const { player } of this.tables.homes) if (this.hasHoldings(player)) guests += 1;
+    const { homes } = this.tables;
+    for (const { player } of homes.size < this.ledger.players ? homes : this.ledger.allBalances())
+      if (homes.has(player) && this.hasHoldings(player)) guests += 1;
     return this.ledger.players - guests;
   }
 

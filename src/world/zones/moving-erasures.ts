@@ -1,4 +1,4 @@
-// Makes erasures and staff's edits reach rows that move between the logs of a region.
+// Makes erasures and staff's edits reach rows that move between the logs of a region, or between shards.
 //
 // An erasure visits the logs one by one, so a row could slip from a log that it hasn't visited into one that it has.
 // Each log therefore remembers whom it has erased, and blanks their texts in rows that arrive later.
@@ -27,8 +27,14 @@ const ERASED_MAX = 100_000;
 /** One entry searches this many pages for erased players, and the next entry goes on. */
 export const ERASURE_PAGES_MAX = 8;
 
+/** A zone or a shard has these. */
+interface Erasing {
+  readonly state: Pick<ZoneState, 'erased'>;
+  readonly zoned: readonly RunningFeature[];
+}
+
 /** Takes the edit with which an erasure ends in this log. It changes no row of a player, so it returns `false`. */
-export function noteErased({ erased }: ZoneState, { of, key: player }: RowEdit): boolean {
+export function noteErased({ erased }: Erasing['state'], { of, key: player }: RowEdit): boolean {
   if (of !== ERASED || typeof player !== 'number') return false;
   erased.put({ player, from: 'null', dueMs: 0 });
   if (erased.size <= ERASED_MAX) return false;
@@ -38,7 +44,7 @@ export function noteErased({ erased }: ZoneState, { of, key: player }: RowEdit):
 }
 
 /** Blanks the rows that arrived between an erasure's last search and its end. A row that leaves first is blanked as it arrives. */
-export function finishErasures(zone: Zone): void {
+export function finishErasures(zone: Erasing): void {
   const { erased } = zone.state;
   for (let room = ERASURE_PAGES_MAX; room > 0; room--) {
     const due = erased.first('dueMs');
@@ -54,7 +60,7 @@ export function finishErasures(zone: Zone): void {
 }
 
 /** Blanks the texts of erased players in the rows that this entry has written. */
-export function blankArrived(zone: Zone): void {
+export function blankArrived(zone: Erasing): void {
   const { erased } = zone.state;
   for (const part of erased.size === 0 ? [] : zone.zoned) {
     const tables = markedTablesOf(part);

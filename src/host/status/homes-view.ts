@@ -1,0 +1,41 @@
+// Reports in `status` how the shards of an economy with homes stand: the rules that need the hub, and what is stuck.
+//
+// `view.ts` calls it. It's pure.
+import type { Topology } from '../../services/topology/topology.ts';
+import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
+import type { GroupAudit } from '../../wire/status/status.ts';
+import type { HomeView, TroubleView } from '../../wire/status/world-view.ts';
+import { count } from '../lines.ts';
+import { mostAdvancedCopies, readFact } from './audits.ts';
+
+/** A problem names this many players. The JSON has all. */
+const NAMED_MAX = 10;
+
+/** Returns an empty list for a world without homes. */
+export function homesIn(audits: readonly GroupAudit[], { groups }: Pick<Topology, 'groups'>): readonly HomeView[] {
+  const nameOf = (log: number): string => groups.find(({ number }) => number === log)?.name ?? `log ${log}`;
+  return mostAdvancedCopies(audits).flatMap(({ group: shard, facts }) => {
+    const audit = readFact(HOMES_AUDIT.shape.value, facts[HOMES_AUDIT.name]);
+    if (audit === undefined) return [];
+    const { waiting, late, loans, unfit, silent } = audit.standing;
+    const inHub = audit.standing.inHub.toSorted((a, b) => b.count - a.count);
+    return [{ shard, waiting, late, loans, unfit, silent: silent.map(nameOf), repaired: audit.repaired, inHub }];
+  });
+}
+
+export function homeTroubles(homes: readonly HomeView[]): readonly TroubleView[] {
+  return homes.flatMap((home) =>
+    Array.from(problemsOf(home), (text) => ({ node: home.shard, about: 'homes', text, times: 1, lastsMs: 0 })),
+  );
+}
+
+function* problemsOf({ silent, late, unfit, repaired }: HomeView): Iterable<string> {
+  for (const shard of silent)
+    yield `${shard} doesn't answer, so calls that need it fail. Check its links, or start its nodes with \`bluemarble restart\``;
+  if (late > 0) yield `${count(late, 'rule')} will run late, once \`bluemarble status\` shows a leader for every shard`;
+  if (unfit > 0)
+    yield `the rows of ${count(unfit, 'player')} don't fit the tables, so their calls fail. Bring the former tables back with \`bluemarble publish\``;
+  if (repaired.length === 0) return;
+  const more = repaired.length > NAMED_MAX ? ` and ${repaired.length - NAMED_MAX} more` : '';
+  yield `a shard has lost entries, so these players may have lost or gained goods: ${repaired.slice(0, NAMED_MAX).join(', ')}${more}. Check each with \`bluemarble audit player ${repaired[0]}\``;
+}

@@ -1,0 +1,63 @@
+// Keeps the audit logs of all shards in one order, and counts a shard for `status`.
+//
+// A slot's journey books no goods. Instead, a line has a later time than all lines that its slots have seen elsewhere.
+// So every reader gets the order of deciding by sorting by time, however the clocks differ.
+import type { Letter } from '../../wire/economy/home-letters.ts';
+import { HOMES_FACT, type HomesAudit } from '../../wire/economy/homes.ts';
+import type { HomeTraffic } from './home-hooks.ts';
+import type { Shard } from './shard.ts';
+
+const REPORTED_MS: number = 7 * 86_400_000;
+
+/** Returns the time of an entry's line in the audit log. */
+export function bookedMs({ state }: Shard, timeMs: number): number {
+  return Math.max(timeMs, state.head.get().bookedMs);
+}
+
+/** Returns the time that a leaving slot takes along. */
+export function bookDeparture(shard: Shard): number {
+  if (shard.state.head.get().bookedMs === 0) raiseTime(shard, shard.nowMs);
+  shard.hasSentSlot = true;
+  return bookedMs(shard, shard.nowMs);
+}
+
+/** Returns `false` if the letter's slot must wait for the next entry. */
+export function bookArrival(shard: Shard, { kind, body }: Letter): boolean {
+  const leftMs = (kind === 'slot' ? body : kind === 'job' ? body.guest : null)?.bookedMs;
+  if (leftMs === undefined) return true;
+  const isEarly = bookedMs(shard, shard.nowMs) <= leftMs;
+  if (isEarly && shard.hasSentSlot) return false;
+  if (isEarly || shard.state.head.get().bookedMs === 0) raiseTime(shard, leftMs + 1);
+  return true;
+}
+
+function raiseTime({ state: { head, facts }, number, hub }: Shard, toMs: number): void {
+  if (head.get().bookedMs === 0) facts.note(HOMES_FACT, number, { hub });
+  head.update({ bookedMs: toMs });
+}
+
+/** A player stays a resident while their slot is away. */
+export function trafficOf({ state, shards }: Shard, nowMs: number): HomeTraffic {
+  const calls = [...state.jobs].filter(({ sender, work }) => sender === 0 && work.session > 0);
+  return {
+    residents: shards.residents + [...state.away].filter(({ copy }) => copy.goods.isOpen).length,
+    openVisits: calls.length,
+    oldestVisitMs: calls.reduce((oldest, { sinceMs }) => Math.max(oldest, nowMs - sinceMs), 0),
+  };
+}
+
+export function countsOf(shard: Shard, nowMs: number): Omit<HomesAudit, 'standing'> {
+  const { made, arrived } = shard.ledger.slots.counts.get();
+  return {
+    log: shard.number,
+    players: shard.isHub ? playersInAll(shard) : 0,
+    itemsMade: made,
+    itemsArrived: arrived,
+    repaired: [...shard.state.repaired].filter(({ atMs }) => nowMs - atMs < REPORTED_MS).map(({ player }) => player),
+  };
+}
+
+function playersInAll({ state, shards }: Shard): number {
+  const unopened = [...state.loans].filter(({ player, isHere }) => isHere && !shards.hasHoldings(player));
+  return shards.residents + shards.tables.homes.size - state.unopened.size - unopened.length;
+}

@@ -1,0 +1,60 @@
+// Leaves one copy of a slot or an item that exists twice, because a shard has lost entries.
+//
+// `loans.ts` asks before it takes a slot. `status` names each player whose slot was repaired.
+import { noteLimit } from '../../base/reached-limits.ts';
+import type { Slot } from '../../wire/economy/home-letters.ts';
+import { post } from './letters.ts';
+import type { Shard } from './shard.ts';
+import { takeSlot } from './slots.ts';
+
+/** The table forgets the oldest repairs beyond this. */
+const REPAIRS_MAX = 10_000;
+
+export function noteRepair({ state: { repaired }, nowMs }: Shard, player: number): void {
+  repaired.put({ player, atMs: nowMs });
+  if (repaired.size <= REPAIRS_MAX) return;
+  noteLimit('slot-repairs');
+  repaired.delete(repaired.oldest?.player ?? player);
+}
+
+/** Returns whether an arriving slot counts. If so, the log has no other copy of it any more. */
+export function admits(shard: Shard, origin: number, slot: Slot): boolean {
+  return shard.isHub ? admitsToHub(shard, origin, slot) : admitsHome(shard, slot);
+}
+
+/** The higher ticket wins, because that copy has left the home last. */
+function admitsHome(shard: Shard, { player, ticket }: Slot): boolean {
+  const { away, residents } = shard.state;
+  const awaited = away.get(player)?.copy.ticket;
+  const known = awaited ?? residents.get(player)?.ticket ?? (shard.isResident(player) ? 0 : undefined);
+  if (known === undefined || ticket === awaited) return true;
+  noteRepair(shard, player);
+  if (ticket > known && awaited === undefined) takeSlot(shard, player, known);
+  return ticket > known;
+}
+
+/** The hub's directory and the hub's copy win, because the shared rows agree with them. */
+function admitsToHub(shard: Shard, origin: number, { player, ticket }: Slot): boolean {
+  const { shards, state } = shard;
+  const home = shard.homeOf(player);
+  const loan = state.loans.get(player);
+  if (home === origin && loan?.isHere !== true) return true;
+  noteRepair(shard, player);
+  if (!shards.isKnown(player)) {
+    shards.livesIn(player, origin);
+    return true;
+  }
+  if (home !== origin) post(shard, origin, { kind: 'moved', body: { player, log: home } });
+  else state.loans.update(player, { ticket });
+  return false;
+}
+
+/** Returns the slot without the items that another player has in this log. */
+export function withoutDoubles(shard: Shard, slot: Slot): Slot {
+  const { goods, player } = slot;
+  const isSingle = (id: number): boolean => !shard.ledger.isHere(id);
+  if (goods.items.every(({ id }) => isSingle(id))) return slot;
+  noteRepair(shard, player);
+  const [items, worn] = [goods.items.filter(({ id }) => isSingle(id)), goods.worn.filter(({ item }) => isSingle(item))];
+  return { ...slot, goods: { ...goods, items, worn } };
+}

@@ -1,0 +1,64 @@
+// Finds the slots and jobs that another shard has lost by `promote --accept-loss`.
+//
+// A log asks about everything that is overdue. Letters keep their order, so the reply comes after any slot or answer
+// that was on its way. Thus a shard that has lost nothing never causes a repair, however slow it is.
+import type { LetterBody } from '../../wire/economy/home-letters.ts';
+import { noteRepair } from './doubles.ts';
+import { isSilent, post, SEARCH_MS } from './letters.ts';
+import { park } from './lines.ts';
+import { OVERDUE_MS } from './loans.ts';
+import type { Shard } from './shard.ts';
+
+/** One search names this many slots and jobs. The next one names the rest. */
+const SEARCHED_MAX = 256;
+
+type Search = LetterBody<'overdue'>;
+
+export function searchOverdue(shard: Shard): void {
+  const { nowMs, state, events } = shard;
+  const { head, away, jobs, loans, peers, unfit } = state;
+  if ((head.get().searchMs ?? Infinity) > nowMs) return;
+  const beforeMs = nowMs - OVERDUE_MS;
+  const overdue = <Row extends { readonly sinceMs: number }>(rows: Iterable<Row>, matches: (row: Row) => boolean) =>
+    [...rows].filter((row) => row.sinceMs < beforeMs && matches(row)).slice(0, SEARCHED_MAX);
+  for (const peer of Array.from(peers)) {
+    const { log } = peer;
+    // A shard that is down must not get ever more letters.
+    if (nowMs - peer.heardMs > SEARCH_MS && !events.state.outboxes.hasRoom(log, 1)) continue;
+    const slots = overdue(away, (row) => row.log === log && !unfit.has(row.player));
+    const sent = overdue(jobs, ({ sentTo }) => sentTo === log);
+    const body = { beforeMs, players: slots.map(({ player }) => player), jobs: sent.map(({ id }) => id) };
+    if (slots.length + sent.length > 0 || isSilent(peer, nowMs)) post(shard, log, { kind: 'overdue', body });
+    for (const { player } of overdue(loans, (row) => !row.isHere && shard.homeOf(row.player) === log))
+      post(shard, log, { kind: 'want', body: player });
+  }
+  const isWaiting = away.size + jobs.size + loans.size > 0 || [...peers].some(({ pingedMs }) => pingedMs !== null);
+  head.update({ searchMs: isWaiting ? nowMs + SEARCH_MS : null });
+}
+
+export function answerSearch(shard: Shard, origin: number, { beforeMs, players, jobs }: Search): void {
+  const { state } = shard;
+  const known = new Set([...state.jobs].flatMap(({ sender, sendersJob }) => (sender === origin ? [sendersJob] : [])));
+  const body = {
+    beforeMs,
+    players: players.filter((player) => state.loans.get(player)?.isHere !== true && !state.unfit.has(player)),
+    jobs: jobs.filter((job) => !known.has(job)),
+  };
+  post(shard, origin, { kind: 'missing', body });
+}
+
+/** A lost slot is again as it left its home, and a lost job starts again. */
+export function takeMissing(shard: Shard, origin: number, { beforeMs, players, jobs }: Search): void {
+  const { state, nowMs } = shard;
+  for (const player of players) {
+    const away = state.away.get(player);
+    if (away?.log !== origin || away.sinceMs >= beforeMs || state.unfit.has(player)) continue;
+    noteRepair(shard, player);
+    // The end of the entry puts as many slots as it has room for.
+    state.unfit.put({ player, slot: away.copy, origin: shard.number, dueMs: nowMs });
+  }
+  for (const id of jobs) {
+    const job = state.jobs.get(id);
+    if (job?.sentTo === origin && job.sinceMs < beforeMs) park(shard, job, { sentTo: 0, sinceMs: nowMs, dueMs: 0 });
+  }
+}
