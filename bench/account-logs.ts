@@ -9,10 +9,14 @@ import { identify, logInByDevice, proofsOf } from '../src/system/proofs.ts';
 import type { Shape } from '../src/wire/calls/call-shape.ts';
 import { myHoldings, openHoldings } from '../src/wire/calls/calls.ts';
 import { decodeReply, encodeCommand, encodeQuery, OF_A_SERVICE } from '../src/wire/calls/command.ts';
+import { HOMES } from '../src/wire/economy/homes.ts';
 import { settlePlayer, whereLives } from '../src/wire/economy/shard-calls.ts';
 import { decodeWith, encodeWith } from '../src/wire/schema.ts';
 import type { Feature } from '../src/world/feature.ts';
+import type { HomeState } from '../src/world/homes/home-state.ts';
+import { joinRules, RULES_JOIN } from '../src/world/joined-features.ts';
 import { callOf } from '../src/world/named-calls.ts';
+import type { RunningFeature } from '../src/world/running-features.ts';
 import type { AnyRow } from '../src/world/tables/row-form.ts';
 import type { Table } from '../src/world/tables/table.ts';
 import { mustApply, mustBeDone, mustEqual, prove } from './proof.ts';
@@ -21,9 +25,11 @@ import { versionedLog } from './real-log.ts';
 const BEGAN_MS = 1_790_000_000_000;
 const SESSION_MS = 1_000;
 /** These are the numbers of eight shards. */
-const HOMES = [11, 12, 13, 14, 15, 16, 17, 18];
+const SHARDS = [11, 12, 13, 14, 15, 16, 17, 18];
 /** One account or name in this many comes by commands. Their entries commit the rows that were copied meanwhile. */
 const COMMANDS_EVERY = 100;
+/** A layout is a digest, so it takes several bytes. */
+const LAYOUT = 2_000_000_000;
 const CLAIM = callOf<{ readonly name: string }, unknown>(names as Feature, 'claim');
 
 export interface AccountLog {
@@ -37,21 +43,26 @@ export interface AccountLog {
 /** Wraps a group's state machine. Each call must be done. */
 export class CalledLog {
   readonly machine: StateMachine;
-  readonly #tables: () => readonly Table[];
+  readonly #parts: () => readonly RunningFeature[];
   readonly #firstRows = new Map<string, { readonly table: Table; readonly row: object }>();
   #index = 0;
 
   constructor(group: string) {
     const log = versionedLog(group);
     this.machine = log.machine;
-    this.#tables = () => log.parts().flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
+    this.#parts = () => log.parts();
+  }
+
+  get homes(): HomeState {
+    return this.#parts().find(({ feature }) => feature.name === HOMES)?.state as HomeState;
   }
 
   /** Inserts the table's first row again, with other values. That takes a fraction of a command's time. */
   copyRow(name: string, values: AnyRow): void {
     let known = this.#firstRows.get(name);
     if (known === undefined) {
-      const table = this.#tables().find((each) => each.name === name);
+      const tables = this.#parts().flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
+      const table = tables.find((each) => each.name === name);
       prove(table?.oldest !== undefined, `the table ${name} has no row`);
       this.#firstRows.set(name, (known = { table, row: table.oldest }));
     }
@@ -116,21 +127,26 @@ const claims: AccountLog = {
 const hub: AccountLog = {
   group: 'economy',
   share: 1,
-  add: (log, player) => log.command('shards.settle', settlePlayer, { player, among: HOMES }),
+  add: (log, player) => log.command('shards.settle', settlePlayer, { player, among: SHARDS }),
   check(log, player) {
     const home = log.query('shards.where', whereLives, { player }).log;
-    mustEqual(`the home of player ${player}`, home, HOMES[player % HOMES.length] ?? 0);
+    mustEqual(`the home of player ${player}`, home, SHARDS[player % SHARDS.length] ?? 0);
   },
 };
 
-/** Each holder has the starting goods. */
+/** Each holder has the starting goods, and the row that `$homes` writes when their slot arrives. */
 const home: AccountLog = {
   group: 'economy',
-  share: 1 / HOMES.length,
-  add: (log, player) => log.command('holdings.open', openHoldings, null, player),
+  share: 1 / SHARDS.length,
+  add(log, player) {
+    if (player === 1) log.command(RULES_JOIN, joinRules, HOMES);
+    log.homes.residents.insert({ player, layout: LAYOUT });
+    log.command('holdings.open', openHoldings, null, player);
+  },
   check(log, player) {
     const { gold, items } = log.query('holdings.mine', myHoldings, null, player);
     prove(gold > 0 && items.length > 0, `player ${player} has lost their goods`);
+    mustEqual(`the layout of player ${player}`, log.homes.residents.get(player)?.layout, LAYOUT);
   },
 };
 
