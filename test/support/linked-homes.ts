@@ -64,7 +64,7 @@ export class WatchedLog extends AskedGroup {
 
   /** Appends an entry if work is due, as a leader does. Returns whether it did. */
   tick() {
-    const isDue = (this.machine.dueMs(this.timeMs) ?? Infinity) <= this.timeMs;
+    const isDue = (this.machine.dueMs?.(this.timeMs) ?? Infinity) <= this.timeMs;
     if (isDue) this.apply(TIME_ENTRY);
     return isDue;
   }
@@ -135,7 +135,7 @@ export class LinkedHomes extends LogLinks {
   }
 
   /** Lets letters arrive and due work run, until nothing is left to do at this time. */
-  settle() {
+  override settle() {
     const running = this.logs.filter((log) => !this.stopped.has(log));
     const entries = () => running.reduce((sum, { index }) => sum + index, 0);
     for (let round = 0, before = -1; before !== entries(); round++) {
