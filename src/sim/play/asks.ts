@@ -8,7 +8,7 @@ import { type GroupCall, groupCalls } from '../../services/calls/group-calls.ts'
 import { SeenPlaces } from '../../services/calls/region-calls.ts';
 import { ASK_DEADLINE_MS, type RouteAnswer } from '../../services/calls/route.ts';
 import { decodeCommand, decodeQuery, decodeReply, encodeCommand, encodeQuery } from '../../wire/calls/command.ts';
-import { isDeferred, redirectOf } from '../../wire/economy/journeys.ts';
+import { isDeferred } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith, type Schema } from '../../wire/schema.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -18,6 +18,7 @@ import type { VirtualProcess } from '../machine/process.ts';
 import type { StoredPart } from '../checks/store-levels.ts';
 import type { AnswerChecker, Call, RegionalPart } from '../checks/answer-checker.ts';
 import type { Ended } from './stage.ts';
+import { GATHERED, wayOf } from '../../wire/economy/query-ways.ts';
 
 /** Between a player and their gateway, one way. */
 const TRAVEL_US = 200;
@@ -90,7 +91,7 @@ export class Asks {
   }
 
   /** A query follows its player to the shard where they live, as at any gateway. */
-  #askGroup(call: Call, open: Open, host: RegionHost): void {
+  #askGroup(call: Call, open: Open, host: RegionHost, mustGather = false): void {
     const { group, mode, body } = call;
     // A gateway holds back the calls for a shard that it doesn't know yet.
     if (host.running?.topology().groups.every(({ number }) => number !== group) === true)
@@ -99,13 +100,13 @@ export class Asks {
       if (answered.kind === 'answered' && isDeferred(decodeReply(answered.reply)))
         return open.settle({ kind: 'uncertain' });
       const isRead = mode === 'query' && answered.kind === 'answered';
-      const next = isRead ? redirectOf(decodeReply(answered.reply)) : undefined;
-      if (next === undefined) return open.settle(answered);
-      call.group = next;
-      call.notBefore = this.#answerChecker.known(next);
-      this.#cluster.world.queue.after(0, () => this.#askGroup(call, open, host));
+      const way = isRead ? wayOf(decodeReply(answered.reply)) : undefined;
+      if (way === undefined) return open.settle(answered);
+      call.group = way.log;
+      call.notBefore = this.#answerChecker.known(way.log);
+      this.#cluster.world.queue.after(0, () => this.#askGroup(call, open, host, way.lacks !== 'slot'));
     };
-    host.ask({ group, mode, body, deadlineMs: ASK_DEADLINE_MS, answer });
+    host.ask({ group, mode, body, bound: mustGather ? GATHERED : undefined, deadlineMs: ASK_DEADLINE_MS, answer });
   }
 
   #askRegion(

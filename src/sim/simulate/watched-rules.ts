@@ -66,13 +66,7 @@ export class WatchedRules {
           })),
         },
       }),
-      ...(feature.advance.length > 0 && {
-        advance: {
-          value: withLengthOf(feature.advance, (...words: Parameters<Feature['advance']>) =>
-            guarded(`due work of ${name}`, () => feature.advance(...words)),
-          ),
-        },
-      }),
+      ...(feature.advance.length > 0 && watchedDueWork(feature)),
     }) as Feature;
   };
 
@@ -145,6 +139,17 @@ function withoutOurs(stack: string = ''): string {
 function decidedAtOnce<Result>(call: string, result: Result): Result {
   if (typeof result !== 'object' || result === null || !('then' in result)) return result;
   throw new RuleError(`${call} waits for something. A rule decides at once: use a saga for work that takes time`);
+}
+
+/** A home runs only features whose `timers` belong to their `advance`, so both are replaced together. */
+function watchedDueWork(feature: Feature): PropertyDescriptorMap {
+  const { name, timers } = feature;
+  const advance = withLengthOf(feature.advance, (...words: Parameters<Feature['advance']>) =>
+    guarded(`due work of ${name}`, () => feature.advance(...words)),
+  );
+  if (timers?.advance !== feature.advance) return { advance: { value: advance } };
+  const run: typeof timers.run = (...words) => guarded(`due work of ${name}`, () => timers.run(...words));
+  return { advance: { value: advance }, timers: { value: { ...timers, advance, run } } };
 }
 
 /** Logs look how many parameters an `advance` has, and leave out what it doesn't need. */
