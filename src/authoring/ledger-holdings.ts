@@ -182,7 +182,9 @@ export class LedgerHoldings {
   }
 
   bring(player: number, stake: Stake, event: string, value: object): boolean {
-    const { others } = this.#ledger;
+    const { others, guard } = this.#ledger;
+    // Older rules name an item's owner only here.
+    guard?.touches(player);
     const isComing = others?.fetch({ player, ...stake }, this.#call.event(event), value, undefined) === true;
     if (isComing) this.#call.bringsGoods(player);
     return isComing;

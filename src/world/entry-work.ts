@@ -500,7 +500,7 @@ export class EntryWork {
     const list = player > 0 ? this.#o.sanctions() : undefined;
     const barred = list && refusalBySanctions(list, asked, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
-    if (call.travels !== undefined && this.#o.homes.hooks === undefined && this.#isLater(step, asked, command, args))
+    if (call.travels !== undefined && this.#isLater(step, asked, command, args))
       return encodeReply({ ...rejected(LATER), order: step.index });
     const context = this.#contextOf(step, command, place);
     if (call.by !== 'player')
@@ -556,6 +556,13 @@ export class EntryWork {
     args: unknown,
   ): boolean {
     if (!isForOthers(call.by) || call.travels === undefined || this.#o.here.hub === undefined) return false;
+    const guard = this.#o.homes.hooks?.guard;
+    if (guard !== undefined) {
+      // Older rules name an item's owner only in `spends`.
+      const { player = 0, items = [] } = call.travels(args, part.state);
+      if (items.length > 0) guard.touches(player);
+      return false;
+    }
     const shards = this.#parts.find(({ featureVersion }) => featureVersion.name === SHARDS);
     return (
       shards !== undefined &&

@@ -47,7 +47,10 @@ export function waitsForSpending<Value>(
       `${event.name} has ${body.length} bytes, and an event with spends may have ${SPENDING_EVENT_BYTES_MAX}: send less`,
     );
   }
-  if (homeHooksOf(context) !== undefined) return false;
+  const homes = homeHooksOf(context);
+  // Older rules name an item's owner only in `spends`.
+  if (needed.items.length > 0) homes?.guard.touches(needed.player);
+  if (homes !== undefined) return false;
   // A feature that doesn't use holdings has no goods to wait for.
   if (!nestedContextOf(context).commandsNamed('carry').includes(CARRY)) return false;
   const named = context.here.hub === undefined ? travel : wholeIfRevised(travel, context.here);
