@@ -34,6 +34,7 @@ import { apart, buildShims, KernelNetwork, ownHost, type Shims } from './native-
 import type { DrilledGroup, DrilledRegion } from './schedule.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
+import { withSmallHub } from './stopped-hub.ts';
 
 export interface ClusterOptions {
   readonly folder: string;
@@ -47,6 +48,7 @@ export interface ClusterOptions {
   readonly shards?: number | undefined;
   readonly topologyName?: TopologyName | undefined;
   readonly isWan: boolean;
+  readonly stopsHub?: boolean | undefined;
   /** Links are broken by the kernel, not by the gates of the nodes. */
   readonly isKernel: boolean;
   readonly ports: Pick<RunPorts, 'clock' | 'entropy' | 'script'>;
@@ -78,7 +80,8 @@ export class Cluster {
     const basePort = options.basePort ?? (await freeBasePort());
     const { folder, file, ports, shards, topologyName } = options;
     const world = openWorld({ folder, file, basePort, shards, topologyName, entropy: ports.entropy });
-    const topology = options.isKernel ? apart(world.topology) : world.topology;
+    const planned = options.stopsHub === true ? withSmallHub(world.topology) : world.topology;
+    const topology = options.isKernel ? apart(planned) : planned;
     return new Cluster({ ...world, topology }, options);
   }
 

@@ -22,6 +22,7 @@ import { RegionBook } from './region-book.ts';
 import { Residents } from './residents.ts';
 import type { Timeline } from './timeline.ts';
 import { Traders } from './traders.ts';
+import { Neighbours } from './stopped-hub.ts';
 
 export interface DrillPlayersOptions extends Pick<World, 'folder' | 'topology'> {
   readonly seed: number;
@@ -35,6 +36,7 @@ export interface DrillPlayersOptions extends Pick<World, 'folder' | 'topology'> 
   readonly later: readonly DrawnWorldFile[];
   readonly growth?: GrowthPlan | undefined;
   readonly isFight: boolean;
+  readonly stopsHub?: boolean;
   readonly recorder: Recorder;
   readonly timeline: Timeline;
   /** The nodes write the entries that they apply into this folder. */
@@ -54,6 +56,7 @@ export class DrillPlayers {
   readonly merchants: Merchants;
   readonly own: OwnDrill | undefined;
   readonly fighters: Fighters | undefined;
+  readonly neighbours: Neighbours | undefined;
   readonly book: RegionBook;
   /** `undefined` in a world without the stock chat. */
   readonly chat: ChatHistory | undefined;
@@ -96,9 +99,11 @@ export class DrillPlayers {
     this.merchants = new Merchants({ party, regions, seed, hasStock });
     this.own = world !== undefined && files.some(hasOwnCalls) ? new OwnDrill({ ...options, world }) : undefined;
     this.fighters = options.isFight ? new Fighters(options) : undefined;
-    const kinds = [this.traders, this.residents, this.merchants, this.own, this.fighters];
+    this.neighbours = options.stopsHub === true ? new Neighbours(options) : undefined;
+    const kinds = [this.traders, this.residents, this.merchants, this.own, this.fighters, this.neighbours];
     this.#kinds = kinds.filter((kind) => kind !== undefined);
-    this.#dealers = [this.traders, this.merchants, ...(hasCrafting ? [this.residents] : [])];
+    const dealers = [this.traders, this.merchants, hasCrafting ? this.residents : undefined, this.neighbours];
+    this.#dealers = dealers.filter((kind) => kind !== undefined);
   }
 
   /** Says how many players of each kind take part. */

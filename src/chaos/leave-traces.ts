@@ -123,6 +123,8 @@ export interface Repeatable {
   readonly isFight: boolean;
   /** The operator changes the topology meanwhile. */
   readonly isGrowing?: boolean;
+  /** The economy's hub has no majority during the whole drill. */
+  readonly stopsHub?: boolean;
   /** Of a studio's features; `undefined`: a few. */
   readonly players?: number | undefined;
   /** A studio's features. */
@@ -146,6 +148,7 @@ export function againLine(o: Repeatable): string {
   if (o.isFight) words.push('--fight');
   if (o.nemeses.length > 0 && o.nemeses.length < NEMESES.length) words.push('--nemesis', o.nemeses.join(','));
   if (o.isGrowing === true) words.push('--grow');
+  if (o.stopsHub === true) words.push('--stop-hub');
   if (o.isWan) words.push('--wan');
   if (o.isKernel) words.push('--kernel');
   if (o.shards !== undefined) words.push('--shards', o.shards);

@@ -22,6 +22,7 @@ import {
 } from './schedule.ts';
 import { isLevel } from './world-facts.ts';
 import { COPIES_MIN } from '../services/topology/topology-rules.ts';
+import { hubStop } from './stopped-hub.ts';
 
 /** Who leads may be away: it is asked again until the fault is over. */
 const ASK_EVERY_MS = 500;
@@ -89,6 +90,7 @@ export function drawFaults(
     readonly nemeses: readonly NemesisName[];
     readonly out: string;
     readonly fightsIn: string | undefined;
+    readonly stopsHub?: boolean;
   },
   note: (text: string) => void,
 ): readonly Strike[] {
@@ -99,7 +101,7 @@ export function drawFaults(
     return reason === undefined ? [] : [`${nemesis} (${reason})`];
   });
   for (const words of absent) note(`left out: ${words}`);
-  if (absent.length === nemeses.length && fightsIn === undefined) {
+  if (absent.length === nemeses.length && fightsIn === undefined && o.stopsHub !== true) {
     if (nemeses.every((nemesis) => FOR_LARGE_GROUPS.includes(nemesis))) {
       throw new InapplicableFaultsError(
         `None of the faults applies to this world: ${absent.join(', ')}. Choose others, or use --topology standard.`,
@@ -117,7 +119,8 @@ export function drawFaults(
     groups: cluster.groups,
   });
   const kills = fightsIn === undefined ? [] : killsOf(fightsIn, forMs);
-  const schedule = [...drawn, ...kills].toSorted((a, b) => a.atMs - b.atMs);
+  const stop = o.stopsHub === true ? hubStop(cluster.world.topology, forMs) : [];
+  const schedule = [...drawn, ...kills, ...stop].toSorted((a, b) => a.atMs - b.atMs);
   if (schedule.length === 0) {
     throw new StartError(`No fault has room in ${spanOf(forMs)}: give the drill more time with --for.`);
   }

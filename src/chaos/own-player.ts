@@ -23,6 +23,8 @@ import { OWN_BOOK, type Recorder } from './recorder.ts';
 import type { ShardBook } from './shard-book.ts';
 import type { StoreBook } from './store-book.ts';
 import type { ZoneBook } from './zone-book.ts';
+import { hasHomes } from '../services/topology/homes.ts';
+import { guardedFeatures } from '../world/homes/home-features.ts';
 
 /** Deeds that are drawn before a drill begins, to see whether they can be done at all. */
 const DEEDS_TRIED = 200;
@@ -66,11 +68,12 @@ export function ownCalls(
 ): ReadonlyMap<string, OwnCall> {
   const asked = playerCalls(features);
   const hasShards = shardsOf({ groups }).length > 0;
+  const inHomes = hasHomes({ groups }) ? guardedFeatures(worldFeatures(features)).map(({ name }) => name) : [];
   return new Map(
     namedCalls(features).flatMap(({ name, feature, ack = 'quorum', args, travels }) => {
       const call = asked[name];
       const group = groups.find((plan) => plan.features.includes(feature.name))?.name;
-      const isCarried = hasShards && group !== undefined && travels !== undefined;
+      const isCarried = hasShards && group !== undefined && (travels !== undefined || inHomes.includes(feature.name));
       return call === undefined ? [] : [[name, { ...call, ack, args, group, isCarried }] as const];
     }),
   );

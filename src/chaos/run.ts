@@ -31,7 +31,6 @@ import {
   type Traces,
   writeStory,
 } from './leave-traces.ts';
-import type { Merchants } from './merchants.ts';
 import { fightRegion, noFightIn } from './fighters.ts';
 import { drawFaults, strikeAll } from './nemesis.ts';
 import { mustBeNew, mustShow, type OwnDrill } from './own-drill.ts';
@@ -114,6 +113,7 @@ export async function runDrill(
     if (world !== undefined) mustShow(world, options);
   if (options.isFight) mustBeNew(options.folder, 'a fight is judged by its logs');
   if (options.isGrowing === true) mustBeNew(options.folder, '--grow plans its changes');
+  if (options.stopsHub === true) mustBeNew(options.folder, "--stop-hub chooses the hub's members");
   if (options.isKernel) enterOwnNetwork();
   const folder = options.folder ?? makeTempFolder('bluemarble-chaos-');
   const drill = new Drill(options, ports, folder);
@@ -207,9 +207,10 @@ class Drill {
   }
 
   #open(shimsFolder: string): Promise<Cluster> {
-    const { basePort, isWan, isKernel, shards, topologyName, world, isFight } = this.#options;
+    const { basePort, isWan, isKernel, shards, topologyName, world, isFight, stopsHub } = this.#options;
     return Cluster.open({
       shards,
+      stopsHub,
       topologyName,
       folder: this.#folder,
       file: world,
@@ -244,7 +245,7 @@ class Drill {
     const players = new DrillPlayers({ ...this.#options, ...where, ...planned, recorder, timeline });
     this.note(players.describe());
     this.#beganMs = performance.now();
-    const progress = this.#showProgress(cluster, recorder, [promotions, players.merchants]);
+    const progress = this.#showProgress(cluster, recorder, [promotions, players]);
     try {
       const areAllIn = await Promise.race([players.begin(), stopped.then(() => false)]);
       if (!areAllIn && this.#ending.signal.aborted) {
@@ -280,7 +281,11 @@ class Drill {
     const published =
       publish && publishChecks(publishes, { times: publish.times, spans: timeline.spans, struck, misread });
     const grown = this.#growth && [growthCheck(record.changes, this.#growth.steps.length)];
-    const changed = [...(published ?? []), ...(grown ?? [])];
+    const changed = [
+      ...(published ?? []),
+      ...(grown ?? []),
+      ...(players.neighbours ? [players.neighbours.judge()] : []),
+    ];
     const leaders = this.#leaders;
     const verdict = await judgeWorld(cluster, { ...record, leaders, losses, faults, changed, clock, note });
     const story = {
@@ -327,7 +332,7 @@ class Drill {
   #showProgress(
     cluster: Cluster,
     recorder: Recorder,
-    [promotions, merchants]: readonly [Promotions, Merchants],
+    [promotions, { merchants, neighbours }]: readonly [Promotions, DrillPlayers],
   ): { readonly tale: string; stop(): Promise<void> } {
     const tale = writeStory(cluster, { ...this.#options, clock: this.#ports.clock });
     this.#tale = tale;
@@ -337,6 +342,7 @@ class Drill {
       this.#noteLeaders(view);
       promotions.note(cluster.watch.statuses);
       merchants.looked(view);
+      neighbours?.looked(view);
       tale.looked();
       for (const words of this.#troubles.note(view, this.#sinceBeginMs())) this.#say(words);
       this.#say([`${recorder.operations - before} operations`, renderPlain(view), ...moved(view)].join(' | '));

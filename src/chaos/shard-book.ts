@@ -1,4 +1,4 @@
-// Checks the answers of a studio's commands that travel between shards.
+// Checks the answers of a studio's calls that travel between shards, or that homes decide.
 //
 // `own-drill.ts` has one. Such an answer names no log position, so the model `log` can't judge it. This book compares
 // the answers with those that all shards together have given.
@@ -50,7 +50,12 @@ export class ShardBook {
   }
 
   /** Returns `undefined` if no player has made such a call. */
-  judge({ applied, carried, unknown }: Pick<OwnTruth, 'applied' | 'carried' | 'unknown'>): Check | undefined {
+  judge({
+    applied,
+    carried,
+    unknown,
+    shown = [],
+  }: Pick<OwnTruth, 'applied' | 'carried' | 'unknown'> & Partial<OwnTruth>): Check | undefined {
     if (this.#calls.length === 0) return undefined;
     const name = 'each command with spends ran once, and got the answer of its shard';
     if (unknown.length > 0) return { name, result: 'unknown', sentences: unknown };
@@ -61,7 +66,8 @@ export class ShardBook {
     ];
     const ran = logged.filter(({ answer }) => !isRefusal(answer));
     const mayHaveRun = this.#calls.filter(({ outcome: { kind } }) => kind === 'done' || kind === 'uncertain');
-    const faults = [...this.#unexplained(logged), ...surplusOf(ran, mayHaveRun)];
+    const read = shown.map(({ value }) => value).filter(({ f }) => this.covers(f));
+    const faults = [...this.#unexplained([...logged, ...read]), ...surplusOf(ran, mayHaveRun)];
     if (faults.length > 0) return check(name, faults.slice(0, SENTENCES_MAX));
     return { name, result: 'held', sentences: [`${logged.length} answers, ${ran.length} of them done`] };
   }

@@ -24,6 +24,7 @@ Examples:
   bluemarble chaos --for 5m --each
   bluemarble chaos --for 60s --fight
   bluemarble chaos --for 3m --grow
+  bluemarble chaos --for 62s --shards 3 --stop-hub
   bluemarble chaos --for 60s --world ./my-world.ts
   bluemarble chaos --for 60s --world ./my-world.ts --publish ./changed.ts,./my-world.ts --times 20
 
@@ -38,6 +39,7 @@ interface ChaosOptions {
   readonly nemesis?: readonly NemesisName[];
   readonly fight: boolean;
   readonly grow: boolean;
+  readonly stopHub: boolean;
   readonly clients: number;
   readonly players?: number;
   readonly shards?: number;
@@ -85,6 +87,7 @@ export function chaosCommand(program: Command, script: string): void {
         .default(false)
         .conflicts('fight'),
     )
+    .addOption(stopHubOption())
     .option('--clients <n>', 'players who trade', wholeNumber(2, CLIENTS_MAX), 12)
     .option('--world <file>', 'also test your features: a module whose default export lists them', folder)
     .option(
@@ -107,6 +110,12 @@ export function chaosCommand(program: Command, script: string): void {
     .action((options: ChaosOptions) => drill(options, script));
 }
 
+function stopHubOption(): Option {
+  return new Option('--stop-hub', "with --shards: stop only the economy's hub, and check that the other shards go on")
+    .default(false)
+    .conflicts(['nemesis', 'fight', 'grow', 'each', 'publish']);
+}
+
 async function drill(options: ChaosOptions, script: string): Promise<void> {
   const { runChaos } = await import('../chaos/run.ts');
   const { runEach } = await import('../chaos/each.ts');
@@ -125,9 +134,10 @@ async function drill(options: ChaosOptions, script: string): Promise<void> {
       command: `${isClone() ? 'npm run bluemarble --' : 'npx bluemarble'} chaos`,
       forMs: options.for,
       seed: options.seed ?? Math.floor(Math.random() * 1_000_000),
-      nemeses: options.nemesis ?? (options.fight ? [] : NEMESES),
+      nemeses: options.nemesis ?? (options.fight || options.stopHub ? [] : NEMESES),
       isFight: options.fight,
       isGrowing: options.grow,
+      stopsHub: options.stopHub,
       clients: options.clients,
       players: options.players,
       shards: options.shards,

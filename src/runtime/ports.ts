@@ -165,6 +165,8 @@ export interface LoggedLine {
 export interface ArchivedBalances {
   readonly place: number;
   readonly players: readonly { readonly player: number; readonly gold: number }[];
+  /** Shards with homes share their balances. This then has the position of each. */
+  readonly places?: ReadonlyMap<string, number>;
   /** Absent if the archive has no stacks. */
   readonly stacks?: readonly { readonly player: number; readonly kind: string; readonly count: number }[];
 }

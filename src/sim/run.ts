@@ -39,6 +39,7 @@ import {
   heldEverywhere,
   readyForShards,
   shardedWorld,
+  withoutHomes,
   sharingWorld,
   wildWorld,
   type WorldUnderTest,
@@ -92,7 +93,8 @@ export async function runPlan(plan: Plan, world: WorldUnderTest, note?: Note, un
   // The space of players who stand still takes the place of the one that walkers need.
   const played = arePlayersPlaced(world) ? { ...plan, motion: undefined } : plan;
   const drawn = peopled(plan, world);
-  const chosen = drawn !== world && world.topology.nodes.some(({ isCombined }) => isCombined) ? asSmall(drawn) : drawn;
+  const sized = drawn !== world && world.topology.nodes.some(({ isCombined }) => isCombined) ? asSmall(drawn) : drawn;
+  const chosen = plan.hasHomes === true ? sized : withoutHomes(sized);
   const addsShard = plan.growth?.some(({ kind }) => kind === 'add-shard') === true;
   return new Run(played, addsShard ? readyForShards(chosen) : chosen, note).verdict(untilMs);
 }

@@ -13,12 +13,15 @@ import {
   creationOf,
   type Dialect,
   GAPS,
+  HOME_LOGS,
+  STACKS,
   keyOf,
   listOf,
   onConflict,
   quoted,
   type Table,
 } from './tables.ts';
+import { type Database, mergeHomes, type Steps } from './home-rows.ts';
 
 export const DIALECT: Dialect = { number: 'bigint', text: 'text', flag: 'boolean', time: 'timestamptz', json: 'jsonb' };
 /** An entry of an index has 2,704 bytes at most, some of them its own. */
@@ -28,7 +31,7 @@ const START_LENGTH = 200;
 /** Classes of errors: "data exception", and "program limit exceeded". */
 const OF_ROW = /^(?:22|54)/;
 
-/** Held while tables are created or changed. The number is arbitrary. */
+/** A writer holds it while it creates or changes tables, or merges the rows of homes. The number is arbitrary. */
 export const MIGRATION_LOCK = 7_400;
 
 /** Whether the row itself is at fault, so that the database would refuse it each time. */
@@ -49,12 +52,38 @@ export async function enterBatch(
     [log, after, upTo, atMs],
   );
   if (moved.rowCount !== 1) return false;
-  for (const change of changesBy(batch)) {
+  const changes = changesBy(batch);
+  const hasHomes =
+    changes.some(({ table }) => table === HOME_LOGS) || (await existing(client, [HOME_LOGS.name])).length > 0;
+  if (hasHomes) await client.query(`select pg_advisory_xact_lock(${MIGRATION_LOCK})`);
+  for (const change of changes) {
     if (change.table.feature !== undefined || change.table.isLate) await addIfMissing(client, change.table);
     if (change.table.lateColumn !== undefined) await addColumnIfMissing(client, change.table);
     await enter(client, log, change);
   }
+  if (hasHomes) await withHomes(client, (database) => mergeHomes(log, changes, database));
   return true;
+}
+
+/** Returns `undefined` in the archive of a world without homes. */
+export async function withHomes<Result>(
+  client: Client,
+  stepsIn: (database: Database) => Steps<Result>,
+): Promise<Result | undefined> {
+  const tables = await existing(client, [HOME_LOGS.name, STACKS.name]);
+  if (!tables.includes(HOME_LOGS.name)) return undefined;
+  const steps = stepsIn({
+    dialect: DIALECT,
+    hasStacks: tables.includes(STACKS.name),
+    elements: 'json_array_elements($1::json)',
+    time: (ms) => `to_timestamp(${ms} / 1000.0)`,
+  });
+  let step = steps.next();
+  while (step.done !== true) {
+    const [text, ...values] = step.value;
+    step = steps.next((await client.query<Row>(text, values)).rows);
+  }
+  return step.value;
 }
 
 /** Like `enterBatch`, without the rows that the database refuses: they are a gap. */

@@ -40,8 +40,9 @@ import {
   WRITTEN,
 } from './tables.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import { DIALECT, enterBatch, enterSparing, existing, isOfRow, MIGRATION_LOCK } from './postgres-batches.ts';
+import { DIALECT, enterBatch, enterSparing, existing, isOfRow, MIGRATION_LOCK, withHomes } from './postgres-batches.ts';
 import { blankedThings, POSTGRES_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
+import { balancesOfHomes } from './home-rows.ts';
 
 type Driver = new (config: ClientConfig) => Client;
 
@@ -156,6 +157,8 @@ class PostgresArchive implements Archive {
   ): Promise<EngineAnswer<ArchivedBalances>> {
     return this.#answer((client) =>
       this.#transact(client, async () => {
+        const shared = await withHomes(client, (database) => balancesOfHomes(log, { atMs, moves }, database));
+        if (shared !== undefined) return shared;
         const {
           rows: [start],
         } = await client.query<{ place: number }>(READING.start, [log, atMs, moves]);

@@ -13,6 +13,7 @@ import {
   EQUIPMENT,
   FACT_TABLES,
   GAPS,
+  HOME_LOGS,
   ITEMS,
   MOVES,
   PROPERTIES,
@@ -20,6 +21,7 @@ import {
   type Table,
   THINGS,
 } from './tables.ts';
+import { HOMES_FACT } from '../../wire/economy/homes.ts';
 
 export type Value = number | string | boolean | null;
 export type Row = Readonly<Record<string, Value>>;
@@ -28,7 +30,7 @@ export interface TableChange {
   readonly table: Table;
   /** Whole rows, without the name of the log. */
   readonly rows: readonly Row[];
-  /** The keys of rows that are no more. */
+  /** Holds the key of each deleted row, and the time `at`. */
   readonly gone: readonly Row[];
 }
 
@@ -37,6 +39,7 @@ const STANDING: readonly Table[] = [ITEMS, { ...BALANCES, entered: 'put' }];
 const FACTS_BY_NAME: ReadonlyMap<string, Table> = new Map([
   ...[...FACT_TABLES, ...STANDING].map((table) => [table.name, table] as const),
   [PROPS_FACT, PROPERTIES],
+  [HOMES_FACT, HOME_LOGS],
   [SLOTS_FACT, EQUIPMENT],
   [STACKS_FACT, { ...STACKS, entered: 'put' }],
 ]);
@@ -124,7 +127,7 @@ function enterFact(facts: Map<Table, Draft>, { of, key, row }: Fact, line: Audit
   const [name = ''] = Object.keys(table.key);
   const place: Row = table === THINGS ? { kind: text(of), id: text(String(key)) } : { [name]: valueOf(key) };
   const id = table === THINGS ? `${of} ${key}` : `${key}`;
-  if (row === null) return REMEMBERED.includes(of) ? undefined : draft.remove(id, place);
+  if (row === null) return REMEMBERED.includes(of) ? undefined : draft.remove(id, { ...place, at });
   const columns = table === THINGS ? { row: JSON.stringify(cleaned(row)) } : cleaned(row);
   draft.put(id, { ...place, ...columns, at });
 }

@@ -17,7 +17,7 @@ import type {
 } from '../../runtime/ports.ts';
 import type { AuditLine } from '../../wire/staff/audit-log.ts';
 import type { Fact } from '../../wire/staff/audit-log.ts';
-import { changesBy, type TableChange, type Value } from './rows.ts';
+import { changesBy, type Row, type TableChange, type Value } from './rows.ts';
 import { blankedThings, SQLITE_STAFF, STAFF_KINDS, type StaffThing } from './staff-things.ts';
 import {
   additionOf,
@@ -27,6 +27,7 @@ import {
   type Dialect,
   ERASED_AT_ONCE,
   gapRemovals,
+  HOME_LOGS,
   keyOf,
   LATE_TABLES,
   linesOf,
@@ -47,6 +48,7 @@ import {
   WRITTEN,
 } from './tables.ts';
 import { keepDatabaseOutOfGit, keepFolderOutOfGit } from '../node/files/keep-out-of-git.ts';
+import { balancesOfHomes, type Database, mergeHomes, type Steps } from './home-rows.ts';
 
 const DIALECT: Dialect = { number: 'integer', text: 'text', flag: 'integer', time: 'integer', json: 'text' };
 const READING = readingStatements({ mark: '?', time: (parameter) => parameter, all: '*' });
@@ -145,6 +147,8 @@ class SqliteArchive implements Archive {
     { atMs, moves }: { readonly atMs: number; readonly moves: number },
   ): Promise<EngineAnswer<ArchivedBalances>> {
     return this.#answer(() => {
+      const shared = this.#withHomes((database) => balancesOfHomes(log, { atMs, moves }, database));
+      if (shared !== undefined) return shared;
       const place = Number(this.#prepared(READING.start).get(log, atMs, moves)?.['place'] ?? 0);
       const rows = place === 0 ? [] : this.#prepared(READING.balances).all(log, place);
       const players = rows.map(({ player, gold }) => ({ player: Number(player), gold: Number(gold) }));
@@ -269,8 +273,27 @@ class SqliteArchive implements Archive {
     const place = this.#prepared('select place from places where log = ?').get(log)?.['place'] ?? 0;
     if (place !== after) return false;
     this.#prepared('insert or replace into places values (?, ?, ?)').run(log, upTo, atMs);
-    for (const change of changesBy(batch)) this.#change(log, change);
+    const changes = changesBy(batch);
+    for (const change of changes) this.#change(log, change);
+    this.#withHomes((database) => mergeHomes(log, changes, database));
     return true;
+  }
+
+  /** Returns `undefined` in the archive of a world without homes. */
+  #withHomes<Result>(stepsIn: (database: Database) => Steps<Result>): Result | undefined {
+    if (!this.#has(HOME_LOGS.name)) return undefined;
+    const steps = stepsIn({
+      dialect: DIALECT,
+      hasStacks: this.#has(STACKS.name),
+      elements: 'json_each($1)',
+      time: (ms) => ms,
+    });
+    let step = steps.next();
+    while (step.done !== true) {
+      const [text, ...values] = step.value;
+      step = steps.next(this.#prepared(text.replaceAll('$', '?')).all(...values.map(plain)) as readonly Row[]);
+    }
+    return step.value;
   }
 
   #change(log: string, { table, rows, gone }: TableChange): void {

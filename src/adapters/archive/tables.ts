@@ -1,7 +1,7 @@
 // The tables of the archive, as data: both databases make theirs of this, and docs/reference/archive.md lists them.
 //
-// Each row belongs to one log and has its name first, so that logs are entered independently of each other. A row
-// says how its thing is after the last line that was entered, and since when.
+// Each row belongs to one log and has its name first, so that logs are entered independently of each other. Only
+// `home-rows.ts` merges some. A row says how its thing is after the last line that was entered, and since when.
 // Changes go into `MIGRATIONS` as a new step; what a released step says is never changed.
 import type { LoggedLine } from '../../runtime/ports.ts';
 import type { Move } from '../../wire/staff/audit-log.ts';
@@ -79,8 +79,14 @@ export const EQUIPMENT: Table = {
   isLate: true,
 };
 
-/** Only the archive of a world with a catalogue has these. */
-export const LATE_TABLES: readonly Table[] = [STACKS, PROPERTIES, EQUIPMENT];
+/** Lists the shards with homes. `at` is the time of each one's first slot. */
+export const HOME_LOGS: Table = { ...facts('homes', { shard: 'number' }, { hub: 'number' }), isLate: true };
+
+/** Says when a shard with homes has deleted a row. `mark` is a hash of the table and the key. */
+export const REMOVALS: Table = { ...facts('removals', { mark: 'text' }, {}), isLate: true };
+
+/** Only the archive of a world with a catalogue or with homes has these. */
+export const LATE_TABLES: readonly Table[] = [STACKS, PROPERTIES, EQUIPMENT, HOME_LOGS, REMOVALS];
 
 export const GAPS: Table = {
   name: 'gaps',

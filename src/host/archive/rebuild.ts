@@ -8,6 +8,7 @@ import { isRegionOrZone } from '../../services/topology/growth.ts';
 import { booksIn, type World } from '../world-folder.ts';
 import { LostHistory } from './lost-history.ts';
 import { BEGINNING, linesAfter } from './projector.ts';
+import { hasHomes, shardsOf } from '../../services/topology/homes.ts';
 
 export function hasTrimmedGroup(world: World): boolean {
   return trimmedLogsOf(world).some((log) => !isRegionOrZone(log, world.topology));
@@ -34,7 +35,12 @@ export async function clearForRebuild(archive: Archive, world: World): Promise<E
       'Keep it for those, and name an empty database with `bluemarble up --engine archive=ADDRESS`';
     return { kind: 'unavailable', why };
   }
-  return archive.clear(kept);
+  const shards = hasHomes(world.topology) ? shardsOf(world.topology) : [];
+  if (new Set(shards.map(({ name }) => kept.has(name))).size < 2) return archive.clear(kept);
+  const why =
+    "its balances add up all shards, and this machine doesn't hold them all. " +
+    'Name an empty database with `bluemarble up --engine archive=ADDRESS`';
+  return { kind: 'unavailable', why };
 }
 
 export function readersOf(world: World): readonly AuditLogReader[] {

@@ -15,7 +15,8 @@ export class ArchivedLines {
   readonly #archive: Archive;
   readonly #fromMs: number;
   readonly #movesBefore: number;
-  readonly #begun = new Set<string>();
+  /** Says after which position each begun log is read. */
+  readonly #begun = new Map<string, number>();
 
   /** `fromMs` is when the exploit began. `movesBefore` is how many earlier moves to read. */
   constructor(archive: Archive, fromMs: number, movesBefore: number = MOVES_BEFORE) {
@@ -30,21 +31,24 @@ export class ArchivedLines {
     after: number,
   ): Promise<{ readonly upTo: number; readonly lines: readonly AuditLine[] } | undefined> {
     if (!this.#begun.has(log)) {
-      this.#begun.add(log);
       const {
         place,
+        places = new Map([[log, place]]),
         players,
         stacks = [],
       } = valueOf(await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }));
+      for (const [each, start] of places) this.#begun.set(each, start);
       const moves = [...players, ...stacks].map(({ player, ...had }) => ({
         from: 0,
         to: player,
         isLocked: false,
         ...had,
       }));
-      if (place > 0)
+      if (place > 0 || moves.length > 0)
         return { upTo: place, lines: [{ order: place, atMs: 0, call: OPENING, player: 0, commandId: '', moves }] };
     }
+    const start = this.#begun.get(log) ?? 0;
+    if (after < start) return { upTo: start, lines: [] };
     const lines = valueOf(await this.#archive.lines(log, after));
     const last = lines.at(-1);
     return last && { upTo: last.order, lines };

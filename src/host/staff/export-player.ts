@@ -148,7 +148,7 @@ async function printRows(
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<string | undefined> {
   const { groups, regions } = world.topology;
-  /** The log that first listed each row of a region with zones. */
+  /** The log that first listed each row that can move between logs. */
   const listed = new Map<string, string>();
   const isNew = (log: string, row: PersonalRow): boolean => {
     const name = nameInRegion(world.topology, log, row);

@@ -1,18 +1,22 @@
-// Tells when two logs of a region list the same row of a player.
+// Tells when two logs of a region, or two shards, list the same row of a player.
 //
 // `export-player.ts` and the dashboard's support desk use it. The region's log lists a player's own rows, and a zone
-// lists them again if it has fetched them since.
+// lists them again if it has fetched them since. The hub and a home do the same.
 import { zonesOf } from '../../services/topology/growth.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { PersonalRow } from '../../wire/personal.ts';
 import { SKIPPED_ROWS } from '../../world/personal/skipped-rows.ts';
+import { hasHomes, shardsOf } from '../../services/topology/homes.ts';
+import { HOMES } from '../../wire/economy/homes.ts';
 
-/** Returns a row's name in all logs of its region, or `undefined` if no other log can list that row. */
+/** Returns a row's name in all logs of its region or economy, or `undefined` if no other log can list that row. */
 export function nameInRegion(
   topology: Topology,
   log: string,
   { of, key }: Pick<PersonalRow, 'of' | 'key'>,
 ): string | undefined {
+  const isHome = hasHomes(topology) && shardsOf(topology).some(({ name }) => name === log);
+  if (isHome && of !== SKIPPED_ROWS) return JSON.stringify([HOMES, of, key]);
   const plan = topology.regions.find(({ name }) => name === log);
   const region = plan?.zoneOf ?? plan?.number;
   // Each log numbers its own skipped events.

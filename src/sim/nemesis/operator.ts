@@ -36,13 +36,12 @@ export class Operator {
    * Sends a change to a running node, as a supervisor does. Resolves once the log has the goal, and the nodes finish it
    * by themselves. The result is `unavailable` if the node dies first.
    */
-  request(change: TopologyChange, at?: number): Promise<EditResult> {
+  request(change: TopologyChange, at?: number, facts: ChangeFacts = this.facts): Promise<EditResult> {
     const cluster = this.#cluster;
     const nodes = cluster.running();
     const [id = 0] = at === undefined ? this.askable : [at];
     const [node, life] = [nodes.get(id), cluster.life(id)];
     if (node === undefined || life === undefined) return Promise.resolve({ kind: 'unavailable' });
-    const { facts } = this;
     return new Promise((resolve) => {
       void life.ended.then(() => resolve({ kind: 'unavailable' }));
       life.take('order', () => {

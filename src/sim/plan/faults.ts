@@ -99,7 +99,7 @@ export interface DrawOptions {
 }
 
 export function drawPlan({ hasMarkets = false, ...options }: DrawOptions): Plan {
-  const plan = drawWithoutMarket(options);
+  const plan = { ...drawWithoutMarket(options), hasHomes: true };
   const isFree = plan.regions !== undefined && plan.hasStore !== true && !hasNewCode(plan);
   const isMarket = hasMarkets && isFree && new Random(`plan ${plan.seed}`).split('merchant').chance(1, 5);
   if (isMarket) return { ...plan, hasMarket: true };

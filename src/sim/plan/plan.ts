@@ -170,6 +170,8 @@ export interface Plan {
   readonly hasMarket?: true;
   /** So many logs share the economy, and players move between them: only where regions live, and none of the above. */
   readonly shards?: number;
+  /** Without it, shards begin with the older protocol, as in all plans from before 0.3.0. */
+  readonly hasHomes?: boolean;
   /** Those who walk pick things up, strike beasts and are hunted: only where regions live, with features without one order and none of the others above. */
   readonly hasWilds?: true;
   /** How players walk; `undefined` where nobody does. */

@@ -9,6 +9,9 @@ import { runsAtHome } from './home-features.ts';
 import { isSilent } from './letters.ts';
 import type { Shard } from './shard.ts';
 import { Needs } from './slot-watch.ts';
+import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
+import { FIND_PERSONAL, findPersonal } from '../../wire/personal.ts';
+import { argsOf } from '../replies.ts';
 
 export function readGuarded(
   shard: Shard,
@@ -17,14 +20,25 @@ export function readGuarded(
   { order, nowMs }: { readonly order: number; readonly nowMs: number },
 ): Uint8Array {
   const feature = shard.guarded(query.call.split('.')[0] ?? '')?.feature;
-  if (feature === undefined && query.call !== PREVIEW) return read();
+  const searched = shard.isHub ? searchedBy(query) : [];
+  if (feature === undefined && query.call !== PREVIEW && searched.length === 0) return read();
   const needs = new Needs();
   const caller = callerOf(query).player;
   if (caller > 0 && feature !== undefined && !runsAtHome(feature)) needs.cause = feature.name;
-  const reply = shard.watch.during(needs, caller, read);
+  for (const player of searched) shard.watch.during(needs, caller, () => shard.watch.touches(player));
+  // A search reads whatever rows are here, so it needs no other slots.
+  const reply = shard.watch.during(searched.length > 0 ? undefined : needs, caller, read);
   if (!shard.watch.lacks(needs)) return reply;
   const way = shard.isHub ? wayFromHub(shard, needs, caller, nowMs) : wayFromHome(shard, needs);
   return wayReply({ ...way, players: [...new Set([...needs.absent, ...needs.players])] }, order);
+}
+
+/** A search of one log after the other could miss a slot that is under way. So the hub gathers these players. */
+function searchedBy({ call, player, args: bytes }: QueryEnvelope): readonly number[] {
+  if (player > 0 || (call !== FIND_PERSONAL && call !== FIND_PLAYED)) return [];
+  const args = call === FIND_PERSONAL ? argsOf(findPersonal.args, bytes) : argsOf(findPlayed.args, bytes);
+  if (args instanceof Error) return [];
+  return 'guests' in args ? args.guests : [args.player];
 }
 
 type Way = Omit<QueryWay, 'players'>;
