@@ -39,6 +39,8 @@ const shop = parts
   .on(parts, 'due', (c, { player }) => charge(c, player))
   .on(parts, 'fined', (c, { player }) => charge(c, player));
 const OPTIONS = { stock: [], newPlayers: { gold: 100, items: [] } } as const;
+/** Shards with homes need no `spends`. */
+const OLDER_SHARDS = { shards: 2, hasOlderShards: true };
 const file = world({ shop }, OPTIONS);
 
 test('the list names the rules that read or take goods, also through helpers, and no others', () => {
@@ -64,7 +66,7 @@ test('a shard is added only with consent, and a second run needs none', () => {
 });
 
 test('such a rule fails by its name for a player of another shard, and changes nothing', () =>
-  simulate(file, { shards: 2 }, async (game) => {
+  simulate(file, OLDER_SHARDS, async (game) => {
     const [ann, inHub] = [await game.player('ann'), await game.player('bob')];
     await assert.rejects(async () => ann.shop.buy(), /shop\.buy lacks `spends`: holdings\.spend/);
     await assert.rejects(async () => ann.shop.alms(), /shop\.alms lacks `spends`: holdings\.of/);
@@ -84,7 +86,7 @@ test('so does a rule that needs stacks or equipment', () => {
     item: (c) => c.goods.item(c.player, 1) !== undefined,
     equipped: (c) => c.goods.equipped(c.player).hand !== undefined,
   });
-  return simulate(world({ smith }, OPTIONS), { shards: 2 }, async (game) => {
+  return simulate(world({ smith }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     for (const call of ['take', 'equip', 'item', 'equipped'] as const)
       await assert.rejects(async () => ann.smith[call](), /lacks `spends`/);
@@ -100,7 +102,7 @@ test('a timer may look for gold first, and bring it if it finds none', () => {
       return isShort && c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player);
     })
     .on(parts, 'due', (c, { player }) => charge(c, player));
-  return simulate(world({ rent }, OPTIONS), { shards: 2 }, async (game) => {
+  return simulate(world({ rent }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     await ann.rent.rent().orThrow();
     await game.pass('5 s');
@@ -117,12 +119,12 @@ const chest = feature('linearizable', { holdings }).commands({
 });
 
 test('a rule may read back what it has given, unless its file names API level 3', async () => {
-  await simulate(world({ chest }, OPTIONS), { shards: 2 }, async (game) => {
+  await simulate(world({ chest }, OPTIONS), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     assert.equal(await ann.chest.open().orThrow(), 'lamp');
     await assert.rejects(async () => ann.chest.all(), /chest\.all lacks `spends`/);
   });
-  await simulate(world({ chest }, { ...OPTIONS, apiLevel: 3 }), { shards: 2 }, async (game) => {
+  await simulate(world({ chest }, { ...OPTIONS, apiLevel: 3 }), OLDER_SHARDS, async (game) => {
     await assert.rejects(async () => (await game.player('ann')).chest.open(), /chest\.open lacks `spends`/);
   });
 });
@@ -145,7 +147,7 @@ test('at level 3, rules that could declare `spends` need consent, and the others
   assert.deepEqual(missingSpends(features), [...commands, 'shop on due', 'shop on fined']);
   const facts = { running: [], code: { features: worldFeatures(features) } };
   assert.match(
-    warningsOf({ kind: 'add-shard', shard: 'economy-2', nodes: null }, facts).join(),
+    warningsOf(threeShards(), { kind: 'add-shard', shard: 'economy-2', nodes: null }, facts).join(),
     /: the query shop.gold, the query shop.nothing, shop at houses.rentAt, shop at houses.taxAt\./,
   );
 });
@@ -157,7 +159,7 @@ test('at level 3, a world whose timer brings its gold gets a shard without conse
       return c.holdings.bring(player, { gold: 5 }, 'due', { player }) ? undefined : charge(c, player);
     })
     .on(parts, 'due', (c, { player }) => charge(c, player), { spends: () => ({}) });
-  return simulate(world({ rent }, LEVEL_3), { shards: 2 }, async (game) => {
+  return simulate(world({ rent }, LEVEL_3), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     await game.addShard();
     await ann.rent.rent().orThrow();
@@ -173,7 +175,7 @@ const UNCHECKED = {
 };
 for (const [kind, rent] of Object.entries(UNCHECKED)) {
   test(`a ${kind} rule fails loudly if its goods are in another shard`, async () => {
-    const played = simulate(world({ rent }, LEVEL_3), { shards: 2 }, async (game) => {
+    const played = simulate(world({ rent }, LEVEL_3), OLDER_SHARDS, async (game) => {
       const ann = await game.player('ann');
       await ann.rent.rent().orThrow();
       ann.session.close();
@@ -192,7 +194,7 @@ test('a poor player outside the hub gets the reason of the rule only with `isAtM
     exact: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101 }) }),
     atMost: takes({}, (c) => toll(c, c.player), { spends: () => ({ gold: 101, isAtMost: true }) }),
   });
-  return simulate(world({ gate }, LEVEL_3), { shards: 2 }, async (game) => {
+  return simulate(world({ gate }, LEVEL_3), OLDER_SHARDS, async (game) => {
     const ann = await game.player('ann');
     assert.partialDeepStrictEqual(await ann.gate.exact(), { reason: 'not-enough-gold' });
     assert.partialDeepStrictEqual(await ann.gate.atMost(), { reason: 'too-poor' });

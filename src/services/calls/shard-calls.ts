@@ -250,7 +250,7 @@ export function replyTo({ value }: Pick<GroupCall, 'value'>, bytes: Uint8Array):
 }
 
 /** Places of several logs say nothing about what came first. */
-function withoutPlace(outcome: Outcome<unknown>): Outcome<unknown> {
+export function withoutPlace(outcome: Outcome<unknown>): Outcome<unknown> {
   if (outcome.kind === 'done') return { kind: 'done', value: outcome.value };
   if (outcome.kind !== 'rejected') return outcome;
   // A shard may have homes before this gateway's topology says so.

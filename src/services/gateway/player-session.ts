@@ -46,7 +46,7 @@ import type { OwnCall } from './own-account.ts';
 import { answerPositionCall } from './position-calls.ts';
 import { NAMING_CALLS } from './profiles.ts';
 import { SeenPlaces } from '../calls/region-calls.ts';
-import { SHARD_UNKNOWN } from '../calls/shard-calls.ts';
+import { SHARD_UNKNOWN, withoutPlace } from '../calls/shard-calls.ts';
 
 /** A person needs a few calls a second and a busy tool hundreds; neither may starve the others. */
 const CALL_LIMITS: BucketLimits = { perSecond: 1_000, burst: 2_000, debtMax: 4_000 };
@@ -275,7 +275,9 @@ export class PlayerSession implements Viewer {
     const tooFast = this.#tooFast(call);
     if (tooFast !== undefined) return this.#answer(frame.id, tooFast);
     const { id } = frame;
-    const settle = (outcome: Outcome<unknown>): void => this.#settled(id, call, outcome);
+    const isOfHomes = call.inHomes !== undefined && (goesHome || known?.calls?.hasHomes === true);
+    const settle = (outcome: Outcome<unknown>): void =>
+      this.#settled(id, call, isOfHomes ? withoutPlace(outcome) : outcome);
     if (isOfStore(call)) this.#askStore(call, frame, body, settle);
     else if (shards !== undefined) shards.ask({ call, body, shard: this.#shard, settle });
     else if (call.mode === 'query' && call.inHomes !== undefined && known !== undefined)

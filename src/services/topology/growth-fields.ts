@@ -67,7 +67,15 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     handsOver: list(log, LOG_NUMBER_MAX),
     replaces: list(node, REPLACED_IDS_MAX),
   },
-  groups: { wanted: nodes, admitted: nodes, isAdded: boolean(), isOpening: boolean(), homes: oneOf(['switching', 'on']), drain: oneOf(['moving', 'done']), site },
+  groups: {
+    wanted: nodes,
+    admitted: nodes,
+    isAdded: boolean(),
+    isOpening: boolean(),
+    homes: oneOf(['switching', 'on']),
+    drain: oneOf(['moving', 'done']),
+    site,
+  },
   regions: {
     wanted: nodes,
     admitted: nodes,

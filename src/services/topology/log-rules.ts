@@ -104,7 +104,16 @@ function logInsBy(digest: string, studio: StudioCode | undefined): KnownLogIns {
 /** Who hears how a log comes to its rules. */
 export type RulesListener = Pick<
   FeatureRegistry,
-  'nearbyHomes' | 'mayChange' | 'mayRevise' | 'revised' | 'entropy' | 'refused' | 'settled' | 'crowded' | 'changed' | 'watch'
+  | 'nearbyHomes'
+  | 'mayChange'
+  | 'mayRevise'
+  | 'revised'
+  | 'entropy'
+  | 'refused'
+  | 'settled'
+  | 'crowded'
+  | 'changed'
+  | 'watch'
 >;
 
 /** Returns the rules of a group or region. Without `topology`, a home replays its entries but wants no change. */

@@ -8,7 +8,7 @@ import { isEqual } from '../../base/bytes.ts';
 import type { GroupCall } from '../../services/calls/group-calls.ts';
 import type { LateAnswer, Notice } from '../../protocols/state-machine.ts';
 import { askedCommand, decodeReply, encodeReply, isSessionRefusal, type Reply } from '../../wire/calls/command.ts';
-import { carriedReply, LATE_PUSH } from '../../wire/economy/journeys.ts';
+import { carriedReply, isDeferred, LATE_PUSH } from '../../wire/economy/journeys.ts';
 import type { AckLevel } from '../../wire/calls/levels.ts';
 import { type LogPosition, NOWHERE, textOf } from './epoch-chain.ts';
 import type { KnownEntry, LogHistory } from './log-history.ts';
@@ -226,6 +226,9 @@ export class AnswerChecker {
   #isDecided(log: LogHistory, call: Call, { bytes, at: place }: Answered): LogPosition {
     const { at, entry } = log.decidedAt(place);
     if (entry?.notices.some((notice) => isReplyTo(call, bytes, notice)) === true) return at;
+    // A home's answer by former rules keeps the position of the command itself.
+    const hasWaited = entry?.reply !== undefined && isOf(call, entry.data) && isDeferred(decodeReply(entry.reply));
+    if (hasWaited && [...log.applied()].some((later) => isAnswerOf(later, call, bytes))) return at;
     const story = `${log.name}: ${call.name} (${call.session}.${call.number}) answered at ${textOf(at)}`;
     if (entry?.reply === undefined || !isEqual(entry.reply, bytes))
       this.#verdicts.broken('TRUTH', `${story}, which the log does not say`);
@@ -256,7 +259,7 @@ function isAnswerOf(entry: KnownEntry | undefined, call: Call, bytes: Uint8Array
 function isReplyTo({ session, number }: Call, bytes: Uint8Array, { push, value }: Notice): boolean {
   if (push !== LATE_PUSH) return false;
   const late = value as LateAnswer;
-  return late.session === session && late.number === number && isEqual(late.reply, bytes);
+  return late.session === session && (session === 0 || late.number === number) && isEqual(late.reply, bytes);
 }
 
 /** Whether these bytes are the command, as any code had them. */

@@ -155,7 +155,15 @@ export function simulate<World extends readonly Feature[], Result>(
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
   world: World,
-  { seed = 1, regions = false, shards, zones, twin = false, walking, hasOlderShards }: Partial<WalkingOptions> & { readonly hasOlderShards?: boolean } = {},
+  {
+    seed = 1,
+    regions = false,
+    shards,
+    zones,
+    twin = false,
+    walking,
+    hasOlderShards,
+  }: Partial<WalkingOptions> & { readonly hasOlderShards?: boolean } = {},
   play?: (game: Game<World, never>) => Promise<Result>,
 ): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))

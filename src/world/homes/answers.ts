@@ -7,7 +7,7 @@ import { nestedContextOf } from '../nested-context.ts';
 import { answered } from '../shards/events.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
-import { isCall, type Outcome } from './jobs.ts';
+import { isCall, isOutdated, type Outcome } from './jobs.ts';
 import { post } from './letters.ts';
 import { NEW_JOB, remove } from './lines.ts';
 import type { Shard } from './shard.ts';
@@ -39,7 +39,8 @@ function answerShard(shard: Shard, { sender, sendersJob, work }: Job, { result, 
   post(shard, sender, { kind: 'answer', body: { job: sendersJob, result, reply, neededCaller, homes } });
 }
 
-function answerSession({ means }: Shard, { id, index, work }: Job, { result, reply }: Outcome): void {
+function answerSession(shard: Shard, { id, index, work }: Job, { result, reply }: Outcome): void {
+  const { means, step } = shard;
   const { session, number, player, rule: call, kind } = work;
   const isUndone = result === 'undone';
   const decoded = isUndone ? undefined : decodeReply(reply);
@@ -47,7 +48,7 @@ function answerSession({ means }: Shard, { id, index, work }: Job, { result, rep
   // A call that hasn't waited is answered by its own entry.
   if (id === NEW_JOB) return isUndone ? means.undo() : undefined;
   // A repeat compares the reply's position with the last change of this log's rules. So it must be one of this log.
-  const own = decoded && encodeReply({ ...decoded, order: index });
+  const own = decoded && encodeReply({ ...decoded, order: isOutdated(shard, work) ? index : step.index });
   const late = own === undefined ? ASK_AGAIN : kind === 'carried' ? carryReply(own) : own;
   means.answerLate({ session, number, reply: late, isUndone });
 }

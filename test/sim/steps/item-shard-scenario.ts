@@ -58,7 +58,10 @@ const smith = feature('linearizable', { goods }).commands({
 const ALL = worldFeatures(world({ smith }, { stock: [] }));
 const SHARDED = ALL.filter(({ name }) => [SETUP, 'holdings', 'trade', SHARDS].includes(name));
 const FEATURES = [...SHARDED, ...ALL.filter(({ name }) => name === 'smith')];
-const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
+const TOPOLOGY: Topology = withOlderShards(
+  simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE),
+  3,
+);
 const LOGS: readonly number[] = shardsOf(TOPOLOGY);
 const HUB: number = LOGS[0] ?? 0;
 

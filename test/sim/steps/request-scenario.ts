@@ -51,7 +51,10 @@ const square = feature('regional', {
   );
 
 const OWN: readonly Feature[] = world({ vendor, square });
-const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
+const TOPOLOGY: Topology = withOlderShards(
+  simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE),
+  2,
+);
 const [HUB = 0, SECOND = 0]: readonly number[] = shardsOf(TOPOLOGY);
 const REGION: number = TOPOLOGY.regions[0]?.number ?? 0;
 const SHARED = [holdings, trade, shards] as readonly Feature[];

@@ -26,7 +26,10 @@ import { Harness } from './harness.ts';
 
 const OFFICE: SagaFeature = sagaFeature({ name: 'office', version: 1, sagas: [buyTitle] });
 const OWN = [stall, titles, OFFICE] as readonly Feature[];
-const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE), 2);
+const TOPOLOGY: Topology = withOlderShards(
+  simulated(withAllFeatures(seedTopology({ world: 'steps' }), OWN), IN_SPACE),
+  2,
+);
 const [HUB = 0, SECOND = 0]: readonly number[] = shardsOf(TOPOLOGY);
 const LOGS = [HUB, SECOND] as const;
 const SHARED = [holdings, trade, shards] as readonly Feature[];

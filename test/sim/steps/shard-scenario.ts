@@ -23,7 +23,10 @@ import type { InjectedFault, Played, Scenario } from './scenario.ts';
 import { Harness } from './harness.ts';
 
 const FEATURES = [holdings, trade, shards] as readonly Feature[];
-const TOPOLOGY: Topology = withOlderShards(simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE), 3);
+const TOPOLOGY: Topology = withOlderShards(
+  simulated(withAllFeatures(seedTopology({ world: 'steps' }), []), IN_SPACE),
+  3,
+);
 const LOGS: readonly number[] = shardsOf(TOPOLOGY);
 const FAR_MS = 4_000_000_000_000;
 /** They live in the shards after the hub, one in each. */
