@@ -21,6 +21,7 @@ import { type Infer, integer, list, nothing, type Schema } from '../wire/schema.
 import {
   command,
   type CommandContext,
+  type EntryContext,
   type Feature,
   type NeededStates,
   query,
@@ -47,6 +48,7 @@ import { isIntact, stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';
 import { isRevised } from '../world/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
+import type { Guests } from '../world/stock-traits.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -219,6 +221,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
   stockTraits: {
     personal: { rowsOf: offerRowsOf },
     locks: ({ offers }, player) => offers.by('from', player).map(lockOf),
+    endOffers,
   },
   promise: 'linearizable',
   version: 1,
@@ -298,6 +301,15 @@ function expireOffers(state: Trade, nowMs: number, tell: Tell, here?: Surroundin
     for (const player of [offer.from, offer.to])
       if (isHere(state.ledger, player)) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
   }
+}
+
+function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: EntryContext): number {
+  const ended = [...state.offers].filter(({ from, to }) => isGuest(from) || isGuest(to)).slice(0, max);
+  for (const offer of ended) {
+    returnStake(state, offer, here);
+    for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
+  }
+  return ended.length;
 }
 
 function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer, here: Surroundings | undefined): void {

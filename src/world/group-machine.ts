@@ -84,6 +84,7 @@ import { withHomeHooks } from './homes/home-hooks.ts';
 import { checkHomesChange, homesOpening } from './homes/home-rules.ts';
 import { bookedMs } from './homes/books.ts';
 import { HOLDINGS } from './homes/home-features.ts';
+import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -310,9 +311,29 @@ class FeatureMachine implements StateMachine {
     return this.#homes.hooks?.shard.isHub === false ? (this.#rules.atHome?.() ?? {}) : this.#rules;
   }
 
+  /** It's `undefined` unless the log has homes on, or its leader can simply turn them on. */
+  get #nearbyHomes(): readonly number[] | undefined {
+    const nearby = this.#rules.nearbyHomes?.();
+    if (nearby === undefined || this.#homes.hooks !== undefined) return nearby;
+    return this.#homes.paused !== undefined || needsSwitch(this.#here) ? undefined : nearby;
+  }
+
+  /** A new home takes nothing until it has the guard and its features. */
+  get #awaitsHomes(): boolean {
+    if (this.#homes.hooks === undefined) return this.#nearbyHomes !== undefined;
+    return this.#wanted !== undefined && !this.#isRefused && this.#homes.isEmptyHome;
+  }
+
+  #waitsForSwitch(request: Uint8Array): boolean {
+    const { paused } = this.#homes;
+    if (paused === undefined) return false;
+    const command = this.#commandIn(request);
+    return command !== undefined && waitsForSwitch(paused, command, this.#parts.command(command.call)?.call);
+  }
+
   opening(): Uint8Array | undefined {
     if (this.#isRevisionDue) return REVISE;
-    const nearby = this.#rules.nearbyHomes?.();
+    const nearby = this.#nearbyHomes;
     const ofHomes = nearby && homesOpening(this.#here, this.#homes.part, nearby);
     const ofRules = this.changeTo(this.#wanted);
     // The wanted rules come first, because the former ones may not fit homes.
@@ -333,7 +354,8 @@ class FeatureMachine implements StateMachine {
    */
   isForeign(request: Uint8Array, kind: 'command' | 'query'): boolean {
     if (kind === 'command' && this.#isRevisionDue) return true;
-    if (this.#homes.hooks === undefined && this.#rules.nearbyHomes?.() !== undefined) return true;
+    if (this.#awaitsHomes) return true;
+    if (kind === 'command' && this.#waitsForSwitch(request)) return true;
     const wanted = this.#wanted;
     if (this.#drawsChance && this.#secret === undefined && this.#offer.isMade && this.#mayDraw(request, kind))
       return true;
@@ -389,6 +411,9 @@ class FeatureMachine implements StateMachine {
   }
 
   #apply({ index, timeMs, command: bytes }: AppliedEntry): Applied {
+    // The leader has appended this command before it knew of the pause.
+    if (this.#waitsForSwitch(bytes))
+      return { reply: refusal('too-many-outstanding', index), notices: NO_NOTICES, isUndone: true };
     this.#timeMs = timeMs;
     this.#work.effects.begin();
     this.#faults.expire(timeMs);

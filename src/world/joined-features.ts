@@ -25,6 +25,8 @@ export const joinRules: Shape<string, { readonly isChanged: boolean }, 'rules-re
   ['rules-refused'],
 );
 
+export const JOIN = { name: RULES_JOIN, shape: joinRules };
+
 /** `JOINED_NAMES` in `feature-versions.ts` has the same names. */
 export const joinedFeatures: readonly Feature[] = [
   hubMark,

@@ -86,6 +86,11 @@ export class Outboxes {
     return box === undefined || box.always.size < max;
   }
 
+  /** Returns the number of the last event that was ever emitted for this log. */
+  lastNumber(to: number): number {
+    return (this.#boxes.get(to) ?? EMPTY).lastNumber;
+  }
+
   /** Counts those of the events that must arrive which wait for this log and match. */
   count(to: number, matches: (body: Uint8Array) => boolean): number {
     const { always } = this.#boxes.get(to) ?? EMPTY;

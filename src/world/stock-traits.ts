@@ -29,6 +29,8 @@ export interface StockTraits<State = unknown> {
    * named as in `HeldRow`, so the feature may leave out the locks without it.
    */
   locks?(state: State, player: number, item: number): readonly Lock[];
+  /** Ends the offers of players who live in another shard, before a switch to homes. Returns how many it has ended. */
+  endOffers?(state: State, whose: Guests, entry: never): number;
   /** Says what a restore of the region must keep, because another log has the other half. */
   readonly outlivesRestore?: OutlivesRestore;
   /** The primary of each region runs this task regularly. */
@@ -44,6 +46,12 @@ export interface StockTraits<State = unknown> {
   readonly inZones?: 'each' | 'none';
   /** Lists the staff roles that may make the feature's calls for operators. */
   readonly staffRights?: readonly StaffRight[];
+}
+
+export interface Guests {
+  isGuest(player: number): boolean;
+  /** One entry ends at most this many offers. */
+  readonly max: number;
 }
 
 export interface OutlivesRestore {

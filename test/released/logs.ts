@@ -39,6 +39,7 @@ export interface LogEnd {
 
 /** The log of a group or region, out of a copy that still has all of it. */
 export interface ReleasedLog {
+  readonly number: number;
   readonly name: string;
   readonly entries: readonly Entry[];
   /** The checkpoints of all copies. */
@@ -82,12 +83,12 @@ export function logsOf(files: Files): readonly ReleasedLog[] {
     });
     const entries = copies.find(([first]) => first?.index === 1);
     assert.ok(entries !== undefined, `a copy still has all of ${name}`);
-    const rules = logRules(plan, code);
+    const rules = logRules(plan, { ...code, topology });
     const open = (founding: FeatureVersions = code.featureVersionsOf(plan) ?? rules.founding): VersionedMachine => {
       return createVersionedMachine({ ...rules, founding }, surroundingsOf(topology, number));
     };
     const saved = folders.flatMap((each) => checkpointsIn(files, each, { name, topology }));
-    return { name, entries, saved, open, today: rules.wanted ?? [] };
+    return { number, name, entries, saved, open, today: rules.wanted ?? [] };
   });
 }
 

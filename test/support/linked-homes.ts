@@ -84,7 +84,7 @@ export class LinkedHomes extends LogLinks {
   #replies = new Map();
   #numbers = new Map();
 
-  constructor(own: readonly Feature[], count = 3) {
+  constructor(own: readonly Feature[], count = 3, { isOlder = false } = {}) {
     const [all, faults] = [worldFeatures(own), new Array<Fault>()];
     const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
     const numbers = shardsOf(topology);
@@ -100,7 +100,7 @@ export class LinkedHomes extends LogLinks {
     [this.hub, this.region, this.faults] = [this.shards[0], region, faults];
     for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
     for (const log of shards) {
-      log.serve('$homes.begin', null);
+      if (!isOlder) log.serve('$homes.begin', null);
       log.serve('$homes.learn', numbers);
     }
   }

@@ -83,6 +83,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...lossLines(view.regions),
     ...troubleLines(view, size),
     ...warningLines(CHANGE, view.unfinished ?? [], size),
+    ...warningLines(NOTE, view.hasOlderShards === true ? [SWITCH_ADVICE] : [], size),
     ...warningLines(RISK, presentRisks(view), size),
     ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
     ...archiveLines(view),
@@ -381,6 +382,8 @@ function shortName(name: string): string {
 const HEAD = 'TROUBLE  ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
+const NOTE = 'NOTE     ';
+const SWITCH_ADVICE = 'The shards use the older protocol, so your rules all run in the hub. See `bluemarble shard switch --help`';
 const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';

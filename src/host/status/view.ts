@@ -41,6 +41,7 @@ import { zoneView } from './zone-view.ts';
 import { hangingRules } from './hanging-rules.ts';
 import { canHoldGroups } from '../../wire/topology/node-kinds.ts';
 import { homesIn, homeTroubles } from './homes-view.ts';
+import { hasOlderShards } from '../../services/topology/homes.ts';
 
 export type * from '../../wire/status/world-view.ts';
 
@@ -117,6 +118,7 @@ export function viewOf(
     linkFaults: around.linkFaults,
     inHand: around.inHand,
     ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),
+    ...(hasOlderShards(topology) && { hasOlderShards: true }),
     machines: machineLosses(topology, new Set(down)),
     spareNodes: spareNodes(topology, unreliableNodes(topology, now)),
     crowd: around.crowd,

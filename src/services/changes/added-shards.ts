@@ -13,12 +13,15 @@ import { featuresAgainstHomes, wantsHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { Feature } from '../../world/feature.ts';
 import { unguardedAdvice } from '../../world/homes/home-features.ts';
+import { groupOfSite } from '../topology/sites.ts';
 
 export interface AddShard {
   readonly kind: 'add-shard';
   readonly shard: string;
   /** Its members. `null` means those of the first shard. */
   readonly nodes: readonly string[] | null;
+  /** Without `nodes`, the shard gets the members of this site's placement group. */
+  readonly site?: string | null;
   /** The operator accepts that rules without `spends` fail for the shard's players. */
   readonly acceptsMissingSpends?: boolean | null;
 }
@@ -28,14 +31,19 @@ export const addShard: ChangeKind<AddShard> = {
     kind: oneOf(['add-shard']),
     shard: plainName,
     nodes: nullable(plainNames),
+    site: nullable(plainName),
     acceptsMissingSpends: nullable(boolean()),
   }),
-  edit(now, { shard, nodes, acceptsMissingSpends }, { code, running, isRevised }) {
+  edit(now, { shard, nodes, site, acceptsMissingSpends }, { code, running, isRevised }) {
     const unknown = nodes?.find((name) => now.nodes.every((node) => node.name !== name));
     if (unknown !== undefined) return noSuchNode(now, unknown);
-    const members = nodes === null ? undefined : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
+    const ofSite = site ? groupOfSite(now, site) : undefined;
+    if (site && ofSite === undefined) return `There is no site ${site}. Add it with \`bluemarble site add\`.`;
+    const members = nodes === null ? ofSite && goalOf(ofSite) : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
     const shards = shardsOf(now);
     const known = shards.find(({ name }) => name === shard);
+    if (known?.drainedPercent !== undefined)
+      return `${shard} is drained. Use it again with \`bluemarble shard drain ${shard} --cancel\`, or name the next shard.`;
     if (known !== undefined) {
       const goal = goalOf(known);
       const isSame =

@@ -13,6 +13,7 @@ import { type ReplaceNode, replaceInTopology } from './replaced-nodes.ts';
 import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 import { type MergeZone, mergeZone, type SplitZone, splitZone } from './zone-changes.ts';
+import { type DrainShard, drainShard, type SwitchShards, switchShards } from './shard-changes.ts';
 
 export type TopologyChange =
   | AddNodes
@@ -23,6 +24,8 @@ export type TopologyChange =
   | SpreadLogs
   | ReplaceNode
   | AddShard
+  | SwitchShards
+  | DrainShard
   | AddSite
   | SplitZone
   | MergeZone;
@@ -36,6 +39,8 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'spread-logs': spreadLogs,
   'replace-node': replaceInTopology,
   'add-shard': addShard,
+  'switch-shards': switchShards,
+  'drain-shard': drainShard,
   'add-site': addSite,
   'split-zone': splitZone,
   'merge-zone': mergeZone,

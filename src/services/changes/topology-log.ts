@@ -20,7 +20,7 @@ import {
   type TopologyWrite,
   writeTopology,
 } from '../../wire/topology/topology-calls.ts';
-import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { JOIN } from '../../world/joined-features.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askService } from '../calls/ask-service.ts';
 import { withAdditionsOf } from '../topology/file-edits.ts';
@@ -47,7 +47,6 @@ const TOO_LARGE = 'This change is too large for one step. Make it in smaller ste
 const NOT_RECORDED = "The log rejects the edits of this node's topology file. Make the change with a command.";
 const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
 const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
-const JOIN = { name: RULES_JOIN, shape: joinRules };
 
 /**
  * Returns the next topology, or a sentence that says why there is none. It may run several times, also after its own

@@ -16,7 +16,17 @@ const STORE = 'the store';
 export function unfinishedChanges(topology: Topology): readonly string[] {
   const { nodes, regions } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
-  return [...memberChanges(topology), ...drainClauses(topology, draining), ...tileClauses(topology, regions)];
+  return [...memberChanges(topology), ...drainClauses(topology, draining), ...tileClauses(topology, regions), ...switchClauses(topology), ...shardDrainClauses(topology.groups)];
+}
+
+export function switchClauses({ groups }: Topology): readonly string[] {
+  return groups.some(({ homes }) => homes === 'switching') ? ['the shards are switching their protocol'] : [];
+}
+
+export function shardDrainClauses(groups: readonly GroupPlan[]): readonly string[] {
+  return groups.flatMap(({ name, drainedPercent = 100 }) =>
+    drainedPercent < 100 ? `${name} is draining (${drainedPercent} % done)` : [],
+  );
 }
 
 /** Returns a clause for each log that is changing, and one if the CRDT store is. */

@@ -9,7 +9,7 @@ import type { GroupLoop } from '../../runtime/group-loop.ts';
 import type { RaftGroup } from '../../runtime/raft-group.ts';
 import { encodeQuery } from '../../wire/calls/command.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
-import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
+import { JOIN } from '../../world/joined-features.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { askService } from '../calls/ask-service.ts';
 import { HOMES, homesStanding } from '../../wire/economy/homes.ts';
@@ -19,7 +19,6 @@ import { shardsOf } from '../topology/shards.ts';
 import type { GroupPlan } from '../topology/topology.ts';
 import { arrived, type MemberStep, nextMemberStep } from './member-steps.ts';
 
-const JOIN = { name: RULES_JOIN, shape: joinRules };
 const STANDING = { name: `${HOMES}.standing`, shape: homesStanding };
 /** No feature has this query. Only a leader that a majority still follows refuses it. */
 const PROOF = encodeQuery({ player: 0, call: 'leads', args: new Uint8Array(0) });
@@ -112,8 +111,7 @@ export class GroupChanges implements TaskSource {
     const marked = await askService(this.#route, { group, mode: 'command' }, JOIN, HUB_MARK);
     if (marked.kind !== 'done' || homes === undefined) return marked.kind === 'done';
     // The hub's leader turns homes on as soon as it has this topology.
-    const standing = await askService(this.#route, { group, mode: 'query' }, STANDING, null);
-    return standing.kind === 'done' && standing.value.isOn;
+    return areHomesOn(this.#route, group);
   }
 
   #stuckSentence(group: string, step: Step): string {
@@ -131,6 +129,12 @@ export class GroupChanges implements TaskSource {
       `If it's down, start it with \`bluemarble restart ${names[0]}\``
     );
   }
+}
+
+/** Returns `false` as well if the shard doesn't answer. */
+export async function areHomesOn(route: AskingRoute, group: number): Promise<boolean> {
+  const standing = await askService(route, { group, mode: 'query' }, STANDING, null);
+  return standing.kind === 'done' && standing.value.isOn;
 }
 
 function isLeading(group: RaftGroup): Promise<boolean> {

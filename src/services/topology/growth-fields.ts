@@ -73,7 +73,7 @@ const OF_LISTS: Readonly<Record<string, Schemas>> = {
     isAdded: boolean(),
     isOpening: boolean(),
     homes: oneOf(['switching', 'on']),
-    drain: oneOf(['moving', 'done']),
+    drainedPercent: integer(0, 100),
     site,
   },
   regions: {

@@ -14,6 +14,12 @@ export function shardsOf({ groups }: Groups): readonly GroupPlan[] {
   return groups.filter(({ features }) => features.includes(SHARDS));
 }
 
+/** Changes each shard except the hub. */
+export function withFurtherShards(topology: Topology, changed: (shard: GroupPlan) => GroupPlan): Topology {
+  const further = shardsOf(topology).slice(1);
+  return { ...topology, groups: topology.groups.map((plan) => (further.includes(plan) ? changed(plan) : plan)) };
+}
+
 /** Returns whether every shard's log has homes on, or will before it decides any command. */
 export function hasHomes(topology: Groups): boolean {
   const [, second] = shardsOf(topology);
@@ -25,9 +31,14 @@ export function wantsHomes(topology: Groups): boolean {
   return shardsOf(topology)[1]?.homes === 'on';
 }
 
+/** Returns whether the world has shards of the older protocol, and nobody has asked for their switch. */
+export function hasOlderShards(topology: Groups): boolean {
+  return shardsOf(topology).some(({ homes }, place) => place > 0 && homes === undefined);
+}
+
 /** Returns the open, undrained shards in which new players of a site get homes. A site without any gets all. */
 export function nearbyShards(topology: Places, site: string | undefined): readonly number[] {
-  const open = shardsOf(topology).filter(({ isOpening, drain }) => isOpening !== true && drain === undefined);
+  const open = shardsOf(topology).filter(({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined);
   const inSite = site === undefined ? [] : open.filter((shard) => siteOfShard(topology, shard) === site);
   return (inSite.length > 0 ? inSite : open).map(({ number }) => number);
 }

@@ -125,7 +125,7 @@ export interface GroupPlan {
   /** Says whether this further shard decides its players' calls. It's absent under the protocol of releases before 0.3.0. */
   readonly homes?: 'switching' | 'on';
   /** Says how far `shard drain` has moved this shard's players. Such a shard gets no new ones. */
-  readonly drain?: 'moving' | 'done';
+  readonly drainedPercent?: number;
   /** The site whose primaries this group appoints. */
   readonly site?: string;
 }

@@ -202,6 +202,8 @@ export class SimulatedGame implements Growth {
 
   readonly split: Growth['split'] = (...words) => this.#growth.split(...words);
   readonly merge: Growth['merge'] = (...words) => this.#growth.merge(...words);
+  readonly drainShard: Growth['drainShard'] = (...words) => this.#growth.drainShard(...words);
+  readonly switchShards: Growth['switchShards'] = () => this.#growth.switchShards();
   readonly addShard: Growth['addShard'] = (...words) => this.#growth.addShard(...words);
   readonly moveToShard: Growth['moveToShard'] = (...words) => this.#growth.moveToShard(...words);
   readonly addSite: Growth['addSite'] = (...words) => this.#growth.addSite(...words);

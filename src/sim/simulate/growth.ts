@@ -58,6 +58,8 @@ export interface ShardOptions {
   readonly name?: Group;
   /** Its global nodes. The default is those of the first shard. */
   readonly members?: readonly string[];
+  /** Puts the shard on the global nodes of this site. */
+  readonly site?: string;
   /** Adds the shard although rules without `spends` may fail for its players. */
   readonly acceptMissingSpends?: boolean;
 }
@@ -85,6 +87,10 @@ export interface Growth {
   merge(zone: string): Promise<void>;
   /** Adds a shard to the economy, and returns its name. It takes some of the new players. */
   addShard(options?: ShardOptions): Promise<Group>;
+  /** Moves a shard's players to the other shards, and gives it no new ones. `cancel` lets it take players again. */
+  drainShard(shard: Group, options?: { readonly cancel?: boolean }): Promise<void>;
+  /** Switches shards of the older protocol to today's. */
+  switchShards(): Promise<void>;
   /** Moves a player's goods to this shard. */
   moveToShard(player: { readonly session: { readonly player: number } }, shard: Group): Promise<void>;
   /** Makes a site of these nodes, of which three must be global. It gets each region whose copies all lie in it. */
@@ -168,16 +174,26 @@ export class GameGrowth implements Growth {
     return this.#make(`merges ${zone}`, { kind: 'merge-zone', zone });
   }
 
-  async addShard({ name, members, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
+  async addShard({ name, members, site, acceptMissingSpends = false }: ShardOptions = {}): Promise<Group> {
     const shard = name ?? (await this.#nextShard());
     const change = {
       kind: 'add-shard',
       shard,
       nodes: members ?? null,
+      site: site ?? null,
       acceptsMissingSpends: acceptMissingSpends,
     } as const;
     await this.#make(`adds the shard ${shard}`, change);
     return shard;
+  }
+
+  drainShard(shard: Group, { cancel = false }: { readonly cancel?: boolean } = {}): Promise<void> {
+    const words = cancel ? `cancels the drain of ${shard}` : `drains ${shard}`;
+    return this.#make(words, { kind: 'drain-shard', shard, isCancelled: cancel });
+  }
+
+  switchShards(): Promise<void> {
+    return this.#make('switches the shards', { kind: 'switch-shards' });
   }
 
   async #nextShard(): Promise<Group> {
@@ -206,6 +222,8 @@ export class GameGrowth implements Growth {
     const [hub, to] = [shards[0]?.number, shards.find(({ name }) => name === shard)?.number];
     if (hub === undefined || to === undefined)
       throw this.#error('refused', `There is no shard "${shard}". Name one that \`game.addShard()\` has returned.`);
+    if (shards.some(({ number, drainedPercent }) => number === to && drainedPercent !== undefined))
+      throw this.#error('refused', `${shard} is drained, and takes no players. Cancel its drain first.`);
     this.#begin(`moves player ${player} to ${shard}`);
     const hasArrived = (): boolean => {
       const home = this.#readLeader(to, WHERE, { player });

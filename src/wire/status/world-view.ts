@@ -151,6 +151,8 @@ export interface WorldView {
   readonly revision?: number;
   /** A clause for each change of nodes, logs or zones that isn't finished. */
   readonly unfinished?: readonly string[];
+  /** It's set until `shard switch` has begun in a world whose shards use the older protocol. */
+  readonly hasOlderShards?: boolean;
   /** It's absent if the supervisor runs a release before 0.3.0. */
   readonly machines?: readonly MachineView[];
   /** How many further nodes may fail, whichever they are, before a log stops. It's absent with `machines`. */

@@ -59,6 +59,17 @@ export class HomeHolder implements HomeHooksHolder {
     this.hooks.shard.ledger.others = NOTHING_ELSEWHERE;
   }
 
+  /** Returns the state of `$homes` while a switch pauses the log. */
+  get paused(): HomeState | undefined {
+    const state = this.hooks === undefined ? (this.part?.state as HomeState | undefined) : undefined;
+    return state !== undefined && state.switching.get().senders.length > 0 ? state : undefined;
+  }
+
+  /** It's true for a home that has yet to take its first slot. */
+  get isEmptyHome(): boolean {
+    return this.hooks?.shard.isHub === false && this.hooks.shard.state.residents.size === 0;
+  }
+
   /** A home passes a player's command for a feature that it lacks on to the hub. This call stands in for it. */
   relayFor(player: number): LocatedCall<Command> | undefined {
     const { part, hooks } = this;

@@ -32,6 +32,7 @@ import { tablesOf } from '../personal/declared-rows.ts';
 import { blankArrived, finishErasures } from '../zones/moving-erasures.ts';
 import { trafficOf } from './books.ts';
 import { searchOverdue } from './losses.ts';
+import { sweepSlots } from './sweeps.ts';
 
 type NewWork = Pick<Work, 'kind' | 'rule' | 'feature'> & Partial<Work>;
 
@@ -214,6 +215,7 @@ export class HomeLog implements HomeHooks {
       if (outcome !== undefined) finish(shard, job, outcome);
     }
     shard.effort = 0;
+    sweepSlots(shard);
     settleLoans(shard);
     searchOverdue(shard);
     if (shard.state.erased.size === 0) return;

@@ -6,12 +6,11 @@ import { serviceCommand } from '../../wire/calls/command.ts';
 import { BEGIN_HOMES, HOMES, learnShards } from '../../wire/economy/homes.ts';
 import { HUB_MARK } from '../../wire/economy/journeys.ts';
 import type { Feature, Surroundings } from '../feature.ts';
-import { joinRules, RULES_JOIN } from '../joined-features.ts';
+import { JOIN } from '../joined-features.ts';
 import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { guardedFeatures, unguardedAdvice, unguardedFeatures } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
 
-const JOIN = { name: RULES_JOIN, shape: joinRules };
 const LEARN = { name: `${HOMES}.learn`, shape: learnShards };
 
 /** Returns the next command that turns homes on, or that teaches the log its nearby shards. */

@@ -9,6 +9,7 @@ import { SingleRow } from '../tables/single-row.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import { RowChanges } from '../row-changes.ts';
+import { drains } from '../../wire/economy/home-changes.ts';
 
 const MANY = Number.MAX_SAFE_INTEGER;
 const SERIALS_PER_MS = 1_024;
@@ -31,6 +32,32 @@ const headColumns = {
   bookedMs: count,
   /** The log then looks for overdue slots and jobs. */
   searchMs: dueMs,
+};
+
+const switchColumns = {
+  /** A paused log takes only the events of these logs. The list is empty unless the log is paused. */
+  senders: list(count, MANY),
+  /** A further shard keeps the numbers of its last events to them. Only the hub uses the other columns. */
+  lastSent: list(count, MANY),
+  round: count,
+  /** Counts the reports that this round still lacks. */
+  awaited: count,
+  quietRounds: count,
+  /** The attempt is given up at this time. */
+  endMs: count,
+  dueMs,
+};
+
+const sweepColumns = {
+  /** The hub has last begun a walk for this layout. `isOfAll` is set until all slots have it. */
+  layout: count,
+  isOfAll: boolean(),
+  drains,
+  /** The walk has passed this player, and ends with `highest`. It waits for the slots of `batch`. */
+  passed: count,
+  highest: count,
+  batch: list(count, MANY),
+  dueMs,
 };
 
 const jobColumns = {
@@ -143,10 +170,14 @@ function create() {
   const undoLog = new UndoLog();
   const first = { isOn: false, serial: 0, rules: 0, nearby: [], bookedMs: 0, searchMs: null };
   const head = new SingleRow({ name: 'head', columns: headColumns, first }, undoLog);
+  const unpaused = { senders: [], lastSent: [], round: 0, awaited: 0, quietRounds: 0, endMs: 0, dueMs: null };
+  const switching = new SingleRow({ name: 'switching', columns: switchColumns, first: unpaused }, undoLog);
+  const unswept = { layout: 0, isOfAll: false, drains: [], passed: 0, highest: 0, batch: [], dueMs: null };
+  const sweep = new SingleRow({ name: 'sweep', columns: sweepColumns, first: unswept }, undoLog);
   const named = { ...slotTables(undoLog), ...workTables(undoLog) };
   const tables = Object.values(named) as readonly unknown[] as readonly Table[];
   // `rulesInForce` follows from the log's features, so it's saved nowhere.
-  return { undoLog, head, ...named, singles: [head], tables, facts: new RowChanges(undoLog), rulesInForce: -1 };
+  return { undoLog, head, switching, sweep, ...named, singles: [head, switching, sweep], tables, facts: new RowChanges(undoLog), rulesInForce: -1 };
 }
 export type HomeState = ReturnType<typeof create>;
 export const createHomeState: () => HomeState = create;
@@ -183,6 +214,8 @@ export function firstDue<Row extends { readonly dueMs: number | null }>(
 /** Returns when the log next has work of `$homes`. */
 export function dueOf({
   head,
+  switching,
+  sweep,
   rulesInForce,
   jobs,
   peers,
@@ -192,9 +225,9 @@ export function dueOf({
   erased,
 }: HomeState): number | undefined {
   const { isOn, rules, searchMs } = head.get();
-  if (!isOn) return undefined;
+  if (!isOn) return switching.get().dueMs ?? undefined;
   if (rules !== rulesInForce) return 0;
-  let earliestMs = searchMs ?? Infinity;
+  let earliestMs = Math.min(searchMs ?? Infinity, sweep.get().dueMs ?? Infinity);
   for (const table of [jobs, peers, loans, wanted, unfit, erased])
     earliestMs = Math.min(earliestMs, (table.least('dueMs') as number | undefined) ?? Infinity);
   return earliestMs === Infinity ? undefined : earliestMs;

@@ -16,6 +16,9 @@ import { isSilent, takePiece } from './letters.ts';
 import { borrow } from './loans.ts';
 import { noteErased } from '../zones/moving-erasures.ts';
 import { countsOf } from './books.ts';
+import { setDrains } from './sweeps.ts';
+import { beginAttempt, leadSwitch, needsSwitch, takeReport, takeStep } from './switching.ts';
+import { DRAIN_SHARDS, SWITCH_SHARDS, switchReport, switchStep } from '../../wire/economy/home-changes.ts';
 
 const { create, save, slices, load, undoLog } = ofTables<HomeState>(createHomeState);
 
@@ -27,8 +30,16 @@ export const homesFeature: Feature<HomeState> = {
   version: 1,
   needs: [],
   commands: {
-    begin: command('service', calls.BEGIN_HOMES.shape, ({ head }: HomeState) => {
-      head.update({ isOn: true });
+    begin: command('service', calls.BEGIN_HOMES.shape, ({ head, switching }: HomeState, _none, { here }) => {
+      if (switching.get().senders.length === 0 && !needsSwitch(here)) head.update({ isOn: true });
+      return done(null);
+    }),
+    switch: command('service', SWITCH_SHARDS.shape, (state: HomeState, further, { nowMs }) => {
+      beginAttempt(state, further, nowMs);
+      return done(null);
+    }),
+    drain: command('service', DRAIN_SHARDS.shape, (state: HomeState, drains, { nowMs }) => {
+      setDrains(state, drains, nowMs);
       return done(null);
     }),
     learn: command('service', calls.learnShards, ({ head }: HomeState, nearby) => {
@@ -55,6 +66,8 @@ export const homesFeature: Feature<HomeState> = {
   },
   events: [
     taker(homePiece, takePiece),
+    taker(switchStep, takeStep),
+    taker(switchReport, takeReport),
     taker(calls.routedEvent, (_state, routed, context) => {
       const log = logOf(context);
       invariant(log !== undefined, 'regions route events only once homes are on');
@@ -69,6 +82,7 @@ export const homesFeature: Feature<HomeState> = {
   facts: ({ facts }) => facts.take(),
   // The work that is due runs at the end of the entry: `home-log.ts`.
   advance() {},
+  after: leadSwitch,
   due: dueOf,
   [isIdle]: () => true,
 };

@@ -11,6 +11,7 @@ import { wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
 import { admits, noteRepair, withoutDoubles } from './doubles.ts';
+import { firstHomeOf } from '../../wire/economy/journeys.ts';
 
 /** A home that answers may still be unable to lend, because the slot visits a shard that is away. */
 export const OVERDUE_MS: number = 2 * AWAY_MS;
@@ -109,9 +110,12 @@ function keepAtHome({ state, shards, hub, nowMs }: Shard, origin: number, { play
   shards.tables.hints.delete(player);
 }
 
-/** Gives a player another home, as soon as the hub has their slot. */
-export function move(shard: Shard, player: number, to: number): void {
+/** Gives a player another home, as soon as the hub has their slot. A drained shard gets nobody. */
+export function move(shard: Shard, player: number, wanted: number): void {
   const { shards, state, hub } = shard;
+  const { drains, highest } = state.sweep.get();
+  const to = firstHomeOf(player, drains.find(({ log }) => log === wanted)?.among ?? []) ?? wanted;
+  if (player > highest) state.sweep.update({ highest: player });
   const from = shard.homeOf(player);
   shards.tables.leaving.delete(player);
   if (from === to) return;

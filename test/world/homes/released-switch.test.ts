@@ -1,0 +1,57 @@
+// The three shards of a stored world of 05569ab switch to homes, on the state machines that their logs lead to.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
+import { serviceCommand } from '../../../src/wire/calls/command.ts';
+import { SWITCH_SHARDS } from '../../../src/wire/economy/home-changes.ts';
+import { HOMES } from '../../../src/wire/economy/homes.ts';
+import { JOIN } from '../../../src/world/joined-features.ts';
+import type { Ledger } from '../../../src/world/ledger/ledger.ts';
+import { REVISE } from '../../../src/world/revision.ts';
+import { filesOf } from '../../released/archive.ts';
+import { logsOf, type ReleasedLog } from '../../released/logs.ts';
+import { AskedGroup, reasonOf } from '../../support/asked-group.ts';
+import { LogLinks } from '../../support/log-links.ts';
+
+function replayed({ number, entries, open }: ReleasedLog) {
+  const { machine, parts, features } = open();
+  for (const { index, timeMs, kind, data: command } of entries)
+    if (kind === 'command') machine.apply({ index, timeMs, command });
+  const log = new AskedGroup(features(), undefined, () => machine);
+  [log.index, log.timeMs] = [entries.length, entries.at(-1)?.timeMs ?? 0];
+  const ledger = (): Ledger => parts().find(({ feature }) => feature.name === 'holdings')?.state as Ledger;
+  return { number, log, ledger };
+}
+
+test('after the switch of a released world, one shard has all that a player owned in three', () => {
+  const stored = logsOf(filesOf('05569ab-shards')).filter(({ name }) => name.startsWith('economy'));
+  const shards = stored.map(replayed);
+  const [hub = assert.fail(), ...further] = shards;
+  const links = new LogLinks(new Map(shards.map(({ number, log }) => [number, log])));
+  const endMs = Math.max(...links.logs.map(({ timeMs }) => timeMs));
+  const play = (): void => {
+    for (let turn = 0; turn < 20; turn++) {
+      links.wait(100);
+      for (const log of links.logs) log.apply(log.machine.opening?.() ?? TIME_ENTRY);
+      links.settleOnce();
+    }
+  };
+  for (const log of links.logs) Object.assign(log, { timeMs: endMs }).apply(REVISE);
+  play();
+  const players = Array.from({ length: 1_000 }, (_, at) => at + 1).filter((player) => hub.ledger().holder(player));
+  const holdersOf = (player: number) => shards.flatMap(({ ledger }) => ledger().holder(player) ?? []);
+  const ownedBy = (player: number) => ({
+    gold: holdersOf(player).reduce((sum, { gold, goldLocked }) => sum + gold.balance + goldLocked.balance, 0),
+    items: new Set(holdersOf(player).flatMap(({ items }) => Array.from(items, ({ id }) => id))),
+  });
+  const before = players.map(ownedBy);
+  assert.ok(players.some((player) => shards.filter(({ ledger }) => ledger().hasGoods(player)).length > 1));
+  for (const log of links.logs) log.apply(serviceCommand(JOIN, HOMES));
+  hub.log.apply(serviceCommand(SWITCH_SHARDS, further.map(({ number }) => number)));
+  play();
+  assert.deepEqual(players.map(ownedBy), before);
+  for (const player of players) {
+    const answering = links.logs.filter((log) => reasonOf(log.query(player, 'holdings.mine')) === 'done');
+    assert.deepEqual([holdersOf(player).length, answering.length], [1, 1], `player ${player}`);
+  }
+});
