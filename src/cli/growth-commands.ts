@@ -1,4 +1,4 @@
-// `bluemarble node add`, `node set`, `node drain`, `members` and `shard add`: a running world gets other nodes and logs.
+// `bluemarble node add`, `node set`, `node drain`, `members` and `shard`: a running world gets other nodes and logs.
 //
 // Each command sends one change (`services/changes/changes.ts`), and waits until the nodes have carried it out.
 import { type Command, InvalidArgumentError, Option } from 'commander';
@@ -200,13 +200,14 @@ ${CHANGE_HELP}`,
 
 interface ShardOptions extends ChangeCommandOptions {
   readonly members?: readonly string[];
+  readonly site?: string;
   readonly acceptMissingSpends?: true;
 }
 
 export function shardCommand(program: Command): void {
   const shard = program
     .command('shard')
-    .summary('add a shard to the economy')
+    .summary("add, drain or switch the economy's shards")
     .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
     .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${CHANGE_HELP}`);
   withChangeOptions(
@@ -214,19 +215,23 @@ export function shardCommand(program: Command): void {
   )
     .option('--accept-missing-spends', 'add it although rules without `spends` may fail for its players')
     .option('--accept-findings', 'add it although `status` lists rules that shards would break')
+    .addOption(
+      new Option('--site <name>', "put it on this site's global nodes, for the site's players").conflicts('members'),
+    )
     .summary('add a shard while players play')
     .description('Adds a shard to the economy. It takes new players, and `bluemarble move` gives it others.')
     .argument('[name]', 'the name of the next shard: economy-2, economy-3 and so on')
     .addHelpText(
       'after',
       `
-A shard can't be removed. Without a name, the command adds none while the newest one has no players.
+A shard can be drained, but not removed. Without a name, the command adds none while the newest one has no players.
 In scripts, give the name: a second run then never adds a second shard.
-The command refuses, and names the rules, if some may use players' goods without \`spends\`.
+Under the older protocol, the command refuses rules that may use players' goods without \`spends\`.
 
 Examples:
   bluemarble shard add
   bluemarble shard add economy-3 --members global-6,global-7,global-8
+  bluemarble shard add economy-4 --site asia
 ${CHANGE_HELP}`,
     )
     .action(async (given: string | undefined, options: ShardOptions) => {
@@ -240,9 +245,53 @@ ${CHANGE_HELP}`,
             shard: name,
             acceptsMissingSpends: options.acceptMissingSpends ?? null,
             nodes: options.members ?? null,
+            ...(options.site !== undefined && { site: options.site }),
           },
           options,
           `${name} takes players.`,
         );
     });
+  drainShardCommand(shard);
+  switchShardsCommand(shard);
+}
+
+function drainShardCommand(shard: Command): void {
+  withChangeOptions(shard.command('drain').option('--cancel', 'let the shard take players again'))
+    .summary("move a shard's players to the other shards")
+    .description("Moves a shard's players to the other shards of its site, or else to all others. It gets no new ones.")
+    .argument('<name>', 'the shard, such as economy-2')
+    .addHelpText(
+      'after',
+      `
+The shard keeps running, because older sessions and regions still send their calls through it.
+
+Examples:
+  bluemarble shard drain economy-3
+  bluemarble shard drain economy-3 --cancel
+${CHANGE_HELP}`,
+    )
+    .action((name: string, options: ChangeCommandOptions & { readonly cancel?: true }) => {
+      const isCancelled = options.cancel === true;
+      const finished = isCancelled ? `${name} takes players.` : `${name} has no players, and gets none.`;
+      return sendChange({ kind: 'drain-shard', shard: name, isCancelled }, options, finished);
+    });
+}
+
+function switchShardsCommand(shard: Command): void {
+  withChangeOptions(shard.command('switch'))
+    .summary("let older shards decide their players' calls")
+    .description('Switches shards of the older protocol while players play. No rule needs `spends` afterwards.')
+    .addHelpText(
+      'after',
+      `
+All nodes must run this release, and there is no way back. Calls about goods wait during the switch.
+Open offers between players of different shards expire.
+
+Example:
+  bluemarble shard switch
+${CHANGE_HELP}`,
+    )
+    .action((options: ChangeCommandOptions) =>
+      sendChange({ kind: 'switch-shards' }, options, 'No shard uses the older protocol.'),
+    );
 }

@@ -266,6 +266,10 @@ async function move(world: Operated, { from, upTo, shard }: Asked): Promise<Answ
   if (!before.some((each) => each.shard === shard)) {
     return misused(`There is no shard ${shard}: there are ${before.map((each) => each.shard).join(', ')}.`);
   }
+  if (world.changeable?.topology().groups.find(({ name }) => name === shard)?.drainedPercent !== undefined)
+    return refused(
+      `${shard} is drained, and takes no players. Run \`bluemarble shard drain ${shard} --cancel\` first.`,
+    );
   const movesOf = (shards: readonly ShardView[]): number => shards.reduce((all, { moves }) => all + moves, 0);
   await notifyNodes(world, { kind: 'move-players', from, upTo, shard });
   const hasBegun = await pauseUntil(world.clock, BEGIN_MS_MAX, async () => movesOf(await look()) > movesOf(before));

@@ -269,7 +269,9 @@ export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers
       ? ['This world exists, so it keeps its nodes. `bluemarble node` changes them.']
       : []),
     ...(given && ported ? contradictionsOf(given.file, ported, world.topology) : []),
-    ...(former && addsShards(former, world) ? olderShardWarnings(world.topology, worldFeatures(file?.features ?? [])) : []),
+    ...(former && addsShards(former, world)
+      ? olderShardWarnings(world.topology, worldFeatures(file?.features ?? []))
+      : []),
   ];
   refuseFewerShards(world.topology, reported?.others);
   const { lines, logs } = former === undefined ? { lines: [], logs: [] } : planChange(former, file);

@@ -219,7 +219,11 @@ function previousRules(
 ): LogToTry['previousRules'] {
   if (back === undefined) return undefined;
   const { topology, digest } = back;
-  const previous = { features: worldFeatures(keptFeatures(folder, digest)), studio: studioCode(folder, digest), topology };
+  const previous = {
+    features: worldFeatures(keptFeatures(folder, digest)),
+    studio: studioCode(folder, digest),
+    topology,
+  };
   const planned = [...topology.groups, ...topology.regions].find(({ number }) => number === plan.number) ?? plan;
   return (refused) => ({ ...logRules(planned, previous, { refused }), find: logRules(plan, code).find });
 }

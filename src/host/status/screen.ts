@@ -383,7 +383,8 @@ const HEAD = 'TROUBLE  ';
 const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const NOTE = 'NOTE     ';
-const SWITCH_ADVICE = 'The shards use the older protocol, so your rules all run in the hub. See `bluemarble shard switch --help`';
+const SWITCH_ADVICE =
+  'The shards use the older protocol, so your rules all run in the hub. See `bluemarble shard switch --help`';
 const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';

@@ -39,7 +39,8 @@ export const addShard: ChangeKind<AddShard> = {
     if (unknown !== undefined) return noSuchNode(now, unknown);
     const ofSite = site ? groupOfSite(now, site) : undefined;
     if (site && ofSite === undefined) return `There is no site ${site}. Add it with \`bluemarble site add\`.`;
-    const members = nodes === null ? ofSite && goalOf(ofSite) : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
+    const members =
+      nodes === null ? ofSite && goalOf(ofSite) : now.nodes.flatMap(({ id, name }) => (nodes.includes(name) ? id : []));
     const shards = shardsOf(now);
     const known = shards.find(({ name }) => name === shard);
     if (known?.drainedPercent !== undefined)

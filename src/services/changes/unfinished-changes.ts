@@ -16,7 +16,13 @@ const STORE = 'the store';
 export function unfinishedChanges(topology: Topology): readonly string[] {
   const { nodes, regions } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
-  return [...memberChanges(topology), ...drainClauses(topology, draining), ...tileClauses(topology, regions), ...switchClauses(topology), ...shardDrainClauses(topology.groups)];
+  return [
+    ...memberChanges(topology),
+    ...drainClauses(topology, draining),
+    ...tileClauses(topology, regions),
+    ...switchClauses(topology),
+    ...shardDrainClauses(topology.groups),
+  ];
 }
 
 export function switchClauses({ groups }: Topology): readonly string[] {

@@ -40,7 +40,7 @@ export class HomeChanges implements TaskSource {
   tasks(): readonly Task[] {
     const { topology } = this.#setting;
     const [hub, ...further] = shardsOf(topology);
-    if (hub === undefined || further.length === 0 ) return [];
+    if (hub === undefined || further.length === 0) return [];
     if (this.#held.groups.get(hub.number)?.status().role !== 'leader') return [];
     const state = this.#stateOf(hub);
     const isOn = state?.head.get().isOn === true;
@@ -80,7 +80,7 @@ export class HomeChanges implements TaskSource {
     for (const { number: group, name } of shards) {
       const skipped = await askService(this.#route, { group, mode: 'query' }, SKIPPED, null);
       if (skipped.kind === 'done' && skipped.value.some(({ event }) => isOlderEvent(event)))
-        return `${name} has skipped events of other shards, which may carry goods. Run \`bluemarble call events.retry\``;
+        return `${name} has skipped events of other shards, which may carry goods. \`bluemarble status\` says how to retry them`;
       const joined = await askService(this.#route, { group, mode: 'command' }, JOIN, HOMES);
       if (joined.kind !== 'done') return `${name} doesn't answer. \`bluemarble status\` says why`;
     }

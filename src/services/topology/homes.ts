@@ -38,7 +38,9 @@ export function hasOlderShards(topology: Groups): boolean {
 
 /** Returns the open, undrained shards in which new players of a site get homes. A site without any gets all. */
 export function nearbyShards(topology: Places, site: string | undefined): readonly number[] {
-  const open = shardsOf(topology).filter(({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined);
+  const open = shardsOf(topology).filter(
+    ({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined,
+  );
   const inSite = site === undefined ? [] : open.filter((shard) => siteOfShard(topology, shard) === site);
   return (inSite.length > 0 ? inSite : open).map(({ number }) => number);
 }

@@ -33,7 +33,7 @@ export function unguardedFeatures(all: readonly Feature[]): readonly Feature[] {
 /** Tells a studio what to do about its unguarded features. */
 export function unguardedAdvice(names: readonly string[]): string {
   const listed = names.map((name) => `"${name}"`).join(', ');
-  return `No shard can take back a run of ${listed}. Keep the state of such a feature, and of those that it needs, in tables`;
+  return `No shard can take back a run of ${listed}. Port such a feature, and those that it needs, to tables (docs/reference/feature-interface.md)`;
 }
 
 /** Every shard has these features, in the order of `all`. */

@@ -177,7 +177,17 @@ function create() {
   const named = { ...slotTables(undoLog), ...workTables(undoLog) };
   const tables = Object.values(named) as readonly unknown[] as readonly Table[];
   // `rulesInForce` follows from the log's features, so it's saved nowhere.
-  return { undoLog, head, switching, sweep, ...named, singles: [head, switching, sweep], tables, facts: new RowChanges(undoLog), rulesInForce: -1 };
+  return {
+    undoLog,
+    head,
+    switching,
+    sweep,
+    ...named,
+    singles: [head, switching, sweep],
+    tables,
+    facts: new RowChanges(undoLog),
+    rulesInForce: -1,
+  };
 }
 export type HomeState = ReturnType<typeof create>;
 export const createHomeState: () => HomeState = create;

@@ -1,9 +1,13 @@
 // Shipped nodes turn homes on in every shard, and keep the homes' features in step with the hub's.
 import assert from 'node:assert/strict';
-import test from 'node:test';
-import { feature, holdings, t, takes, world } from 'bluemarble';
-import { simulate } from 'bluemarble/test';
+import test, { type TestContext } from 'node:test';
+import { feature, holdings, t, table, takes, world } from 'bluemarble';
+import { done, command, nothing, type Feature } from 'bluemarble/feature';
+import { simulate, type SimulateOptions } from 'bluemarble/test';
 import type { Outcome } from '../../../src/base/errors.ts';
+import { HomeHolder } from '../../../src/world/homes/home-holder.ts';
+import type { HomeState } from '../../../src/world/homes/home-state.ts';
+import { sampleOf } from '../../support/sample.ts';
 
 function valueOf<Value>(outcome: Outcome<Value>): Value {
   assert.ok(outcome.kind === 'done', JSON.stringify(outcome));
@@ -32,3 +36,99 @@ for (const shards of [1, 3]) {
     assert.equal(valueOf(await ann.shop.buy({ count: 1 })), gold - 12);
   });
 }
+
+const OLDER = { shards: 3, hasOlderShards: true } as SimulateOptions;
+
+/** The result returns the states of `$homes` in all copies of all shards. */
+function watchHomes({ mock }: TestContext): () => readonly HomeState[] {
+  const settle = mock.method(HomeHolder.prototype, 'settle');
+  return () =>
+    settle.mock.calls.flatMap((call) => ((call.this as HomeHolder).part?.state as HomeState | undefined) ?? []);
+}
+
+const STAGES: Readonly<Record<string, (state: HomeState) => boolean>> = {
+  'the hub has joined': () => true,
+  'the hub has paused': ({ switching }) => switching.get().round > 0,
+  'a round was quiet': ({ switching }) => switching.get().quietRounds > 1,
+  'the hub has begun': ({ head }) => head.get().isOn,
+  'the first slot has passed the hub': ({ residents }) => residents.size > 0,
+};
+
+for (const [stage, isReached] of sampleOf(Object.entries(STAGES))) {
+  test(`older shards switch while players give, although two leaders die once ${stage}`, async (context) => {
+    const states = watchHomes(context);
+    const game = await simulate(shopAt(1), OLDER);
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    const { gold } = valueOf(await ann.holdings.mine());
+    const switched = game.switchShards();
+    const gifts = [];
+    for (let ms = 0; !states().some(isReached); ms++) {
+      assert.ok(ms < 5_000, 'the switch reaches the stage');
+      if (ms % 40 === 0) gifts.push(ann.trade.give({ to: bob.session.player, gold: 1, items: [] }));
+      await game.pass('1 ms');
+    }
+    game.kill('leader of economy');
+    await game.pass('1 s');
+    game.kill('leader of economy-2');
+    await switched;
+    await game.heal();
+    const given = (await Promise.all(gifts)).map(valueOf).length;
+    await game.switchShards();
+    assert.equal(valueOf(await ann.shop.buy({ count: 1 })), gold - given - 1);
+    assert.equal(valueOf(await bob.shop.buy({ count: 1 })), gold + given - 1);
+  });
+}
+
+test('a drain outlives the leader of the hub, and a cancelled one lets the shard take players again', async (context) => {
+  const states = watchHomes(context);
+  const game = await simulate(shopAt(1), { shards: 2 });
+  const ann = await game.player('ann');
+  const gold = valueOf(await ann.shop.buy({ count: 1 }));
+  await assert.rejects(game.drainShard('economy'), /is the hub/);
+  const drained = game.drainShard('economy-2');
+  await game.pass('100 ms');
+  game.kill('leader of economy');
+  await drained;
+  await game.heal();
+  for (const name of ['bob', 'cyd']) await game.player(name);
+  // Only the copy of the killed node may still list anybody.
+  assert.ok(new Set(states().filter(({ residents }) => residents.size > 0)).size <= 1);
+  assert.equal(valueOf(await ann.shop.buy({ count: 1 })), gold - 1);
+  await assert.rejects(game.moveToShard(ann, 'economy-2'), /is drained/);
+  await assert.rejects(game.addShard(), /--cancel/);
+  await game.drainShard('economy-2', { cancel: true });
+  await game.moveToShard(ann, 'economy-2');
+  assert.equal(valueOf(await ann.shop.buy({ count: 1 })), gold - 2);
+});
+
+/** No log can undo a run of it. */
+function handWritten(needs: readonly string[]): Feature<object> {
+  const commands = { ring: command('player', { args: nothing, value: nothing, refusals: [] }, () => done(null)) };
+  const stateless = {
+    create: () => ({}),
+    advance() {},
+    save() {},
+    *load() {
+      yield undefined;
+      return {};
+    },
+  };
+  return { name: 'bell', promise: 'linearizable', version: 1, needs, commands, queries: {}, ...stateless } as never;
+}
+
+test('a world with homes refuses a feature that no guard can watch, and one whose calls would change their log', async () => {
+  const game = await simulate([handWritten([])], { shards: 2 });
+  await assert.rejects(game.publish([handWritten(['holdings'])]), /take back a run of "bell"/);
+  const bell = feature('linearizable', {})
+    .commands({ ring() {} })
+    .savedAs(1, {});
+  await assert.rejects(game.publish(world({ bell })), /a repeated call could run twice/);
+});
+
+test('a world with such a feature gets shards of the older protocol, which neither switch nor drain', async () => {
+  const game = await simulate([handWritten(['holdings'])]);
+  await assert.rejects(game.addShard(), /without `spends`: bell.ring/);
+  const shard = await game.addShard({ acceptMissingSpends: true });
+  await assert.rejects(game.switchShards(), /take back a run of "bell"/);
+  await assert.rejects(game.drainShard(shard), /shard switch/);
+});

@@ -36,7 +36,12 @@ class Switching extends LinkedHomes {
 
   /** Asks as the gateways of the older protocol do. The result returns `done`, a reason, or nothing yet. */
   carry(player: number, call: string, args: unknown, journey: object): () => string | undefined {
-    const answer = this.ask(player, 'shards.carry', { ...JOURNEY, ...journey, call, args: this.hub.argsOf(call, args) });
+    const answer = this.ask(player, 'shards.carry', {
+      ...JOURNEY,
+      ...journey,
+      call,
+      args: this.hub.argsOf(call, args),
+    });
     return () => {
       const inner = answer()?.kind === 'done' ? carriedReply(carryReply(answer().value)) : answer();
       return inner?.reason ?? inner?.kind;
@@ -97,7 +102,10 @@ test('a switch ends the offers between shards, and keeps those within one', () =
   world.begin();
   world.pass(5_000);
   const told = world.pushes.filter(({ push }) => push === 'trade.settled').map(({ player }) => player);
-  assert.deepEqual(told.toSorted((a, b) => a - b), [1, 1, 2, 3]);
+  assert.deepEqual(
+    told.toSorted((a, b) => a - b),
+    [1, 1, 2, 3],
+  );
   const [{ offer }] = world.holderOf(4).query(4, 'trade.offers').value;
   assert.equal(world.play(4, 'trade.accept', { offer }).value.gold, START_GOLD + 4);
   assert.equal(world.goodsOf(1).gold, START_GOLD - 4);
@@ -159,6 +167,9 @@ test('a drain moves one batch at a time, waits for a shard that is away, and tur
   world.stopped.clear();
   world.pass(2_000);
   world.enter(count + 1, drained);
-  assert.deepEqual(world.shards.map((log) => log.stateOf('holdings').players), [0, 0, count + 1]);
+  assert.deepEqual(
+    world.shards.map((log) => log.stateOf('holdings').players),
+    [0, 0, count + 1],
+  );
   assert.equal(world.play(1, 'trade.give', { to: 2, gold: 1, items: [] }).value.gold, START_GOLD - 1);
 });
