@@ -14,6 +14,7 @@ import { withEngine } from '../support/engines.ts';
 import { pgbouncer, startPgbouncer } from '../support/pgbouncer.ts';
 import { testTlsContract } from '../support/tls-contract.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { assertArchived } from '../support/home-books.ts';
 
 const isRequired = process.env['REQUIRE_ENGINES'] !== undefined;
 
@@ -40,6 +41,12 @@ await withEngine(postgres, (started) => {
   });
   testArchiveContract('postgres', () => benchAt(address));
   testArchiveContract('postgres by TLS', () => benchAt(started.secured));
+  test('PostgreSQL merges the rows of shards with homes', async (t) => {
+    await reset();
+    const archive = await open();
+    t.after(() => archive.close());
+    await assertArchived(archive);
+  });
   testTlsContract('postgres', started, async (at) => {
     await reset();
     const archive = await open('a-world', at);

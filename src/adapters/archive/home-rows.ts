@@ -21,6 +21,7 @@ import {
   type Table,
   THINGS,
 } from './tables.ts';
+import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 
 /** Yields each statement with its parameters `$1` and so on, and gets its rows back. */
 export type Steps<Result> = Generator<readonly [text: string, ...values: Value[]], Result, readonly Row[]>;
@@ -70,6 +71,8 @@ function* addToHub(table: Table): Steps<void> {
 function* removeOutdated({ table, rows, gone }: TableChange, { dialect, elements }: Database): Steps<void> {
   const { name } = table;
   const names = Object.keys(table.key);
+  // Every log has its own copy of the sanctions.
+  const moving = [...rows, ...gone].filter(({ kind }) => table !== THINGS || kind !== `${SANCTIONS}.list`);
   const key = (of: string): string => names.map((column) => `${of}.${column}`).join(', ');
   const read = Object.entries(table.key).map(
     ([column, type], at) => `cast(value ->> ${at + 1} as ${dialect[type]}) as ${column}`,
@@ -84,7 +87,7 @@ function* removeOutdated({ table, rows, gone }: TableChange, { dialect, elements
       `delete from ${name} where (log, ${listOf(names)}) in (select older.log, ${key('older')} ` +
       `from newest cross join places cross join ${name} as older ` +
       `where older.log = places.log and (${key('older')}) = (${key('newest')}) and older.at < newest.at)`,
-    JSON.stringify([...rows, ...gone].map((row) => [markOf(table, row), ...names.map((column) => row[column])])),
+    JSON.stringify(moving.map((row) => [markOf(table, row), ...names.map((column) => row[column])])),
   ];
 }
 

@@ -5,7 +5,7 @@ import { type Decision, done, rejected } from '../../base/errors.ts';
 import { type CommandEnvelope, encodeReply, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { RELEASE_GOODS } from '../../wire/economy/held-goods.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
-import { HOMES, type RoutedEvent } from '../../wire/economy/homes.ts';
+import { HOMES, type RoutedEvent, SHARD_AWAY } from '../../wire/economy/homes.ts';
 import { LATER } from '../../wire/economy/journeys.ts';
 import { type Request, requested } from '../../wire/events/requests.ts';
 import { readEvent } from '../events.ts';
@@ -249,7 +249,8 @@ export class HomeLog implements HomeHooks {
     let reply = NO_REPLY;
     const tried = tryJob(shard, newJob(shard, this.#callWork('call', command)), { run: () => void (reply = decide()) });
     if (tried.isKept) return reply;
-    for (const player of tried.players) borrow(shard, player, AWAY_MS);
+    const overdue = [...tried.players].filter((player) => !borrow(shard, player, AWAY_MS));
+    if (overdue.length > 0) return encodeReply({ ...rejected(SHARD_AWAY), order: shard.step.index });
     shard.means.undo();
     return reply;
   }

@@ -210,10 +210,17 @@ export class Ledger {
     if (this.others !== undefined && (kind.length > KIND_MAX || kind !== wireKind(kind))) {
       throw new InvalidInputError(`the kind of an item has 1 to ${KIND_MAX} characters, and not ${kind.length}`);
     }
+    let id = this.#nextId();
+    // A shard that has lost entries may have got back items that it made in them. Those count as arrived already.
+    for (; this.guard !== undefined && this.#items.has(id); id = this.#nextId()) this.slots.add('left', 1);
+    return itemView(this.#put({ id, kind, owner: owner.player, lockedIn: 0 }, 0), this.rows);
+  }
+
+  #nextId(): HeldItem['id'] {
     const shard = this.guard?.shard ?? 0;
     const id = itemId(shard === 0 ? this.#totals.get().itemsMinted + 1 : shard * ITEM_SPAN + this.slots.add('made', 1));
     if (shard === 0) this.#totals.update({ itemsMinted: id });
-    return itemView(this.#put({ id, kind, owner: owner.player, lockedIn: 0 }, 0), this.rows);
+    return id;
   }
 
   /** Makes an item in place of one that is in work. */

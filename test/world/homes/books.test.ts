@@ -1,0 +1,113 @@
+// Shows that totals, the audit log, the archive and staff's calls see one economy, wherever the slots are.
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { test } from 'node:test';
+import { openSqliteArchive } from '../../../src/adapters/archive/sqlite.ts';
+import { homesIn, homeTroubles } from '../../../src/host/status/homes-view.ts';
+import { linesByCause } from '../../../src/wire/staff/audit-log.ts';
+import { AuditTrail } from '../../../src/world/checks/audit-trail.ts';
+import {
+  assertArchived,
+  assertOneOrder,
+  forgeHomes,
+  linesOf,
+  playedWithSkew,
+  totalsOf,
+} from '../../support/home-books.ts';
+import type { LinkedHomes, Loose } from '../../support/linked-homes.ts';
+
+function staff(homes: LinkedHomes, call: string, args: object) {
+  const [name = '', command = ''] = call.split('.');
+  const feature = homes.hub.features.find((each) => each.name === name);
+  homes.hub.serve(call, feature?.commands[command]?.args.parse(args, 'args'));
+  homes.pass(1_000);
+}
+
+test('the totals are exact while slots are under way', () => {
+  let mostUnderWay = 0;
+  playedWithSkew((homes) => {
+    const { players, goldMinted, itemsMinted, itemsHeld, itemsConsumed, itemsOnTheirWay } = totalsOf(homes);
+    const made = (goldMinted - 60) / 7;
+    assert.deepEqual([players, itemsMinted, itemsHeld, itemsConsumed], [6, 6 + made, 6 + made, 0]);
+    for (const log of homes.shards) assert.equal(log.query(0, 'shards.audit').value.residents, 2);
+    mostUnderWay = Math.max(mostUnderWay, itemsOnTheirWay);
+  });
+  assert.ok(mostUnderWay > 0);
+});
+
+test('the audit logs merge in the order of deciding although a clock is five seconds ahead, and explain the ledgers', async () => {
+  const [homes, trail] = [playedWithSkew(), new AuditTrail()];
+  await assertOneOrder(homes, (log) => {
+    const lines = linesOf(log);
+    for (const line of lines) trail.follow(log.here.name, line);
+    return async () => (lines.length === 0 ? undefined : lines.splice(0, 5));
+  });
+  const ledgers = homes.shards.map((log) => log.stateOf('holdings'));
+  assert.deepEqual(trail.differencesOfHomes(ledgers), []);
+  ledgers[1].stacks.putSlot(1, [{ kind: 'gems', count: 1, locked: 0 }]);
+  assert.match(trail.differencesOfHomes(ledgers).join(), /"gems" of player 1/);
+});
+
+test('the archive has one right row for each balance, item and worn item, whichever shard it takes first', async (t) => {
+  const folder = mkdtempSync(`${tmpdir()}/bluemarble-homes-`);
+  const archive = openSqliteArchive(`${folder}/archive.db`, 'homes');
+  t.after(() => archive.close().then(() => rmSync(folder, { recursive: true })));
+  await assertArchived(archive);
+});
+
+test('an entry that decides three visits books each move under its own call', () => {
+  const homes = forgeHomes();
+  homes.enter(7);
+  homes.play(1, 'forge.look', { at: 2 });
+  homes.ask(1, 'trade.give', { to: 2, gold: 1, items: [], stacks: [] });
+  homes.ask(4, 'forge.look', { at: 2 });
+  homes.ask(7, 'trade.give', { to: 5, gold: 2, items: [], stacks: [] });
+  homes.settle();
+  const lines = linesOf(homes.shards[2]).slice(-1).flatMap(linesByCause);
+  assert.deepEqual(
+    lines.map(({ call, player, commandId, moves }) => `${call} ${player} ${commandId} ${moves.map(({ to }) => to)}`),
+    ['trade.give 1 1001.3 2', 'trade.give 7 1007.2 5'],
+  );
+});
+
+test('undo takes and returns an item that a home has made, and the hub goes on with its own numbers', () => {
+  const homes = forgeHomes();
+  const items = [homes.play(1, 'forge.make', {}).value];
+  const one = { plan: 1, player: 1 };
+  staff(homes, 'undo.open', { cause: 'a bug', planned: 1 });
+  staff(homes, 'undo.add', {
+    plan: 1,
+    losses: [{ player: 1, verdict: 'guilty', gold: 7, items, refund: 0, evidence: '' }],
+  });
+  staff(homes, 'undo.approve', { plan: 1, revision: 1, why: 'a bug', text: '' });
+  staff(homes, 'undo.take', { ...one, goldLeft: 7, itemsLeft: items });
+  assert.deepEqual([homes.goodsOf(1).gold, totalsOf(homes).itemsConsumed], [10, 1]);
+  staff(homes, 'undo.giveBack', one);
+  assert.deepEqual([homes.goodsOf(1).gold, totalsOf(homes).itemsConsumed, totalsOf(homes).itemsMinted], [17, 0, 7]);
+  assert.equal(homes.play(3, 'forge.make', {}).value, 7);
+});
+
+test('the unused holdings of a guest close in any home, and used ones stay', () => {
+  const homes = forgeHomes();
+  homes.play(2, 'forge.make', {});
+  staff(homes, 'idle-holdings.close', { guests: [1, 2, 3] });
+  const { players, goldHeld } = totalsOf(homes);
+  assert.deepEqual([players, goldHeld], [4, 47]);
+});
+
+test('status names a rule that needs the hub, and a shard that is silent', () => {
+  const homes = forgeHomes();
+  homes.play(1, 'forge.rob', { from: [3] });
+  homes.stopped.add(homes.shards[2]);
+  homes.ask(3, 'forge.look', { at: 2 });
+  homes.pass(15_000);
+  const audit: Loose = {
+    group: 'economy',
+    applied: 1,
+    facts: { '$homes.audit': homes.hub.query(0, '$homes.audit').value },
+  };
+  const view = homesIn([audit], { groups: homes.shards.map(({ here }): Loose => here) });
+  assert.equal(view[0]?.inHub.find(({ rule }) => rule === 'forge.rob')?.count, 1);
+  assert.match(homeTroubles(view)[0]?.text ?? '', /^economy-3 doesn't answer/);
+});

@@ -1,0 +1,91 @@
+// Takes one shard back to an earlier state, as `promote --accept-loss` does.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Random } from '../../../src/base/random.ts';
+import { SEARCH_MS } from '../../../src/world/homes/letters.ts';
+import { forgeHomes, PLAYERS, stir } from '../../support/home-books.ts';
+import type { LinkedHomes, WatchedLog } from '../../support/linked-homes.ts';
+
+const SEEDS = Number(process.env['LOSS_SEEDS'] ?? 6);
+const gift = { to: 2, gold: 3, items: [], stacks: [] };
+
+function loses(log: WatchedLog, play: () => unknown) {
+  const before = log.machine.snapshot();
+  play();
+  log.restore(before);
+}
+
+function recover(homes: LinkedHomes) {
+  for (let round = 0; round < 5; round++) {
+    homes.pass(1_000);
+    homes.wait(SEARCH_MS);
+  }
+  return homes.shards.flatMap((log) => log.query(0, '$homes.audit').value.repaired);
+}
+
+function beforeVisit() {
+  const homes = forgeHomes();
+  homes.play(1, 'forge.look', { at: 2 });
+  const [, home, host] = homes.shards;
+  const visit = () => [homes.ask(1, 'trade.give', gift), homes.send(home.number, host.number)];
+  return { homes, home, host, visit, gold: () => [1, 2].map((player) => homes.goodsOf(player).gold) };
+}
+
+test('a slot whose host has lost its visit comes back as it left', () => {
+  const { homes, host, visit, gold } = beforeVisit();
+  loses(host, visit);
+  assert.deepEqual([recover(homes), gold()], [[1], [10, 10]]);
+});
+
+test('a slot that returns to a home which has lost its departure replaces the older copy', () => {
+  const { homes, home, visit, gold } = beforeVisit();
+  loses(home, visit);
+  assert.deepEqual([recover(homes), gold()], [[1], [7, 13]]);
+});
+
+test('a shard that is only slow causes no repair', () => {
+  const { homes, host, visit, gold } = beforeVisit();
+  visit();
+  homes.stopped.add(host);
+  recover(homes);
+  homes.stopped.clear();
+  assert.deepEqual([recover(homes), gold()], [[], [7, 13]]);
+});
+
+test('a hub that has lost a move or a new player finds their home again', () => {
+  const homes = forgeHomes();
+  loses(homes.hub, () => {
+    homes.hub.serve('shards.move', { from: 1, upTo: 1, to: homes.shards[2].number });
+    homes.enter(7);
+  });
+  homes.pass(1_000);
+  homes.play(7, 'forge.rob', { from: [1] });
+  assert.deepEqual([recover(homes).sort(), homes.goodsOf(7).gold], [[1, 7], 20]);
+});
+
+test('a home that has lost the making of an item goes on with the next number', () => {
+  const { homes, home, visit } = beforeVisit();
+  let first = 0;
+  loses(home, () => [(first = homes.play(1, 'forge.make', {}).value), visit()]);
+  recover(homes);
+  assert.equal(homes.play(4, 'forge.make', {}).value, first + 1);
+});
+
+test('after any shard has lost entries, each player has one slot, and plays on', () => {
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const [homes, random] = [forgeHomes(), new Random(seed)];
+    const play = () => Array.from({ length: random.integer(5, 60) }, () => stir(homes, random));
+    play();
+    loses(homes.shards[seed % 3] as WatchedLog, play);
+    play();
+    recover(homes);
+    for (const player of PLAYERS) {
+      assert.equal(homes.holderOf(player).number, homes.routes.get(player).number, `seed ${seed}`);
+      const answer = homes.ask(player, 'forge.rob', { from: [1 + (player % 6)] });
+      homes.pass(1_000);
+      assert.equal(answer()?.kind, 'done', `seed ${seed}`);
+    }
+    for (const log of homes.shards) assert.equal(log.query(0, '$homes.standing').value.waiting, 0, `seed ${seed}`);
+    assert.deepEqual(homes.faults, []);
+  }
+});
