@@ -113,7 +113,7 @@ export function upCommand(program: Command, script: string): void {
     )
     .addOption(new Option('--service <slot=address>').argParser(collected).default([]).hideHelp())
     .option('--shards <n>', 'split the economy into this many logs', wholeNumber(1, SHARDS_MAX))
-    .option('--accept-missing-spends', 'with --shards: add them although rules without `spends` may fail')
+    .option('--accept-missing-spends', 'with --shards: add older ones although rules without `spends` may fail')
     .option('--accept-loss <nodes>', "give these nodes up if they can't start, with all data that only they had", names)
     .option(
       '--region-history <size>',

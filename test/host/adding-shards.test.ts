@@ -8,7 +8,8 @@ import { type AskOthers, knownWorld } from '../../src/host/joining/joining.ts';
 import type { MachineReport } from '../../src/host/machines/machine-questions.ts';
 import { planUp } from '../../src/host/up.ts';
 import { publishWorld, withFolder, type World } from '../../src/host/world-folder.ts';
-import { shardsOf } from '../../src/services/topology/shards.ts';
+import { hasHomes } from '../../src/services/topology/homes.ts';
+import { shardsOf, withOlderShards } from '../../src/services/topology/shards.ts';
 import { folderOf } from '../support/real-world.ts';
 import { smallTopology } from '../support/small-topology.ts';
 import { studioFolder } from '../support/studio-folder.ts';
@@ -70,17 +71,18 @@ test('a machine that added shards alone is told how the others get them', async 
   await assert.rejects(start(0, { beside }), /start this one first, with `--shards 2`/);
 });
 
-test('a stored world whose rules lack `spends` gets shards only with consent, and then starts without it', async (t) => {
+test('rules without `spends` need consent only for further shards of the older protocol', async (t) => {
   const worldFile = join(studioFolder(t), 'bank.ts');
   const bank = readFileSync(join(import.meta.dirname, '../../examples/bank.ts'), 'utf8');
   writeFileSync(worldFile, bank.replace(/\{ spends: .*/, ''));
   const options = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
-  const start = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<void> =>
-    publishWorld(
-      withFolder((await planUp({ ...options, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world),
-    );
-  await start({});
-  await assert.rejects(start({ shards: 2 }), /without `spends`: bank\.deposit\..*--accept-missing-spends/);
-  await start({ shards: 2, acceptsMissingSpends: true });
-  await start({ shards: 2 });
+  const plan = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<World> =>
+    withFolder((await planUp({ ...options, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world);
+  const first = await plan({});
+  publishWorld(first);
+  assert.ok(hasHomes((await plan({ shards: 2 })).topology));
+  publishWorld({ ...first, topology: withOlderShards(first.topology, 2) });
+  await assert.rejects(plan({ shards: 3 }), /without `spends`: bank\.deposit\b.*--accept-missing-spends/);
+  publishWorld(await plan({ shards: 3, acceptsMissingSpends: true }));
+  assert.ok(!hasHomes((await plan({ shards: 3 })).topology));
 });

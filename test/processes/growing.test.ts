@@ -77,6 +77,10 @@ test('a world grows and shrinks under players, and starts again by its first fil
   await done(world, 'restart north');
   await done(world, 'members west west,east,north');
   await done(world, 'shard add economy-2');
+  await done(world, 'move 1-4 economy-2');
+  assert.equal(await done(world, 'shard drain economy-2'), 'economy-2 has no players, and gets none.');
+  await refused(world, 'move 1-4 economy-2', /is drained/);
+  await done(world, 'shard drain economy-2 --cancel');
 
   await done(world, 'node drain global-1 spare gate --no-wait');
   await killAndRestart(world, 'leader:world');

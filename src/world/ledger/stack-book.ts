@@ -115,8 +115,9 @@ export class StackBook {
     });
   }
 
+  /** Kinds that were only locked here come last, as the player has seen them. */
   putSlot(player: number, stacks: readonly Omit<StackRow, 'player'>[]): void {
-    for (const { kind, count, locked } of stacks) {
+    for (const { kind, count, locked } of [...stacks, ...this.takeSlot(player)]) {
       this.#add(MINT, kind, -count - locked);
       if (count > 0) this.#add({ player, isLocked: false }, kind, count);
       if (locked > 0) this.#add({ player, isLocked: true }, kind, locked);
