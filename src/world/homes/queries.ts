@@ -5,7 +5,6 @@ import type { QueryEnvelope } from '../../wire/calls/command.ts';
 import { PREVIEW } from '../../wire/calls/preview.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import { type QueryWay, wayReply } from '../../wire/economy/query-ways.ts';
-import { runsAtHome } from './home-features.ts';
 import { isSilent } from './letters.ts';
 import type { Shard } from './shard.ts';
 import { Needs } from './slot-watch.ts';
@@ -24,7 +23,7 @@ export function readGuarded(
   if (feature === undefined && query.call !== PREVIEW && searched.length === 0) return read();
   const needs = new Needs();
   const caller = callerOf(query).player;
-  if (caller > 0 && feature !== undefined && !runsAtHome(feature)) needs.cause = feature.name;
+  if (caller > 0 && feature !== undefined && !shard.atHome.has(feature)) needs.cause = feature.name;
   for (const player of searched) shard.watch.during(needs, caller, () => shard.watch.touches(player));
   // A search reads whatever rows are here, so it needs no other slots.
   const reply = shard.watch.during(searched.length > 0 ? undefined : needs, caller, read);

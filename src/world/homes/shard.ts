@@ -6,13 +6,13 @@ import { firstHomeOf, SHARDS } from '../../wire/economy/journeys.ts';
 import type { Seed } from '../chance.ts';
 import { EVENTS, type EventsFeature, type EventState } from '../events.ts';
 import { describedVersion } from '../feature-versions.ts';
-import type { CommandContext, Surroundings } from '../feature.ts';
+import type { CommandContext, Feature, Surroundings } from '../feature.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { NestedCommand, NestedCommandContext } from '../nested-context.ts';
 import type { Step } from '../rollback-scope.ts';
 import type { RunningFeature } from '../running-features.ts';
 import { hubOf, type Shards } from '../shards/state.ts';
-import { guardedFeatures, HOLDINGS, homeFeatures } from './home-features.ts';
+import { guardedFeatures, HOLDINGS, homeFeatures, runsAtHome } from './home-features.ts';
 import type { HomeState } from './home-state.ts';
 import { SlotWatch } from './slot-watch.ts';
 
@@ -51,6 +51,8 @@ export class Shard {
   readonly watch: SlotWatch = new SlotWatch(this);
   /** These features keep rows in slots, besides the ledger. */
   readonly owning: readonly RunningFeature[];
+  /** Every home has these features, and may try their rules. */
+  readonly atHome: ReadonlySet<Feature>;
   /** Names the code that runs in every shard. */
   readonly rules: number;
   /** Names the set of owned tables. */
@@ -80,6 +82,7 @@ export class Shard {
     for (const { name, formerly } of guarded) if (formerly !== undefined) this.#guarded.set(formerly, named(name));
     for (const { name } of guarded) this.#guarded.set(name, named(name));
     this.owning = parts.filter(({ feature }) => feature.slots?.take !== undefined);
+    this.atHome = new Set(homeFeatures(features).filter(runsAtHome));
     const versions = homeFeatures(features)
       .filter(({ slots }) => slots !== undefined)
       .map(({ name }) => named(name).featureVersion);

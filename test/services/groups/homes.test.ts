@@ -132,3 +132,8 @@ test('a world with such a feature gets shards of the older protocol, which neith
   await assert.rejects(game.switchShards(), /take back a run of "bell"/);
   await assert.rejects(game.drainShard(shard), /shard switch/);
 });
+
+test("the hub answers a query of a stock feature that no home has, although it reads only its player's goods", async () => {
+  const game = await simulate(shopAt(1), { shards: 2 });
+  assert.deepEqual(valueOf(await (await game.player('ann')).freight.mine()), []);
+});
