@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { feature, holdings, t, table, takes, world } from 'bluemarble';
 import { done, command, nothing, type Feature } from 'bluemarble/feature';
-import { simulate, type SimulateOptions } from 'bluemarble/test';
+import { simulate } from 'bluemarble/test';
 import type { Outcome } from '../../../src/base/errors.ts';
 import { HomeHolder } from '../../../src/world/homes/home-holder.ts';
 import type { HomeState } from '../../../src/world/homes/home-state.ts';
 import { sampleOf } from '../../support/sample.ts';
+import { olderShards } from '../../support/older-shards.ts';
 
 function valueOf<Value>(outcome: Outcome<Value>): Value {
   assert.ok(outcome.kind === 'done', JSON.stringify(outcome));
@@ -37,8 +38,6 @@ for (const shards of [1, 3]) {
   });
 }
 
-const OLDER = { shards: 3, hasOlderShards: true } as SimulateOptions;
-
 /** The result returns the states of `$homes` in all copies of all shards. */
 function watchHomes({ mock }: TestContext): () => readonly HomeState[] {
   const settle = mock.method(HomeHolder.prototype, 'settle');
@@ -57,7 +56,7 @@ const STAGES: Readonly<Record<string, (state: HomeState) => boolean>> = {
 for (const [stage, isReached] of sampleOf(Object.entries(STAGES))) {
   test(`older shards switch while players give, although two leaders die once ${stage}`, async (context) => {
     const states = watchHomes(context);
-    const game = await simulate(shopAt(1), OLDER);
+    const game = await simulate(shopAt(1), olderShards(3));
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const { gold } = valueOf(await ann.holdings.mine());
     const switched = game.switchShards();

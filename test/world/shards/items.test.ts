@@ -4,6 +4,7 @@ import test from 'node:test';
 import { event, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 import { auctions, mail } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
+import { olderShards } from '../../support/older-shards.ts';
 
 const goods = holdings.with({
   kinds: [
@@ -77,7 +78,7 @@ const file = world({ smith, field, wear, thirst, loot, tally }, { stock: [auctio
 const gems = (count: number) => [{ kind: 'gems', count }];
 
 test('requests and event handlers spend stacks and equipped items of a player in another shard', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const ann = await game.player('ann');
     const item = await ann.smith.forge({}).orThrow();
     await ann.smith.equip({ item }).orThrow();
@@ -102,7 +103,7 @@ test('requests and event handlers spend stacks and equipped items of a player in
 });
 
 test('offers, letters, lots and staff move stacks between shards, and a bag counts its places in all of them', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const to = bob.session.player;
     const item = await ann.smith.forge({}).orThrow();
@@ -148,7 +149,7 @@ test('offers, letters, lots and staff move stacks between shards, and a bag coun
 });
 
 test('parallel calls of a player in another shard fill the bag and no more', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const used = async () => (await ann.holdings.mine().orThrow()).bag.used;
     const give = (kind: string, count: number) => ann.smith.give({ kind, count });
@@ -176,7 +177,7 @@ test('parallel calls of a player in another shard fill the bag and no more', asy
 });
 
 test('commands and requests wait for a weapon that is away for its wear', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const ann = await game.player('ann');
     const item = await ann.smith.forge({}).orThrow();
     await ann.smith.equip({ item }).orThrow();

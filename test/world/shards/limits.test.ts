@@ -13,6 +13,7 @@ import { RETURNED_AT_ONCE } from '../../../src/world/shards/stranded-goods.ts';
 import { reasonOf, serviceCommand } from '../../support/asked-group.ts';
 import { HUB, LinkedShards, SECOND, THIRD } from '../../support/linked-shards.ts';
 import { unrevisedMachine } from '../../support/unrevised-logs.ts';
+import { olderShards } from '../../support/older-shards.ts';
 
 const [ANN, BOB] = [1, 2];
 const unless = (refused: string | undefined) => (refused === undefined ? null : reject(refused));
@@ -72,7 +73,7 @@ for (const [name, goods] of [
   const file = world({ town: townWith(goods) }, OPTIONS);
 
   test(`${name}, players of every shard get long answers`, () =>
-    simulate(file, { shards: 2 }, async (game) => {
+    simulate(file, olderShards(2), async (game) => {
       for (const me of [await game.player('ann'), await game.player('bob')]) {
         for (const length of [1_880, 1_950, 59_000])
           assert.equal((await me.town.chest({ length }).orThrow()).length, length);
@@ -81,7 +82,7 @@ for (const [name, goods] of [
     }));
 
   test(`${name}, fractions, huge amounts, many items and long events are fetched`, () =>
-    simulate(file, { shards: 2 }, async (game) => {
+    simulate(file, olderShards(2), async (game) => {
       const ann = await game.player('ann');
       const [billed, seized] = [await ann.town.forge().orThrow(), await ann.town.forge().orThrow()];
       await game.pass('1 s');
@@ -99,7 +100,7 @@ for (const [name, goods] of [
 }
 
 test('a `spends` that throws fails its own call, with its own error', () =>
-  simulate(world({ town: townWith(holdings) }, OPTIONS), { shards: 2 }, async (game) => {
+  simulate(world({ town: townWith(holdings) }, OPTIONS), olderShards(2), async (game) => {
     const ann = await game.player('ann');
     await assert.rejects(async () => ann.town.buy({ kind: 'lamp' }), /reading 'price'/);
     await ann.town.buy({ kind: 'rope' }).orThrow();

@@ -12,6 +12,7 @@ import { ItemShards } from '../../../src/world/shards/item-shards.ts';
 import { LinkedShards, SECOND } from '../../support/linked-shards.ts';
 import { timesReached } from '../../support/reached-limits.ts';
 import { unrevisedMachine } from '../../support/unrevised-logs.ts';
+import { olderShards } from '../../support/older-shards.ts';
 
 const KINDS = Array.from({ length: 65 }, (_, place) => `herb${place}`);
 const goods = holdings.with({ kinds: [{ kind: 'axe' }, ...KINDS.map((kind) => ({ kind, stack: 5 }))], bag: 100 });
@@ -24,7 +25,7 @@ const garden = feature('linearizable', { goods }).commands({
 const file = world({ garden }, { stock: [], newPlayers: { gold: 100 } });
 
 test('a game warns when another shard counts unfilled stacks as full', (context) =>
-  simulate(file, { shards: 3 }, async (game) => {
+  simulate(file, olderShards(3), async (game) => {
     context.mock.method(process, 'emitWarning', () => {});
     const ann = await game.player('ann');
     for (const kind of KINDS) await ann.garden.pick({ kind }).orThrow();
@@ -35,7 +36,7 @@ test('a game warns when another shard counts unfilled stacks as full', (context)
   }));
 
 test('undo takes every kind of its refund back from another shard', (context) =>
-  simulate(file, { shards: 3 }, async (game) => {
+  simulate(file, olderShards(3), async (game) => {
     context.mock.method(process, 'emitWarning', () => {});
     const ann = await game.player('ann');
     const [item, one] = [await ann.garden.forge({}).orThrow(), { plan: 1, player: ann.session.player }];

@@ -6,6 +6,7 @@ import { auctions, mail } from 'bluemarble/stock';
 import { simulate } from 'bluemarble/test';
 import { PlayerSet } from '../../../src/wire/player-sets.ts';
 import { untilNight } from '../../support/nightly.ts';
+import { olderShards } from '../../support/older-shards.ts';
 
 const goods = holdings.with({
   kinds: [
@@ -51,7 +52,7 @@ const axe = (id: number, bonus: number) => ({ id, kind: 'axe', locked: false, pr
 const NOTHING = { gold: 0, items: [] };
 
 test('a gift of stacks reaches another shard once, and waits for room in the bag', { skip: untilNight }, async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const ann = await game.player('ann');
     const { parts } = new PlayerSet([ann.session.player]);
     const list = parts.map(({ part, players }) => ({ part, players: Buffer.from(players).toString('base64url') }));
@@ -77,7 +78,7 @@ test('a gift of stacks reaches another shard once, and waits for room in the bag
 });
 
 test('a lot of stacks and an upgraded item goes from one shard to another, and its price goes back', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const item = await ann.smith.forge({}).orThrow();
     await ann.smith.give({ kind: 'flask', count: 7 }).orThrow();
@@ -105,7 +106,7 @@ test('a lot of stacks and an upgraded item goes from one shard to another, and i
 });
 
 test('a held player of another shard parts with no stack, but can equip, receive and lose goods to staff', async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const [player, to] = [ann.session.player, bob.session.player];
     const [item, stacks] = [await ann.smith.forge({}).orThrow(), some('flask', 1)];
@@ -143,7 +144,7 @@ test('a held player of another shard parts with no stack, but can equip, receive
 });
 
 test("undo takes its refund back from the player's shard when it gives an item back", async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const ann = await game.player('ann');
     const [item, one] = [await ann.smith.forge({}).orThrow(), { plan: 1, player: ann.session.player }];
     const loss = { player: one.player, gold: 0, items: [item], refund: 30, stacksRefund: some('gems', 5) };
@@ -162,7 +163,7 @@ test("undo takes its refund back from the player's shard when it gives an item b
 });
 
 test('an erasure keeps goods in another shard, and blanks the text of a letter', { skip: untilNight }, async () => {
-  await simulate(file, { shards: 3 }, async (game) => {
+  await simulate(file, olderShards(3), async (game) => {
     const [ann, bob] = [await game.player('ann'), await game.player('bob')];
     const [player, to] = [ann.session.player, bob.session.player];
     const [worn, sent] = [await ann.smith.forge({}).orThrow(), await ann.smith.forge({}).orThrow()];
