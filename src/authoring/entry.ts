@@ -23,6 +23,7 @@ import { decide } from './rule.ts';
 import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
+import { emitToHomes } from './homes/owned-events.ts';
 
 export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */
@@ -297,16 +298,18 @@ export class Call implements CallUnderWay {
 
   readonly trySend = (event: string, value: unknown, aim?: unknown): boolean => {
     addSteps(STEPS_OF.message);
-    const { emit, here, origin } = this.#now;
+    const { here, origin } = this.#now;
     // The economy's events keep one order, because only the hub sends them.
     homeHooksOf(this.#now)?.guard.needsHub(`send('${event}')`);
-    const { name, shape, to, aimed, keep, columns } = this.#rule.events(event);
+    const { name, shape, to, aimed, keep, columns, handlers } = this.#rule.events(event);
+    const emit = handlers === undefined ? this.#now.emit : emitToHomes(handlers, this.#now);
     const args =
       columns === undefined ? askedBy(this.#now, value as object) : shape.args.parse(picked(columns, value), name);
     const isAimed = aimed !== undefined && typeof aim !== 'number';
     const logs = aim === undefined ? to(here, origin) : isAimed ? aimed(here, aim) : [aim as number];
     // All logs get the event, or none does. Other routes than those of `event-routes.ts` must replay as they were decided.
-    const takeBack = isAimed && logs.length > 1 ? nestedContextOf(this.#now).mark() : undefined;
+    const takeBack =
+      (isAimed && logs.length > 1) || handlers !== undefined ? nestedContextOf(this.#now).mark() : undefined;
     // A studio's event reaches only rules of the same file, so they have the sender's API level.
     const heedsOwners = this.#rule.heedsOwners && !this.#rule.isStock && columns !== undefined;
     let isSent = true;

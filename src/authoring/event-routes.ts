@@ -8,10 +8,10 @@ import { MAPS_ORIGIN } from '../world/maps/terrain.ts';
 import type { FeaturePlan } from './plan.ts';
 import type { Route } from './push.ts';
 import { regionOf, whereaboutsIn } from './whereabouts.ts';
+import type { Handler } from './homes/owned-events.ts';
 
 /** A feature that handles the event. */
-export interface Taker {
-  readonly name: string;
+export interface Taker extends Handler {
   readonly guarantee: string;
   /** In a world with maps, all players stand in one region. An event goes there, unless it names another. */
   readonly isOnMaps?: boolean;
@@ -20,7 +20,7 @@ export interface Taker {
 export function routeTo(
   takers: readonly Taker[],
   { apiLevel, guarantee }: Pick<FeaturePlan, 'apiLevel' | 'guarantee'>,
-): Pick<Route, 'to' | 'aimed'> {
+): Pick<Route, 'to' | 'aimed' | 'handlers'> {
   if (!supports({ apiLevel }, 'event-routes')) return { to: (here) => takers.map(({ name }) => here.homeOf(name)) };
   const inGroups = takers.filter((taker) => taker.guarantee !== 'regional');
   const reachesRegions = inGroups.length < takers.length;
@@ -39,6 +39,7 @@ export function routeTo(
     return reachesRegions && guarantee === 'regional' ? [own, ...here.otherRegions] : here.otherRegions;
   };
   return {
+    ...(inGroups.some(({ owner }) => owner !== undefined) ? { handlers: inGroups } : {}),
     to: (here) => logs(here, allRegions(here)),
     aimed(here, aim) {
       if (reachesRegions) return logs(here, regionsBy(aim, here, mapsRegion(here)));

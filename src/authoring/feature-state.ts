@@ -52,6 +52,7 @@ import { ranksOf } from './row-ranks.ts';
 import type { Table } from './table.ts';
 import { reachOf } from './shown-parts.ts';
 import { FeatureZoning } from './zones/feature-zoning.ts';
+import { OwnerWatch } from './homes/owner-watch.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -206,6 +207,9 @@ export class TablePlans {
       Object.assign(beside as object, {
         [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`, apiLevel),
       });
+      if (table.owner !== undefined)
+        for (const each of [parts, reading, beside])
+          (each?.[part] as ReadRows).watch = new OwnerWatch(stored, table.owner);
     }
     this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, watched);
     call.zoned = this.zoning?.rulesOf(tables, [parts, reading, beside] as readonly Context[], needed);
@@ -396,7 +400,7 @@ function followingOf(
   };
 }
 
-function tablePlan(name: string, { columns, found, compound }: Table): Plan<Fields> {
+function tablePlan(name: string, { columns, found, compound, owner }: Table): Plan<Fields> {
   const having = (...traits: readonly Trait[]): readonly string[] =>
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);
@@ -411,7 +415,8 @@ function tablePlan(name: string, { columns, found, compound }: Table): Plan<Fiel
     columns: fieldsOf(columns),
     key: having('key'),
     unique: having('unique'),
-    by: having('index'),
+    by: owner === undefined || having('key').length === 1 ? having('index') : [...new Set([owner, ...having('index')])],
+    ...(owner === undefined ? {} : { owner }),
     ...(place === undefined || Object.keys(found ?? {}).length > 0 ? {} : { manyOf: [place] }),
     many: (place === undefined
       ? found

@@ -39,7 +39,7 @@ import type {
 } from './plan.ts';
 import { checkPositions } from './positions.ts';
 import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
-import type { Marked, Table } from './table.ts';
+import type { Marked, NumberColumn, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './takes.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 
@@ -241,14 +241,21 @@ export interface Feature<
     options?: PerZone & LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**
-   * Adds a handler for another feature's event. Several features can handle one event, and each fails alone. If several
-   * shards share the economy, `options.spends` returns the player and their goods that the handler needs.
+   * Adds a handler for another feature's event. Several features can handle one event, and each fails alone.
    */
   on<Theirs extends Other, Name extends keyof ToldIn<Theirs['parts'], 'event'>>(
     from: K extends Merging ? 'only linearizable and regional features have a log that takes events' : Theirs,
     event: Name,
     run: (context: DueContext<K, P>, value: ToldIn<Theirs['parts'], 'event'>[Name]) => Answer,
     options?: PerZone & {
+      /**
+       * Names the event's `t.player` column. With shards, the handler then runs in that player's home, and events keep
+       * their order only for each player. It needs API level 3.
+       */
+      readonly owner?: K extends 'linearizable'
+        ? NumberColumn<ToldIn<Theirs['parts'], 'event'>[Name]>
+        : 'only handlers of linearizable features have an owner';
+      /** BlueMarble accepts and ignores it. No rule needs to declare its goods. */
       readonly spends?: (
         value: ToldIn<Theirs['parts'], 'event'>[Name],
       ) => (Spending & { readonly player: number }) | Record<string, never>;
@@ -319,7 +326,12 @@ interface Steps extends SomeFeature {
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
   met(at: string, metres: number, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
-  on(from: SomeFeature, event: string, run: TakenRun['run'], options?: Pick<TakenRun, 'spends'> & PerZone): Steps;
+  on(
+    from: SomeFeature,
+    event: string,
+    run: TakenRun['run'],
+    options?: Pick<TakenRun, 'spends' | 'owner'> & PerZone,
+  ): Steps;
   onEvent(shape: EventShape<unknown>, run: TakenRun['run'], by?: string, options?: PerZone): Steps;
 }
 
@@ -371,7 +383,13 @@ function built(plan: FeaturePlan): Steps {
         due: [...due, { at, run: withPerZone(run, options), metres, ...dueLooks(plan, { ...options, sees }) }],
       }),
     on: (from, event, run, options) =>
-      built({ ...plan, taken: [...taken, { from, event, run: withPerZone(run, options), spends: options?.spends }] }),
+      built({
+        ...plan,
+        taken: [
+          ...taken,
+          { from, event, run: withPerZone(run, options), spends: options?.spends, owner: options?.owner },
+        ],
+      }),
     onEvent: (shape, run, by, options) =>
       built({ ...plan, taken: [...taken, { event: shape.name, shape, run: withPerZone(run, options), by }] }),
   };

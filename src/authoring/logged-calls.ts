@@ -41,6 +41,7 @@ import type { Requests } from './requests.ts';
 import type { ReadRows, Row } from './rows.ts';
 import { decide } from './rule.ts';
 import { outsideTest, withNotHere } from './visits.ts';
+import { ownerIn } from './homes/owned-events.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -133,11 +134,11 @@ export function beginQuery(rule: CheckedRule, { call }: FeatureState, asked: Que
 
 export function takerOf(
   o: Described,
-  { from, event: name, shape, run, by, spends }: TakenRun,
+  { from, event: name, shape, run, by, spends, owner }: TakenRun,
 ): EventTaker<FeatureState> {
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
-  return taker(event, (state: FeatureState, value, context) => {
+  const plain = taker(event, (state: FeatureState, value, context) => {
     const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
     const needsGoods = travel !== undefined && (Object.keys(travel).length > 0 || !supports(o.plan, 'empty-spends'));
     if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
@@ -147,6 +148,7 @@ export function takerOf(
     if (state.call.isCrowded && supports(o.plan, 'kept-events'))
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   });
+  return owner === undefined ? plain : { ...plain, ownerOf: (value) => ownerIn(value, owner) };
 }
 
 /** Sees to the rows whose time has come. One that fails rests, and the others go on. */

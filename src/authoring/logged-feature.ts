@@ -49,6 +49,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const { guarantee, parts, queries, taken } = plan;
   const tables = new TablePlans(name, plan, names);
   const shown = new ShownParts(name, parts);
+  const removed = Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'removed' ? [`${name}.${part}`] : []));
   const looking = lookingRules(o);
   const ofState = ofTables<FeatureState>((needed) => {
     const state = tables.create(needed);
@@ -88,9 +89,9 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
     editFault: (edit) => editFaultIn(parts, edit),
     playersIn: (table, row) => playersIn(parts, table, row),
-    removed: Object.entries(parts).flatMap(([part, { kind }]) => (kind === 'removed' ? [`${name}.${part}`] : [])),
+    removed,
     ...timedWork(o),
-    ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored) } : {}),
+    ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored, removed) } : {}),
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
     facts({ undoLog, tables: all, last }) {

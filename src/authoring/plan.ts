@@ -44,6 +44,8 @@ export interface TakenRun {
   /** The call that leads to it, in another log: for the audit log. */
   readonly by?: string | undefined;
   run(context: object, value: unknown): unknown;
+  /** The handler runs in the home of the player in this column of the event. */
+  readonly owner?: string | undefined;
   readonly spends?: ((value: unknown) => Spending) | undefined;
 }
 

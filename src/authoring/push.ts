@@ -6,6 +6,7 @@ import type { Schema } from '../wire/schema.ts';
 import { shortPushes } from '../wire/calls/stock-pushes.ts';
 import type { Keep, Surroundings } from '../world/feature.ts';
 import { mustBeColumns } from './table.ts';
+import type { Handler } from './homes/owned-events.ts';
 
 declare const VALUE: unique symbol;
 
@@ -42,6 +43,8 @@ export interface Route {
   readonly to: (here: Surroundings, origin: number | undefined) => readonly (number | undefined)[];
   /** Returns the receiving logs if the sender passes `{ player }` or `{ region }`. Only `event()` makes such events. */
   readonly aimed?: (here: Surroundings, aim: unknown) => readonly (number | undefined)[];
+  /** Lists the linearizable handlers, if one of them has an owner. */
+  readonly handlers?: readonly Handler[];
   /** Decides how the log treats this event if too many wait for its destination. */
   readonly keep: Keep;
 }

@@ -11,7 +11,7 @@
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { decodeReply, encodeReply } from '../wire/calls/command.ts';
-import type { CommandId } from '../wire/events/events.ts';
+import { type CommandId, encodeEvent } from '../wire/events/events.ts';
 import {
   DOUBTFUL_REQUESTS,
   OPEN_REQUESTS,
@@ -20,6 +20,7 @@ import {
   replyPassed,
   REQUEST_BYTES_MAX,
   requested,
+  REQUESTS,
 } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
 import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
@@ -44,6 +45,7 @@ import { TOO_BUSY } from './reject.ts';
 import { type KnownRequest, readArgs, type Requests } from './requests.ts';
 import { runsHere } from './zones/runs-here.ts';
 import { ZonedRules } from './zones/zoned-rules.ts';
+import { routesOf } from '../world/homes/routes-feature.ts';
 
 /** This covers a full outbox, and as many requests that wait for a shard. Further commands that ask are `unavailable`. */
 const OPEN_REQUESTS_MAX: number = ANSWERED_EVENTS_MAX;
@@ -223,7 +225,9 @@ export function openRequest({ feature, command, request, args }: NewRequest, con
   const to = here.homeOf(request.feature);
   if (to === undefined || state.open.size >= OPEN_REQUESTS_MAX) return false;
   state.open.put({ id: idOf({ session, number }), player, feature, command, call, args });
-  return emit(requested, { session, number, player, call, args }, { to, keep: 'always' });
+  const [asked, routes] = [{ session, number, player, call, args }, routesOf(context)];
+  if (routes?.hub === to) return routes.send(player, { taker: REQUESTS, body: encodeEvent(requested, asked) });
+  return emit(requested, asked, { to, keep: 'always' });
 }
 
 function outcomeOf({ reply: bytes, isUndone }: Reply): Decision<unknown> {

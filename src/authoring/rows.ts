@@ -17,6 +17,7 @@ import { rowsNear } from './near-rows.ts';
 import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ranking.ts';
 import { nullKeyError } from './table.ts';
 import type { RowWatch } from './zones/row-watch.ts';
+import type { OwnerWatch } from './homes/owner-watch.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** Of one column, or of several. */
@@ -32,8 +33,8 @@ interface TopOptions extends Omit<RangeOptions, 'from' | 'below' | 'around'> {
 }
 
 export class ReadRows {
-  /** Only a table of a zoned feature has it. */
-  declare watch: RowWatch | undefined;
+  /** Only an owned table has it, or one of a zoned feature. */
+  declare watch: RowWatch | OwnerWatch | undefined;
   protected readonly table: Table<Row>;
   protected readonly keys: readonly string[];
   /** What an author reads who writes all the same. */
@@ -47,6 +48,16 @@ export class ReadRows {
     this.table = table;
     this.keys = keysOf(table.plan);
     this.#refusal = refusal;
+  }
+
+  /** Returns the rows that this log has, whoever owns them. Only staff read a table in this way. */
+  static inLog(rows: ReadRows): ReadRows {
+    return rows.table.plan.owner === undefined ? rows : new ReadRows(rows.table, rows.#refusal);
+  }
+
+  /** Counts the rows that this log has. A home has none of a shared table. */
+  static countInLog(rows: ReadRows): number {
+    return rows.table.unwatchedSize;
   }
 
   get count(): number {

@@ -6,7 +6,7 @@ import { type Decision, done, InvalidInputError, rejected } from '../base/errors
 import { formOf, type Infer, integer, nothing, nullable, object, type Schema, text } from '../wire/schema.ts';
 import type { Trait } from '../wire/columns.ts';
 import { checkedKeyOrColumns, parsedJson } from '../wire/json-checks.ts';
-import type { ShownTable } from '../wire/calls/world-description.ts';
+import { SHOWN_ROWS, type ShownTable } from '../wire/calls/world-description.ts';
 import { type Query, query } from '../world/feature.ts';
 import { anything, plain } from './answer.ts';
 import type { Parts } from './context.ts';
@@ -14,7 +14,6 @@ import type { FeatureState } from './feature-state.ts';
 import { type Key, ReadRows } from './rows.ts';
 import type { Table } from './table.ts';
 
-const ROWS = 100;
 const ROWS_MAX = 1_000;
 const rowKey: Schema<unknown> = {
   ...anything,
@@ -26,7 +25,7 @@ const page = object({ table: text(1, 64), after: nullable(rowKey), max: nullable
 
 export const shownTables: Readonly<Record<string, Query<FeatureState>>> = {
   'row-counts': query('operator', { args: nothing, value: anything, refusals: [] }, (state: FeatureState) =>
-    done(Object.fromEntries([...tablesIn(state)].map(([name, { count }]) => [name, count]))),
+    done(Object.fromEntries([...tablesIn(state)].map(([name, rows]) => [name, ReadRows.countInLog(rows)]))),
   ),
   'rows-of': { by: 'operator', args: page, value: anything, refusals: ['no-such-table'], read: rowsOf },
 };
@@ -36,7 +35,13 @@ function rowsOf(state: FeatureState, { table, after, max }: Infer<typeof page>):
   const rows = tables.get(table);
   if (rows === undefined) return rejected('no-such-table', `there are ${[...tables.keys()].join(', ')}`);
   try {
-    return done(plain(rows.all((after ?? undefined) as Key | undefined, max ?? ROWS).map(withoutBytes)));
+    return done(
+      plain(
+        ReadRows.inLog(rows)
+          .all((after ?? undefined) as Key | undefined, max ?? SHOWN_ROWS)
+          .map(withoutBytes),
+      ),
+    );
   } catch (cause) {
     // The key doesn't fit this table, or the page is too long. The caller can fix both.
     if (!(cause instanceof InvalidInputError)) throw cause;

@@ -34,6 +34,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly check: Check | undefined;
   /** The column that decides which zone has a row, which `zonedBy` sets. */
   readonly zoned?: { readonly column: string; readonly of: string | undefined };
+  /** The column with the player who owns a row, which `ownedBy` sets. */
+  readonly owner?: string;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -66,7 +68,17 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    * maps, the key is the ID of a map's object, and the row stays with that map: `.zonedBy('id', { of: 'maps' })`.
    */
   zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
+  /**
+   * Gives each row to the player in a `t.player.key` column. With shards, the rows then live in that player's home.
+   * Every read must name the owner: by the key, with `by('player', player)`, or in `where`. A player can own 1,000 rows
+   * of the table. It needs a linearizable feature and API level 3.
+   */
+  ownedBy<Owner extends Key & NumberColumn<Row> & string>(
+    column: Owner,
+  ): Table<Row, Key, Free, IsOne<Key> extends true ? Found : Found | Owner, Marks>;
 }
+/** Names the columns that always have a number. */
+export type NumberColumn<Row> = { [Name in keyof Row]: Row[Name] extends number ? Name : never }[keyof Row];
 /** Returns why staff may not change a row in this way, or nothing if they may. */
 export type Check = (before: never, after: never) => string | void;
 /** The values by which a row is found, by name. */
@@ -93,7 +105,7 @@ export function table<C extends Columns>(
 }
 
 function described(
-  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned'>,
+  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned' | 'owner'>,
 ): Table<never, never, never, never, never> {
   return {
     kind: 'table',
@@ -103,6 +115,7 @@ function described(
     foundBy: (found) => described({ ...facts, found: budgeted(found) }),
     checkedBy: (check) =>
       described({ ...facts, check: (before, after) => withinBudget('checkedBy', () => check(before, after)) }),
+    ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };
 }

@@ -24,6 +24,7 @@ import { requestsFeature } from './requests-feature.ts';
 import { Requests } from './requests.ts';
 import { refuseHearing, visitFeatures } from './visits.ts';
 import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
+import { refuseOwners } from './homes/refuse-owners.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -116,6 +117,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   }
   refuseHearing(name, plan);
   refuseLooks(name, plan);
+  refuseOwners(name, plan);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
     throw new InvalidInputError(
@@ -128,11 +130,10 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
 
 function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld): Described {
   const takersOf = (event: string): readonly Taker[] =>
-    Object.entries(o.features)
-      .filter(([, taker]) =>
-        taker['~plan'].taken.some((each) => each.event === event && each.from?.parts === plan.parts),
-      )
-      .map(([taker, of]) => ({ name: taker, guarantee: of.guarantee, isOnMaps: o.maps !== undefined }));
+    Object.entries(o.features).flatMap(([taker, { guarantee, '~plan': its }]) => {
+      const handler = its.taken.find((each) => each.event === event && each.from?.parts === plan.parts);
+      return handler ? [{ name: taker, guarantee, isOnMaps: o.maps !== undefined, owner: handler.owner }] : [];
+    });
   const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;
   return { name, plan: placed, names: o.names, requests: o.requests, takersOf };
 }

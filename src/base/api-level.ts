@@ -70,6 +70,8 @@ export const FIRST_LEVELS = {
   findings: 3,
   /** A feature can't release the locks of another feature. */
   'own-locks': 3,
+  /** Tables and event handlers may name an owner. */
+  owners: 3,
   /** The engine has revisions, and a world file may name its level. Supervisors ask this about machines. */
   revisions: 3,
 } as const;

@@ -9,6 +9,7 @@ import { namedRegions, spreadPollMs } from './topology/growth.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { Sanctions, type SanctionsOptions } from './gateway/sanctions.ts';
 import { isLimitedGateway } from './gateway-rights.ts';
+import { openHomes } from './topology/homes.ts';
 
 export function openRegionCalls(setting: NodeSetting, options: Omit<RegionCallsOptions, 'regions'>): RegionCalls {
   let { topology } = setting;
@@ -50,6 +51,7 @@ export function openOutsideCalls(
     ...options,
     secrets: isLimitedGateway(setting, setting.node) ? { ...secrets, staff: null } : secrets,
     salts: () => setting.topology.salts,
+    homes: () => openHomes(setting.topology),
     logger,
     rows,
     get regions() {

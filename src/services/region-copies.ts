@@ -54,6 +54,7 @@ import { type SeenSpace, Turns } from './space/turns.ts';
 import { holdersOf, wasChanged } from './topology/growth.ts';
 import { surroundingsOf } from './topology/surroundings.ts';
 import { type RegionPlan, regionNodesOf, type Topology } from './topology/topology.ts';
+import { RouteLessons } from './events/route-lessons.ts';
 
 const appearsAt = callOf<{ readonly place: Place }, Place | null>(spawns, 'appearsAt');
 
@@ -95,7 +96,8 @@ export class RegionCopies {
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
   readonly #arrivals = new Map<number, Arrivals>();
-  readonly #lostAnswers = new Map<number, LostAnswers>();
+  /** Each new primary of a log does this work. */
+  readonly #upkeep = new Map<number, readonly (LostAnswers | RouteLessons)[]>();
   readonly #machines = new Map<number, VersionedMachine>();
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
@@ -175,14 +177,14 @@ export class RegionCopies {
   adopt(topology: Topology): void {
     this.#holdCopies();
     for (const plan of topology.regions) this.#adoptCopies(plan);
-    for (const answers of this.#lostAnswers.values()) answers.review();
+    for (const work of [...this.#upkeep.values()].flat()) work.review();
     this.#asked.adopt(regionNodesOf(topology));
   }
 
   /** Majorities count the copies that placement names. The topology may be older or newer than the primary's epoch. */
   described(placed: PlacedRegion): void {
     const { number, copies } = placed;
-    this.#lostAnswers.get(number)?.review(placed);
+    for (const work of this.#upkeep.get(number) ?? []) work.review(placed);
     if (this.#counted.get(number)?.join() === copies.join()) return;
     this.#counted.set(number, copies);
     const plan = this.#setting.topology.regions.find((region) => region.number === number);
@@ -231,8 +233,8 @@ export class RegionCopies {
     this.#turns?.stop();
     this.#tasks?.stop();
     for (const arrivals of this.#arrivals.values()) arrivals.stop();
-    for (const answers of this.#lostAnswers.values()) answers.stop();
-    this.#lostAnswers.clear();
+    for (const work of [...this.#upkeep.values()].flat()) work.stop();
+    this.#upkeep.clear();
     for (const set of this.sets.values()) set.stop();
   }
 
@@ -267,8 +269,8 @@ export class RegionCopies {
     const { ports, outcomeChecks, preparations, troubles } = this.#setting;
     const { name, number } = set;
     this.#arrivals.get(number)?.stop();
-    this.#lostAnswers.get(number)?.stop();
-    this.#lostAnswers.delete(number);
+    for (const work of this.#upkeep.get(number) ?? []) work.stop();
+    this.#upkeep.delete(number);
     this.#openings.get(number)?.close();
     for (const part of [this.#dispatcher, this.#turns, this.#tasks]) part?.remove(number);
     for (const part of [preparations, outcomeChecks]) part?.close(number);
@@ -351,7 +353,10 @@ export class RegionCopies {
     isOpen = true;
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
-    this.#lostAnswers.set(number, new LostAnswers(setting, set, versionedMachine));
+    this.#upkeep.set(number, [
+      new LostAnswers(setting, set, versionedMachine),
+      new RouteLessons(setting, set, versionedMachine),
+    ]);
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
   }

@@ -9,7 +9,9 @@ import { deliverAfter, deliverEvents, type EventBatch } from '../wire/events/eve
 import type { Schema } from '../wire/schema.ts';
 import { EVENTS, readEvent } from './events.ts';
 import type { FeatureRegistry, FeatureVersions } from './feature-versions.ts';
-import { argsOf } from './replies.ts';
+import { argsOf, readable } from './replies.ts';
+import { routedIn } from '../wire/economy/homes.ts';
+import type { Feature } from './feature.ts';
 
 type Delivery = Omit<EventBatch, 'to'>;
 type Asked = Pick<CommandEnvelope, 'call' | 'args'>;
@@ -42,8 +44,17 @@ export function deliveryIn({ call, args }: Asked): Delivery | undefined {
 }
 
 function readerBy(rules: FeatureVersions, registry: Registry): (body: Uint8Array) => boolean {
-  const takers = rules.flatMap((rule) => (rule.isAsleep ? [] : (registry.find(rule)?.events ?? [])));
-  const shapes = new Map(takers.map(({ event }) => [event.name, event]));
+  const features = rules.flatMap((rule) => (rule.isAsleep ? [] : (registry.find(rule) ?? [])));
+  const canRead = readerOf(features);
+  return (body) => {
+    const routed = readable(body, routedIn);
+    if (routed === undefined) return canRead(body);
+    return readerOf(features.filter(({ name, formerly }) => [name, formerly].includes(routed.taker)))(routed.body);
+  };
+}
+
+function readerOf(features: readonly Feature[]): (body: Uint8Array) => boolean {
+  const shapes = new Map(features.flatMap(({ events = [] }) => events.map(({ event }) => [event.name, event])));
   return (body) => {
     const read = readEvent(body, (name) => shapes.get(name));
     return read.kind === 'read' && shapes.get(read.name)?.isUnderstood?.(read.args) !== false;

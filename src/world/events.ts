@@ -48,6 +48,7 @@ import { nestedContextOf, type Redeliver } from './nested-context.ts';
 import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
 import { isHomePiece } from '../wire/economy/home-letters.ts';
 import { homeHooksOf } from './homes/home-hooks.ts';
+import { homeFound, isRouted } from '../wire/economy/homes.ts';
 
 export const EVENTS = 'events';
 
@@ -234,6 +235,7 @@ function takeAll(
         : !state.outboxes.hasRoom(origin, max) || homes?.takesFrom(origin) === false
     )
       break;
+    if (homes === undefined && isRouted(body)) break;
     // A zone may write before its region's log has `$zones`. Its letters must wait, because nobody could repeat them.
     if (zones === undefined ? isLetterPiece(body) : !zones.takesFrom(origin)) break;
     if (!isRevised(taking.here) && isWidePiece(nameOf(body))) break;
@@ -280,7 +282,9 @@ function takeOrKeep(
   const { origin } = context;
   const all = byName.get(event) ?? [];
   // A removed mirror needs none of its events, and no erasure could read the rows in them.
-  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event)) skipped.keep({ event, origin, body });
+  // A restore may have taken `$routes` away, and its hints come again.
+  if (all.length === 0 && keepsSkipped && !isMirrorEvent(event) && event !== homeFound.name)
+    skipped.keep({ event, origin, body });
   const taking = all[0]?.taker.event.isShared === true ? withOneAnswer(context) : context;
   for (const bound of all) {
     const failure = take(bound, body, taking);

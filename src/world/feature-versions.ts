@@ -14,7 +14,7 @@ import type { Command, Feature } from './feature.ts';
 import type { LostValues } from './tables/renaming.ts';
 import type { Skip } from '../wire/status/hangs.ts';
 import { ISSUED_KEYS } from '../wire/staff/issued-keys.ts';
-import { HOMES } from '../wire/economy/homes.ts';
+import { HOMES, ROUTES } from '../wire/economy/homes.ts';
 
 /** More than any log holds. */
 const FEATURES_MAX = 256;
@@ -54,7 +54,7 @@ export const LOG_RULES: readonly string[] = [
 ];
 
 /** The features that join a log on demand (`joined-features.ts`). Like the rules above, they stay for good. */
-const JOINED_NAMES: readonly string[] = [TOPOLOGY_FEATURE, ZONES, HUB_MARK, ISSUED_KEYS, HOMES];
+const JOINED_NAMES: readonly string[] = [TOPOLOGY_FEATURE, ZONES, HUB_MARK, ISSUED_KEYS, HOMES, ROUTES];
 
 /** Whether this feature makes its log keep skipped events. No release before 0.2.0 runs such a log. */
 export function keepsSkippedEvents({ name, renaming }: Feature): boolean {

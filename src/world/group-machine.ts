@@ -85,6 +85,7 @@ import { checkHomesChange, homesOpening } from './homes/home-rules.ts';
 import { bookedMs } from './homes/books.ts';
 import { HOLDINGS } from './homes/home-features.ts';
 import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
+import { checkOwnedChange } from './homes/owned-changes.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -565,6 +566,7 @@ class FeatureMachine implements StateMachine {
       checkStockChange(to, before, this.#rules);
       const next = before.changed(to, order, { rules: this.#rules, number: this.#here.number, here: this.#here });
       checkZonedChange(before, next, this.#here);
+      checkOwnedChange(before, next, this.#here);
       checkHomesChange(before, next);
       if (isRevised(this.#here)) checkMapEdits(before, next, this.#rules);
       this.#parts = next;

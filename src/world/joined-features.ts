@@ -15,6 +15,7 @@ import { hubMark } from './shards/hub-mark.ts';
 import { zonesFeature } from './zones/zones-feature.ts';
 import { issuedKeysFeature } from './issued-keys-feature.ts';
 import { homesFeature } from './homes/homes-feature.ts';
+import { routesFeature } from './homes/routes-feature.ts';
 
 export const RULES_JOIN = 'rules.join';
 
@@ -34,6 +35,7 @@ export const joinedFeatures: readonly Feature[] = [
   zonesFeature as Feature,
   issuedKeysFeature as Feature,
   homesFeature as Feature,
+  routesFeature as Feature,
 ];
 
 /** Returns the rules that a `rules.change` or a `rules.join` asks for. */

@@ -91,6 +91,17 @@ export class Outboxes {
     return (this.#boxes.get(to) ?? EMPTY).lastNumber;
   }
 
+  /** Returns when the last event for this log was emitted, or 0. */
+  lastMs(to: number): number {
+    return Math.floor(this.lastNumber(to) / NUMBERS_PER_MS);
+  }
+
+  /** Returns whether an event that must arrive has waited for this log since this time. */
+  waitsSince(to: number, sinceMs: number): boolean {
+    const { always } = this.#boxes.get(to) ?? EMPTY;
+    return always.size > 0 && (always.at(0) as Pending).number < (sinceMs + 1) * NUMBERS_PER_MS;
+  }
+
   /** Counts those of the events that must arrive which wait for this log and match. */
   count(to: number, matches: (body: Uint8Array) => boolean): number {
     const { always } = this.#boxes.get(to) ?? EMPTY;

@@ -97,7 +97,7 @@ function askOne(homes: LinkedHomes, random: Random, id: number) {
   return { ...call, way, answer, line: way === 'field.event' ? way : `${way} ${me}` };
 }
 
-function disturb(homes: LinkedHomes, random: Random) {
+export function disturb(homes: LinkedHomes, random: Random) {
   const [dice, shard] = [random.integer(1, 100), random.pick(homes.shards) ?? homes.hub];
   if (dice <= 2) return shard.restart();
   if (dice <= 5) {

@@ -6,9 +6,16 @@ import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
 import { withShards } from '../../src/services/topology/shards.ts';
 import { featuresNamed, shardsOf, surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
-import { decodeReply } from '../../src/wire/calls/command.ts';
+import { decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { isDeferred, LATE_PUSH } from '../../src/wire/economy/journeys.ts';
-import { onlyThese } from '../../src/world/feature-versions.ts';
+import {
+  changeRules,
+  type FeatureRegistry,
+  onlyThese,
+  RULES_CHANGE,
+  versionOfFeature,
+  wantedOf,
+} from '../../src/world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../src/world/group-machine.ts';
 import { homeFeatures } from '../../src/world/homes/home-features.ts';
 import { homesFeature } from '../../src/world/homes/homes-feature.ts';
@@ -17,6 +24,9 @@ import { LogLinks } from './log-links.ts';
 import type { AppliedEntry } from '../../src/protocols/state-machine.ts';
 import type { Fault } from '../../src/world/entry-work.ts';
 import type { Feature, Surroundings } from '../../src/world/feature.ts';
+import type { Fact } from '../../src/wire/staff/audit-log.ts';
+import { routesFeature } from '../../src/world/homes/routes-feature.ts';
+import { isOwnFeature } from '../../src/world/stock-mark.ts';
 
 const ROUNDS_MAX = 2_000;
 
@@ -29,16 +39,37 @@ export class WatchedLog extends AskedGroup {
   readonly here: Surroundings;
   readonly current: { versioned: VersionedMachine };
   readonly entries: AppliedEntry[] = [];
+  /** Holds the rows that the log has told the archive of. */
+  readonly facts: Fact[];
+  readonly #codes: Map<string, readonly Feature[]>;
   onEntry: ((command: Uint8Array) => void) | undefined;
 
   constructor(features: readonly Feature[], here: Surroundings, faults: Fault[]) {
     const current = {} as WatchedLog['current'];
+    const [codes, facts] = [new Map([['', features]]), new Array<Fact>()];
+    const find: FeatureRegistry['find'] = (version) => onlyThese(codes.get(version.code) ?? []).find(version);
     const machineOf = () => {
-      current.versioned = createVersionedMachine(onlyThese(features), here, (fault) => faults.push(fault));
+      current.versioned = createVersionedMachine(
+        { ...onlyThese(features), find },
+        here,
+        (fault) => faults.push(fault),
+        (line) => facts.push(...(line.facts ?? [])),
+      );
       return current.versioned.machine;
     };
     super(features, here, machineOf);
     [this.number, this.here, this.current] = [here.number, here, current];
+    [this.#codes, this.facts] = [codes, facts];
+  }
+
+  /** Changes the studio's features. Returns the sentence of a refusal. */
+  publish(features: readonly Feature[], code: string) {
+    this.#codes.set(code, features);
+    const wanted = features.map((each) => versionOfFeature(each, isOwnFeature(each) ? code : ''));
+    const formerly = new Set(features.flatMap((each) => each.formerly ?? []));
+    const to = wantedOf(wanted, formerly, this.current.versioned.featureVersions());
+    const reply = decodeReply(this.apply(serviceCommand({ name: RULES_CHANGE, shape: changeRules }, to)));
+    return reply.kind === 'rejected' ? reply.detail : undefined;
   }
 
   stateOf(name: string): Loose {
@@ -93,9 +124,8 @@ export class LinkedHomes extends LogLinks {
     const open = (features: readonly Feature[], number = 0) =>
       new WatchedLog(features, surroundingsOf(topology, number), faults);
     const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), homesFeature], log));
-    const region = open(named(topology.regions[0]), topology.regions[0]?.number);
-    const hasEvents = region.features.some(({ events }) => events !== undefined);
-    super(new Map([...shards, ...(hasEvents ? [region] : [])].map((log) => [log.number, log])));
+    const region = open([...named(topology.regions[0]), routesFeature], topology.regions[0]?.number);
+    super(new Map([...shards, region].map((log) => [log.number, log])));
     this.shards = shards as LinkedHomes['shards'];
     [this.hub, this.region, this.faults] = [this.shards[0], region, faults];
     for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
@@ -107,6 +137,27 @@ export class LinkedHomes extends LogLinks {
 
   override get logs() {
     return super.logs as readonly WatchedLog[];
+  }
+
+  /** Lets the region send to homes. Until then it sends everything to the hub. */
+  teachRoutes(shards: readonly WatchedLog[] = this.shards) {
+    this.region.serve(
+      '$routes.learn',
+      shards.map(({ number }) => number),
+    );
+    return this;
+  }
+
+  /** Gives some shards other code, the hub first. Returns the first refusal, and stops there. */
+  publish(own: readonly Feature[], code: string, shards: readonly WatchedLog[] = this.shards) {
+    const hub = withAllFeatures(seedTopology({ world: 'homes' }), own).groups.find(
+      ({ number }) => number === this.hub.number,
+    );
+    const inHub = featuresNamed(hub?.features ?? [], worldFeatures(own));
+    return shards
+      .values()
+      .map((log) => log.publish(log === this.hub ? inHub : homeFeatures(inHub), code))
+      .find(Boolean);
   }
 
   /** Gives a new player a home, and opens their holdings. */

@@ -12,26 +12,31 @@ import type { FeatureState } from '../feature-state.ts';
 const MANY = Number.MAX_SAFE_INTEGER;
 const carriedRows = list(object({ table: text(0, MANY), key: text(0, MANY), bytes: octets(MANY) }), MANY);
 
-/** `plans` describes the author's tables. */
-export function tableSlots(feature: string, plans: readonly Plan<Fields>[]): SlotPart<FeatureState> {
+/** `plans` describes the author's tables. `removed` names those whose rows a publish has deleted. */
+export function tableSlots(
+  feature: string,
+  plans: readonly Plan<Fields>[],
+  removed: readonly string[],
+): SlotPart<FeatureState> {
   const owned = plans.flatMap((plan) =>
     plan.owner === undefined ? [] : [{ name: plan.name, plan, home: { kind: 'player', column: plan.owner } as const }],
   );
   const watch = ({ tables }: FeatureState, guard: SlotGuard): void => {
     for (const table of tables) if (plans.some(({ name }) => name === table.name)) watchTable(feature, table, guard);
   };
-  if (owned.length === 0) return { owned: [], watch };
+  if (owned.length + removed.length === 0) return { owned: [], watch };
   const rows = new TableZoning<FeatureState>(owned);
   return {
     owned: owned.map(({ name }) => name),
     watch,
     take(state, player) {
-      const taken = rows.take(state, { kind: 'player', player });
+      const taken = state.undoLog.moving(() => rows.take(state, { kind: 'player', player }));
       return taken.length === 0 ? undefined : encodeWith(carriedRows, taken);
     },
     put(state, _player, bytes) {
       for (const row of bytes === undefined ? [] : decodeWith(carriedRows, bytes)) {
-        const why = rows.put(state, row);
+        if (removed.includes(row.table)) continue;
+        const why = state.undoLog.moving(() => rows.put(state, row));
         if (why !== undefined) throw new InvalidInputError(why);
       }
     },
@@ -42,7 +47,7 @@ function watchTable(feature: string, table: Table, guard: SlotGuard): void {
   const { name, plan } = table;
   const key = keyName(plan);
   table.onUse = (index, value) => {
-    if (plan.owner === undefined) guard.shares(feature, name, index === key ? value : undefined);
-    else if (index === plan.owner) guard.touches(value as number, feature);
+    if (plan.owner === undefined) return guard.shares(feature, name, index === key ? value : undefined);
+    return index === plan.owner && guard.touches(value as number, feature);
   };
 }

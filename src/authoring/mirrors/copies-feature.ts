@@ -26,6 +26,7 @@ import { ofTables } from '../../world/tables/of-tables.ts';
 import { CopiesZoning } from './copies-zoning.ts';
 import { Copies } from './copies.ts';
 import type { MirrorSource } from './mirror-source.ts';
+import { routesOf } from '../../world/homes/routes-feature.ts';
 
 /** A player who returns within this time needs no other log. */
 const KEPT_MS = 3_600_000;
@@ -37,12 +38,17 @@ const ASK_AGAIN_MS = 5_000;
 interface Senders {
   readonly names: readonly string[];
   readonly digest: number;
+  /** These senders run in every shard with homes. */
+  readonly owned: readonly string[];
 }
 
 /** `senderNames` has the name of each source's sender. */
-export function copiesFeature(senderNames: ReadonlyMap<MirrorSource, string>): Feature<Copies> {
+export function copiesFeature(
+  senderNames: ReadonlyMap<MirrorSource, string>,
+  owned: readonly string[],
+): Feature<Copies> {
   const names = [...new Set(senderNames.values())].toSorted();
-  const senders = { names, digest: describedVersion(names.join()) };
+  const senders = { names, owned, digest: describedVersion(names.join()) };
   const heard = { args: visitor, value: nothing, refusals: [] };
   const isUnderstood = ({ sender, players }: SentRows): boolean =>
     [...senderNames].every(
@@ -69,8 +75,9 @@ export function copiesFeature(senderNames: ReadonlyMap<MirrorSource, string>): F
     },
     queries: {},
     events: [
-      taker({ ...rowsSent, isUnderstood }, (state: Copies, sent, { nowMs }) => {
-        if (names.includes(sent.sender)) store(state, sent, senders, nowMs);
+      taker({ ...rowsSent, isUnderstood }, (state: Copies, sent, context) => {
+        if (names.includes(sent.sender)) store(state, sent, senders, context.nowMs);
+        if (owned.includes(sent.sender)) routesOf(context)?.metIn(context.origin, sent.players);
       }),
     ],
     tables: ({ tables }) => tables,
@@ -143,24 +150,34 @@ function renewOverdue({ players, asks, visitors }: Copies, { names, digest }: Se
   }
 }
 
-function askSenders(state: Copies, { names }: Senders, context: EntryContext): void {
+function askSenders(state: Copies, { names, owned }: Senders, context: EntryContext): void {
   const { players, asks } = state;
   const { nowMs } = context;
   if (((asks.least('atMs') as number | undefined) ?? Infinity) > nowMs) return;
   const asked = asks.inOrder('atMs', { below: nowMs + 1, max: MIRRORED_PLAYERS_MAX }).map(({ player }) => player);
-  const areSent = names.map((sender) => ask(state, sender, asked, context)).every(Boolean);
+  const unsent = names.flatMap((sender) => {
+    const routes = owned.includes(sender) ? routesOf(context) : undefined;
+    const byLog = Map.groupBy(asked, (player) => routes?.logOf(player) ?? context.here.homeOf(sender));
+    return [...byLog].flatMap(([to, some]) =>
+      to !== undefined && ask(state, { sender, to }, some, context) ? [] : some,
+    );
+  });
   for (const player of asked) {
     const waits = players.get(player)?.forgetsAtMs === null && !state.hasAll(player);
-    if (areSent && !waits) asks.delete(player);
+    if (!waits && !unsent.includes(player)) asks.delete(player);
     else asks.update(player, { atMs: later(nowMs, ASK_AGAIN_MS) });
   }
 }
 
 /** Returns `false` if the outbox to the sender's log has no room. */
-function ask(state: Copies, sender: string, asked: readonly number[], context: EntryContext): boolean {
+function ask(
+  state: Copies,
+  { sender, to }: { readonly sender: string; readonly to: number },
+  asked: readonly number[],
+  context: EntryContext,
+): boolean {
   const { here, emit } = context;
-  const to = here.homeOf(sender);
-  if (to === undefined || !hasSpareRoom(context, to)) return false;
+  if (!hasSpareRoom(context, to)) return false;
   let version = 0;
   const players = asked.map((player) => {
     const copy = state.copyOf(player, sender);

@@ -29,6 +29,7 @@ export function mirrorFeatures(features: Readonly<Record<string, SomeFeature>>, 
   const senders = new Map(mirrors.map(({ sender }) => [sender.name, sender]));
   if (senders.size > SOURCES_MAX)
     throw new InvalidInputError(`the world mirrors ${senders.size} sources: merge tables until it has ${SOURCES_MAX}`);
-  const copies = copiesFeature(new Map(mirrors.map(({ source, sender }) => [source, sender.name])));
+  const owned = mirrors.flatMap(({ sender }) => (sender.isOwned === true ? [sender.name] : []));
+  const copies = copiesFeature(new Map(mirrors.map(({ source, sender }) => [source, sender.name])), owned);
   return { copies: [copies as Feature], senders: Array.from(senders.values(), senderFeature) as readonly Feature[] };
 }

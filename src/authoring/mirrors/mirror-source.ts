@@ -10,11 +10,13 @@ import type { Names } from '../names.ts';
 export interface SourceRows {
   /** Every change of the rows is noted in this undo log. */
   readonly undoLog: UndoLog;
-  /** Lists the players whose rows the current entry has changed or moved. A player may stand twice. */
-  changed(here: Surroundings): Iterable<number>;
+  /** Lists the players whose rows the current entry has changed. A player may stand twice. */
+  changed(): Iterable<number>;
+  /** Lists the players whom the current entry has moved, in shards without homes. */
+  moved?(here: Surroundings): Iterable<number>;
   /** Returns a player's rows as plain data, or `undefined` if there are none. Every copy must give the same JSON. */
   of(player: number): unknown;
-  /** Returns the log to ask for a player's rows. Without it, this log has all rows. */
+  /** Returns the log to ask for a player's rows, in shards without homes. Without it, this log has all rows. */
   homeOf?(player: number, here: Surroundings): number;
 }
 
@@ -25,6 +27,8 @@ export interface Sender {
   /** The features whose states `open` gets. */
   readonly needs: readonly string[];
   readonly isSharded?: boolean;
+  /** The rows lie in their players' slots. */
+  readonly isOwned?: boolean;
   open(needed: NeededStates): SourceRows;
 }
 

@@ -1,6 +1,6 @@
 // The items that players wear, as the source of a mirror.
 //
-// `holdings.with()` attaches it to its result. With shards, only a player's home knows their equipment.
+// `holdings.with()` attaches it to its result. With shards, only the log with a player's slot knows their equipment.
 // Properties travel by position. A catalogue can only gain properties at the end, so all rules can read them.
 import type { Catalogue, PropValue } from '../../wire/economy/item-catalogue.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
@@ -31,6 +31,7 @@ export function mirroredGoods(catalogue: Catalogue): MirrorSource<MirroredGoods<
       // The sender runs after `shards`, so it sees where the entry has moved a player.
       needs: ['holdings', SHARDS],
       isSharded: true,
+      isOwned: true,
       open: (needed) => rowsIn(needed.get('holdings') as ItemLedger, needed.get(SHARDS) as Shards),
     }),
     read: (worn) =>
@@ -46,10 +47,11 @@ function rowsIn(ledger: ItemLedger, shards: Shards): SourceRows {
   const { undoLog } = ledger;
   return {
     undoLog,
-    changed({ hub }) {
-      if (hub === undefined) return ledger.equipment.changed;
+    changed: () => ledger.equipment.changed,
+    moved({ hub }) {
+      if (hub === undefined) return [];
       const moved = undoLog.changed().filter(({ table }) => table === shards.tables.homes.name);
-      return [...ledger.equipment.changed, ...moved.map(({ key }) => key as number)];
+      return moved.map(({ key }) => key as number);
     },
     of(player) {
       const worn = Object.entries(ledger.equipped(player)).toSorted(([, a], [, b]) => a.id - b.id);

@@ -10,6 +10,7 @@ import type { FeatureState } from '../feature-state.ts';
 import type { SomeFeature } from '../plan.ts';
 import type { ReadRows, Row } from '../rows.ts';
 import type { MirrorSource, Sender } from './mirror-source.ts';
+import type { Table } from '../table.ts';
 
 /** The methods by which a regional rule reads the mirror of a table. */
 export interface MirroredTable<Row> {
@@ -23,8 +24,9 @@ const SHOWN_NAME_MAX = 12;
 /** Throws `InvalidInputError` unless a region can mirror the table. */
 export function mirroredTable(feature: SomeFeature, table: string): MirrorSource<MirroredTable<Row>> {
   const columns = columnsToMirror(feature, table);
+  const isOwned = (feature.parts[table] as Table).owner !== undefined;
   return {
-    senderIn: (names, asker) => senderOf(names.of(feature, asker), table, columns),
+    senderIn: (names, asker) => ({ ...senderOf(names.of(feature, asker), table, columns), isOwned }),
     read: (row) => byName(columns, row as Row),
     understands: (row) =>
       Object.entries(columns).every(([name, column]) => sentIn(row as Row, name, column) !== undefined),

@@ -5,6 +5,7 @@
 // 2. It only marks changed players while an outbox has no spare room. So an absent region never blocks the source.
 // 3. Versions grow with the log's time, and beyond each version that a subscriber names. So they survive a restore,
 //    and a player's move to another shard.
+// 4. With homes, subscriptions to owned rows travel in their player's slot. Only the log with the slot sends rows.
 import { ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { inBatches } from '../../base/in-batches.ts';
@@ -19,7 +20,7 @@ import {
   type Watch,
   watchEvent,
 } from '../../wire/events/mirrors.ts';
-import { integer, list } from '../../wire/schema.ts';
+import { decodeWith, encodeWith, integer, list, object } from '../../wire/schema.ts';
 import { type EntryContext, type Feature, type NeededStates, taker } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
@@ -28,6 +29,8 @@ import { createTable } from '../../world/tables/of-tables.ts';
 import type { RowOf } from '../../world/tables/plan.ts';
 import type { Table } from '../../world/tables/table.ts';
 import type { Sender } from './mirror-source.ts';
+import { homeHooksOf } from '../../world/homes/home-hooks.ts';
+import type { SlotPart } from '../../world/homes/slot-part.ts';
 
 /** A player who can't be sent now waits this long. An absent region thus costs few entries. */
 const WAIT_MS = 3_000;
@@ -43,9 +46,22 @@ const OWN = { told: [], isFrozen: false } as const;
 /** A region may need news of a player at `atMs`. `digest` describes the rows that it has. */
 const owedColumns = { region: count, player: count, digest: count, atMs: count };
 type Owed = RowOf<typeof owedColumns>;
+type Watcher = Pick<Owed, 'region' | 'player'>;
+
+const carried = object({
+  version: count,
+  regions: list(count, REGIONS_MAX),
+  owed: list(object({ region: count, digest: count }), REGIONS_MAX),
+});
+const inSlots: SlotPart<State> = {
+  owned: [],
+  watch() {},
+  take: (state, player) => state.rows.undoLog.moving(() => takeWatches(state, player)),
+  put: (state, player, bytes) => state.rows.undoLog.moving(() => putWatches(state, player, bytes)),
+};
 
 /** The tables share the source's undo log, so each change of the source wakes this feature. */
-function create({ name, open }: Sender, needed: NeededStates) {
+function create({ name, open, isOwned }: Sender, needed: NeededStates) {
   const rows = open(needed);
   const { undoLog } = rows;
   const watches = createTable(
@@ -53,13 +69,13 @@ function create({ name, open }: Sender, needed: NeededStates) {
     undoLog,
   );
   const owed = createTable(
-    { ...OWN, name: 'owed', columns: owedColumns, key: ['region', 'player'], ordered: ['atMs'] },
+    { ...OWN, name: 'owed', columns: owedColumns, key: ['region', 'player'], by: ['player'], ordered: ['atMs'] },
     undoLog,
   );
   /** Its only row has the highest version so far. */
   const versions = createTable({ ...OWN, name: 'versions', columns: { id: count, last: count }, key: 'id' }, undoLog);
   const tables = [watches, owed, versions] as readonly unknown[] as readonly Table[];
-  return { name, rows, watches, owed, versions, tables };
+  return { name, isOwned, rows, watches, owed, versions, tables };
 }
 type State = ReturnType<typeof create>;
 
@@ -71,6 +87,7 @@ export function senderFeature(sender: Sender): Feature<State> {
     version: 1,
     isSharded,
     isCache: true,
+    ...(sender.isOwned === true ? { slots: inSlots } : {}),
     needs,
     commands: {},
     queries: {},
@@ -107,25 +124,55 @@ function subscribe(state: State, { region, version, players }: Watch, nowMs: num
   }
 }
 
-function markChanged({ rows, watches, owed }: State, { here, nowMs }: EntryContext): void {
-  for (const player of rows.changed(here)) {
-    for (const region of watches.get(player)?.regions ?? [])
-      owed.put({ region, player, digest: UNKNOWN_DIGEST, atMs: nowMs });
-  }
+function markChanged(state: State, { here, nowMs }: EntryContext): void {
+  for (const player of state.rows.changed()) mark(state, player, nowMs);
+  if (homeHooksOf({ here }) === undefined)
+    for (const player of state.rows.moved?.(here) ?? []) mark(state, player, nowMs);
+}
+
+function mark({ watches, owed }: State, player: number, atMs: number): void {
+  for (const region of watches.get(player)?.regions ?? []) owed.put({ region, player, digest: UNKNOWN_DIGEST, atMs });
+}
+
+/** A slot leaves before `after` runs. So the next log sends the changes of this entry. */
+function takeWatches(state: State, player: number): Uint8Array | undefined {
+  const regions = state.watches.get(player)?.regions;
+  if (regions === undefined) return undefined;
+  if ([...state.rows.changed()].includes(player)) mark(state, player, 0);
+  const owed = state.owed.by('player', player);
+  for (const row of owed) state.owed.delete(state.owed.keyOf(row));
+  state.watches.delete(player);
+  return encodeWith(carried, { version: lastVersion(state), regions, owed });
+}
+
+function putWatches(state: State, player: number, bytes: Uint8Array | undefined): void {
+  const waiting = state.owed.by('player', player);
+  for (const row of waiting) state.owed.put({ ...row, atMs: 0 });
+  if (bytes === undefined) return;
+  const { version, regions, owed } = decodeWith(carried, bytes);
+  if (version > lastVersion(state)) state.versions.put({ id: 0, last: version });
+  // A region's event that has waited here is newer than the slot's subscription.
+  const isNews = (region: number): boolean => waiting.every((row) => row.region !== region);
+  for (const region of regions.filter(isNews)) setWatched(state, { region, player }, true);
+  for (const { region, digest } of owed)
+    state.owed.put({ region, player, digest: isNews(region) ? digest : UNKNOWN_DIGEST, atMs: 0 });
 }
 
 /** Handles as many marked players as one event can name. The rest is due at once. */
 function sendOwed(state: State, context: EntryContext): void {
   const { here, nowMs } = context;
   const { rows, owed } = state;
+  const homes = state.isOwned === true ? homeHooksOf(context) : undefined;
   const due = owed.inOrder('atMs', { below: nowMs + 1, max: MIRRORED_PLAYERS_MAX });
   for (const [region, ofRegion] of Map.groupBy(due, (row) => row.region)) {
-    const byHome = Map.groupBy(ofRegion, ({ player }) => rows.homeOf?.(player, here) ?? here.number);
+    const byHome = Map.groupBy(ofRegion, ({ player }) =>
+      homes === undefined ? (rows.homeOf?.(player, here) ?? here.number) : homes.seek(player),
+    );
     for (const [home, marked] of byHome) {
       const isDone =
         home === here.number
           ? sendRows(state, region, marked, context)
-          : passOn(state, { region, home }, marked, context);
+          : home !== undefined && passOn(state, { region, home }, marked, context);
       for (const row of marked) {
         if (isDone) owed.delete(owed.keyOf(row));
         else owed.put({ ...row, atMs: nowMs + WAIT_MS });
@@ -179,11 +226,11 @@ function tooLarge(player: number): InvalidInputError {
   );
 }
 
-function isWatched({ watches }: State, { region, player }: Owed): boolean {
+function isWatched({ watches }: State, { region, player }: Watcher): boolean {
   return watches.get(player)?.regions.includes(region) === true;
 }
 
-function setWatched(state: State, row: Owed, isWanted: boolean): void {
+function setWatched(state: State, row: Watcher, isWanted: boolean): void {
   if (isWatched(state, row) === isWanted) return;
   const { region, player } = row;
   const before = state.watches.get(player)?.regions ?? [];

@@ -18,9 +18,10 @@ import { answered } from '../../world/shards/events.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import type { WaitingEvent } from '../../world/zones/zone-state.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
+import { homeFound, routedIn } from '../../wire/economy/homes.ts';
 
-/** Primaries report visits again, and `later-moves.ts` checks the letters of zones. */
-const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name];
+/** Primaries report visits again, shards name homes again, and `later-moves.ts` checks the letters of zones. */
+const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name, homeFound.name];
 
 /** Counts requests and events by name. */
 export type EventCounts = Readonly<Record<string, number>>;
@@ -79,9 +80,9 @@ export class ExchangeWatch {
   }
 }
 
-/** Returns an empty name for bytes that are no event. */
+/** Returns an empty name for bytes that are no event. A routed event has the name of the event inside. */
 export function nameOfEvent(body: Uint8Array): string {
-  return readable(body, openEvent)?.name ?? '';
+  return readable(readable(body, routedIn)?.body ?? body, openEvent)?.name ?? '';
 }
 
 export function listed(counts: EventCounts): string {

@@ -4,8 +4,6 @@
 // never sends it again. So the primary settles the jobs, and names each request that stays without a reply.
 // Invariant: it needs nothing from the operator's command. Each new primary repeats the work while the loss is listed.
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
-import { nextTickMs } from '../../base/ticks.ts';
-import { decodeReply, type ServiceCall, serviceCommand, serviceValue } from '../../wire/calls/command.ts';
 import { DOUBTFUL_REQUESTS, regionRestored, REPLIES } from '../../wire/events/requests.ts';
 import type { PlacedRegion } from '../../wire/topology/placement.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
@@ -13,13 +11,11 @@ import { settlingCalls } from '../../world/settling-calls.ts';
 import type { AnyRow } from '../../world/tables/row-form.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { lostIn } from '../topology/topology.ts';
+import { PrimarySteps, type Steps } from './primary-steps.ts';
 
 const LOOK_MS = 2_000;
 /** A reply that wasn't lost arrives well within this time, once both logs commit. */
 const REPLY_MS_MAX = 20_000;
-
-/** Each `yield` waits for the next look. */
-type Steps<Result = void> = Generator<undefined, Result>;
 
 export class LostAnswers {
   readonly #setting: NodeSetting;
@@ -28,12 +24,13 @@ export class LostAnswers {
   #placed: PlacedRegion | undefined;
   /** Names the epoch and the losses that this copy has last looked at. */
   #occasion = '';
-  #cancel: () => void = () => {};
+  readonly #steps: PrimarySteps;
 
   constructor(setting: NodeSetting, set: ReplicaSet, machine: VersionedMachine) {
     this.#setting = setting;
     this.#set = set;
     this.#machine = machine;
+    this.#steps = new PrimarySteps(setting.ports.clock, set, LOOK_MS);
   }
 
   /** Call it when placement describes the region, and when the topology changes. */
@@ -44,55 +41,24 @@ export class LostAnswers {
     [this.#placed, this.#occasion] = [placed, occasion];
     if (placed.primary !== node) return this.stop();
     if (!placed.appointments.some(({ cause }) => cause === 'forced') && lostIn(topology).length === 0) return;
-    this.stop();
-    this.#run(this.#settle());
+    this.#steps.run(this.#settle(), placed);
   }
 
   stop(): void {
-    this.#cancel();
-  }
-
-  #run(steps: Steps): void {
-    const { clock } = this.#setting.ports;
-    this.#cancel = clock.wakeAt(nextTickMs(clock.monotonicMs(), LOOK_MS), () => {
-      if (!this.#isCaughtUp || steps.next().done !== true) this.#run(steps);
-    });
-  }
-
-  get #isCaughtUp(): boolean {
-    const { role, isServing, applied } = this.#set.status();
-    return role === 'primary' && isServing && applied >= (this.#placed?.start.sequence ?? 0);
+    this.#steps.stop();
   }
 
   *#settle(): Steps {
     for (const call of settlingCalls(this.#machine.features())) {
       // A full outbox has room again once the economy has taken the first questions.
-      while (((yield* this.#commit(call))?.unasked ?? 0) > 0) yield;
+      while (((yield* this.#steps.commit(call, null))?.unasked ?? 0) > 0) yield;
     }
     if (!this.#machine.features().some(({ name }) => name === REPLIES)) return;
     // Before its revision, a log would also strand the replies that are following their players to other zones.
     while (this.#machine.revision() === 0) yield;
-    yield* this.#commit(regionRestored);
+    yield* this.#steps.commit(regionRestored, null);
     for (let waitedMs = 0; waitedMs < REPLY_MS_MAX; waitedMs += LOOK_MS) yield;
     this.#nameRequests();
-  }
-
-  /** A lone copy commits nothing for a long time. With the level `quorum`, each timeout would add another entry. */
-  *#commit<Value>(call: ServiceCall<null, Value>): Steps<Value | undefined> {
-    for (;;) {
-      const replies: (Uint8Array | undefined)[] = [];
-      this.#set.propose(
-        serviceCommand(call, null),
-        (answer) => replies.push(answer.kind === 'answered' ? answer.reply : undefined),
-        'one',
-      );
-      do yield;
-      while (replies.length === 0);
-      const [reply] = replies;
-      if (reply === undefined) continue;
-      while (this.#set.standing.committed < decodeReply(reply).order) yield;
-      return serviceValue(call, reply);
-    }
   }
 
   /** It leaves out the arguments, because they may hold a player's texts. */

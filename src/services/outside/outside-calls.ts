@@ -41,6 +41,7 @@ import { followRow, type Hop, withZoneNamed } from './zone-hops.ts';
 import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
+import { readOwnedRows } from './owned-rows.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -73,6 +74,8 @@ export interface OutsideCallsOptions {
   readonly logger: Logger;
   readonly survey: GatewayParts['survey'];
   readonly shards?: KnownShards | undefined;
+  /** Returns the open shards, if they are homes. */
+  readonly homes?: () => readonly number[];
   readonly profiles?: Pick<GatewayParts['profiles'], 'of'>;
   /** Calls that logs answer by themselves. */
   readonly rows?: RowCalls;
@@ -174,7 +177,7 @@ export class OutsideCalls {
       return (
         (await this.#barred(caller, asked, call)) ??
         (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ??
-        this.#read(call, prepared)
+        this.#read(call, prepared, asked.args)
       );
     if (asked.isPreview === true) return (await this.#barred(caller, asked, call)) ?? this.#preview(call, log, args);
     const fault = faultIn(call, asked) ?? this.#faultInKey(call, asked) ?? (await this.#erased(call, players));
@@ -248,8 +251,9 @@ export class OutsideCalls {
     return allowed.kind === 'done' ? undefined : explained(allowed, by, asked.call);
   }
 
-  async #read(call: GroupCall, { log, args }: Prepared): Promise<StaffAnswer> {
-    const answer = await this.#send(call, log, encodeQuery({ player: 0, call: call.name, args }));
+  async #read(call: GroupCall, { log, args }: Prepared, given: unknown): Promise<StaffAnswer> {
+    const ask = (of: number) => this.#send(call, of, encodeQuery({ player: 0, call: call.name, args }));
+    const answer = await (readOwnedRows(call, given, this.#o.homes?.() ?? [], ask) ?? ask(log));
     return call.name === WAITING && answer.kind === 'done' ? this.#staff.withWholeArgs(answer.value) : answer;
   }
 

@@ -45,6 +45,11 @@ export function nearbyShards(topology: Places, site: string | undefined): readon
   return (inSite.length > 0 ? inSite : open).map(({ number }) => number);
 }
 
+/** Returns the shards that may hold slots. */
+export function openHomes(topology: Groups): readonly number[] {
+  return wantsHomes(topology) ? shardsOf(topology).flatMap((shard) => (shard.isOpening ? [] : shard.number)) : [];
+}
+
 /** Returns the site that has most of a shard's members, so that the shard decides there alone. */
 export function siteOfShard(topology: Places, { members }: GroupPlan): string | undefined {
   const sites = members.map((id) => findNode(topology, id)?.site);

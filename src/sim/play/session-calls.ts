@@ -143,12 +143,14 @@ export interface OutsideCall {
   readonly args: unknown;
   /** That a call of a regional feature goes to, and whose gateway is asked. */
   readonly region: RegionPlan;
+  /** A query goes to this shard instead of the hub. */
+  readonly shard?: number | undefined;
 }
 
 /** Asks until there is a decision, or an answer was lost: nothing says then whether a command has happened. */
 export function callFromOutside(
   stage: Stage,
-  { name, args, region }: OutsideCall,
+  { name, args, region, shard }: OutsideCall,
   settle: (outcome: Outcome<unknown>) => void,
 ): void {
   const plan = stage.calls.get(name);
@@ -157,7 +159,7 @@ export function callFromOutside(
     throw new InvalidInputError(`${name} is a call of players: make it as one, with game.player('ann')`);
   }
   const asked = {
-    plan,
+    plan: shard === undefined ? plan : { ...plan, group: shard },
     args: plan.args.parse(args, 'args'),
     where: plan.group === undefined ? { region, ack: undefined, msOld: undefined } : undefined,
   };

@@ -64,6 +64,8 @@ import { describeOutcome, describeViolation, Story } from './story.ts';
 import { warn } from './this-process.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
+import { readOwnedRows } from '../../services/outside/owned-rows.ts';
+import { openHomes } from '../../services/topology/homes.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -493,13 +495,16 @@ export class SimulatedGame implements Growth {
     this.#mustLive();
     this.#mustBeServed(asked.name);
     const notify = this.#story.calls('operator', asked.name, asked.args);
-    const outcome = await this.#time.until<Outcome<unknown>>((settle) =>
-      callFromOutside(this.#judged.workload, asked, settle),
-    );
+    const plan = this.#judged.workload.calls.get(asked.name);
+    const ask = (shard?: number) =>
+      this.#time.until<Outcome<unknown>>((settle) =>
+        callFromOutside(this.#judged.workload, { ...asked, shard }, settle),
+      );
+    const homes = openHomes(this.#judged.cluster.world.topology);
+    const outcome = await ((plan && readOwnedRows(plan, asked.args, homes, ask)) ?? ask());
     const cause = this.#rules.thrownBy(asked.name, outcome);
     notify(describeOutcome(outcome, cause));
     if (cause !== undefined) throw cause;
-    const plan = this.#judged.workload.calls.get(asked.name);
     if (outcome.kind === 'done' && plan?.mode === 'command') await this.#sanctions.spreadFrom(plan.group);
     return outcome;
   }

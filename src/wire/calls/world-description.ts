@@ -87,3 +87,6 @@ export interface WorldDescription {
   /** The names in `features` that are the studio's own. It's absent if there are none, and before version 0.2.0. */
   readonly own?: readonly string[];
 }
+
+/** `FEATURE.rows-of` returns this many rows, unless it gets `max`. */
+export const SHOWN_ROWS = 100;

@@ -1,12 +1,15 @@
 // Describes the calls of `$homes`, and the events between it and regions.
 //
 // docs/internals/homes.md explains the protocol. `home-letters.ts` has the messages between shards.
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { shape } from '../calls/call-shape.ts';
 import { EVENT_BYTES_MAX, EVENT_NAME_MAX, type EventShape } from '../events/events.ts';
 import { boolean, type Infer, integer, list, nothing, object, octets, text } from '../schema.ts';
 import { SHARDS_MAX } from './journeys.ts';
 
 export const HOMES = '$homes';
+/** This feature tells a region or zone where its players live. */
+export const ROUTES = '$routes';
 /** A service gets this refusal if its call needs a player whose home doesn't answer. */
 export const SHARD_AWAY = 'shard-away';
 /** One `gather` names at most this many players. */
@@ -66,6 +69,21 @@ export type RoutedEvent = Infer<typeof routed>;
 /** Carries a request or an event from a region to one handler, in any shard. */
 export const routedEvent: EventShape<RoutedEvent> = { name: `${HOMES}.routed`, args: routed };
 
+/** An event of this size still fits into `routedEvent`. */
+export const ROUTED_BYTES_MAX = 1_950;
+
+const ROUTED_START = new ByteWriter().text(routedEvent.name).finish();
+
+export function isRouted(event: Uint8Array): boolean {
+  return ROUTED_START.every((byte, at) => event[at] === byte);
+}
+
+/** Returns `undefined` for any other event. Throws `InvalidInputError` if the bytes end early. */
+export function routedIn(event: Uint8Array): RoutedEvent | undefined {
+  return isRouted(event) ? routed.decode(new ByteReader(event, ROUTED_START.length)) : undefined;
+}
+
 const found = object({ player: count, log: count, serial: count });
+export type FoundHome = Infer<typeof found>;
 /** Tells a region where a player lives. The sender has finished the player's events up to `serial`. */
-export const homeFound: EventShape<Infer<typeof found>> = { name: `${HOMES}.found`, args: found };
+export const homeFound: EventShape<FoundHome> = { name: `${HOMES}.found`, args: found };

@@ -13,6 +13,7 @@ import { nestedContextOf } from '../nested-context.ts';
 import { catalogueOf } from '../world-setup.ts';
 import { AuditTrail, type GoodsActivity } from './audit-trail.ts';
 import { type RequestActivity, RequestTrail } from './request-trail.ts';
+import { homeHooksOf } from '../homes/home-hooks.ts';
 
 /** A few sentences show what is wrong. */
 const FAULTS_MAX = 10;
@@ -130,6 +131,7 @@ export class EconomyReplay {
       ...command,
       apply: (state, args, context) => {
         const decision = command.apply(state, args, context);
+        if (homeHooksOf(context)?.isLacking === true) return decision;
         this.#requests.decided(nestedContextOf(context), `${log} at ${context.order}`, decision.kind === 'done');
         return decision;
       },

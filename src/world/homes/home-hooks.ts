@@ -61,6 +61,8 @@ export interface HomeHooks {
   hasHoldings(player: number): boolean;
   /** Returns the counts of `shards.audit` that `$homes` keeps. */
   traffic(nowMs: number): HomeTraffic;
+  /** Returns the log to ask for a player's slot, which may be this one. Returns `undefined` if the caller must wait. */
+  seek(player: number): number | undefined;
   /** Gives a player another home. Only the hub can. */
   move(player: number, to: number): void;
 }

@@ -20,8 +20,8 @@ import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
 import { dueOwners, readLetters } from './inbox.ts';
 import { isCall, JOBS_MAX, type Outcome, pursue } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
-import { newJob } from './lines.ts';
-import { borrow, move, settleLoans } from './loans.ts';
+import { newJob, OWNED_TIMERS } from './lines.ts';
+import { borrow, move, seek, settleLoans } from './loans.ts';
 import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
@@ -33,6 +33,9 @@ import { blankArrived, finishErasures } from '../zones/moving-erasures.ts';
 import { trafficOf } from './books.ts';
 import { searchOverdue } from './losses.ts';
 import { sweepSlots } from './sweeps.ts';
+
+/** Features with owned rows run no further timers while this many wait for slots. */
+const OWNED_TIMERS_MAX = 1_024;
 
 type NewWork = Pick<Work, 'kind' | 'rule' | 'feature'> & Partial<Work>;
 
@@ -116,7 +119,9 @@ export class HomeLog implements HomeHooks {
   }
 
   take<Result>({ feature, taker, origin, body }: TakenEvent, run: () => Result): Result | undefined {
-    if (this.guard.needs !== undefined || this.shard.guarded(feature) === undefined) return run();
+    // Only the hub has the state of a feature that the guard doesn't watch.
+    const isForHub = this.#serial > 0 && !this.shard.isHub;
+    if (this.guard.needs !== undefined || !(isForHub || this.watches(feature))) return run();
     const rule = `${feature} on ${taker.event.name}`;
     const work = this.#work({
       kind: 'event',
@@ -166,7 +171,9 @@ export class HomeLog implements HomeHooks {
 
   isPaused(feature: Feature): boolean {
     const { shard } = this;
-    const { name, timers } = feature;
+    const { name, timers, slots } = feature;
+    const owns = slots !== undefined && slots.owned.length > 0 && timers !== undefined;
+    if (owns && shard.state.jobs.count('timerOf', OWNED_TIMERS) >= OWNED_TIMERS_MAX) return true;
     if (!shard.isHub) return shard.guarded(name) !== undefined && !runsAtHome(feature);
     if (shard.state.jobs.size === 0) return false;
     const isFull = timers !== undefined && shard.state.jobs.count('timerOf', name) >= timers.waitingMax;
@@ -188,6 +195,10 @@ export class HomeLog implements HomeHooks {
     const absent = edits.find(({ of, key }) => owned.some((table) => table.name === of && !table.has(key as never)));
     const why = "isn't in this shard now. Ask the home of its player";
     return absent && encodeReply({ ...rejected(UNDER_WAY, `a row of ${absent.of} ${why}`), order: index });
+  }
+
+  seek(player: number): number | undefined {
+    return seek(this.shard, player);
   }
 
   move(player: number, to: number): void {

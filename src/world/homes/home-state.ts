@@ -27,6 +27,9 @@ const headColumns = {
   serial: count,
   /** Names the code that the log has last told its peers of. */
   rules: count,
+  /** Names that code's owned tables, and counts how often they have changed. */
+  layout: count,
+  layouts: count,
   nearby: list(count, MANY),
   /** No further line of the audit log has an earlier time. */
   bookedMs: count,
@@ -168,7 +171,7 @@ function workTables(undoLog: UndoLog) {
 
 function create() {
   const undoLog = new UndoLog();
-  const first = { isOn: false, serial: 0, rules: 0, nearby: [], bookedMs: 0, searchMs: null };
+  const first = { isOn: false, serial: 0, rules: 0, layout: 0, layouts: 0, nearby: [], bookedMs: 0, searchMs: null };
   const head = new SingleRow({ name: 'head', columns: headColumns, first }, undoLog);
   const unpaused = { senders: [], lastSent: [], round: 0, awaited: 0, quietRounds: 0, endMs: 0, dueMs: null };
   const switching = new SingleRow({ name: 'switching', columns: switchColumns, first: unpaused }, undoLog);

@@ -71,7 +71,7 @@ function takeJob(shard: Shard, sender: number, { job: sendersJob, work, guest }:
   const job = { ...made, sender, sendersJob, line: work.kind === 'timer' ? made.line : '' };
   if (!shard.isHub) return finish(shard, job, host(shard, job, guest));
   if (isCall(work) && shard.state.jobs.size >= JOBS_MAX) return finish(shard, job, UNDONE);
-  park(shard, job, { dueMs: 0, needs: shard.has(work.player) ? [work.player] : [] });
+  park(shard, job, { dueMs: 0, needs: shard.has(work.player) ? [work.player] : job.needs });
 }
 
 function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcome {

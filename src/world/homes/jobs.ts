@@ -9,7 +9,7 @@ import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
-import { isBehind, NEW_JOB, park, timerBefore } from './lines.ts';
+import { isBehind, NEW_JOB, park, timerBefore, waitingTimers } from './lines.ts';
 import { borrow, lend, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
@@ -90,6 +90,7 @@ function hostFor(shard: Shard, { job, players, absent, cause }: Try): number | u
   const bringsSlot = players.has(caller) && !absent.has(caller);
   // The hub's own slots stay there, and a slot that the hub wants goes nowhere else.
   if (bringsSlot && (shard.isHub || shard.state.wanted.has(caller))) return undefined;
+  if (bringsSlot && waitingTimers(shard, caller).length > 0) return undefined;
   if (players.size - absent.size > Number(bringsSlot)) return undefined;
   const [host, ...others] = new Set(Array.from(absent, (player) => shard.homeOf(player)));
   return others.length === 0 && host !== shard.number && host !== shard.hub ? host : undefined;
@@ -109,6 +110,10 @@ function sendOff(shard: Shard, { job, players }: Try, to: number): Outcome | und
     return void park(shard, job, { ...awaited, dueMs: nowMs + CHECK_MS });
   }
   if (isCall(work) && !shard.events.state.outboxes.hasRoom(to, ALWAYS_EVENTS_MAX)) return UNDONE;
+  if (work.kind === 'timer' && shard.holds(player)) {
+    park(shard, job, {});
+    return void lend(shard, player);
+  }
   const { id } = park(shard, job, { sentTo: to, sinceMs: nowMs, dueMs: nowMs + CHECK_MS, needs: [] });
   const isNeeded = players.has(player) || (to === hub && state.needCaller.has(work.rule));
   const goesAlong = isNeeded && !shard.isHub && shard.holds(player);

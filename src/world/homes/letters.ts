@@ -73,7 +73,7 @@ export function isSilent({ pingedMs }: Peer, nowMs: number): boolean {
 export function announceRules(shard: Shard): void {
   const { head, peers, inHub } = shard.state;
   if (head.get().rules === shard.rules) return;
-  head.update({ rules: shard.rules });
+  head.update({ rules: shard.rules, layout: shard.layout, layouts: shard.layoutNumber });
   for (const { rule } of Array.from(inHub)) inHub.delete(rule);
   for (const { log } of peers) {
     post(shard, log, { kind: 'pong', body: null });

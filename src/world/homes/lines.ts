@@ -10,6 +10,9 @@ import { type Needs, timerLine } from './slot-watch.ts';
 /** A new job has this ID until it's stored, so it comes after all others. */
 export const NEW_JOB: number = Number.MAX_SAFE_INTEGER;
 
+/** The timers of all owned rows count under this name. */
+export const OWNED_TIMERS = '$owned';
+
 /** A job visits again only if its visit has crossed its partner's. */
 const VISITS_MAX = 3;
 
@@ -24,13 +27,14 @@ export function newJob({ step }: Shard, work: Work, row: string | null = null): 
     index: step.index,
     sinceMs: step.timeMs,
     dueMs: null,
-    needs: [],
+    // A slot stays with its waiting timers, or takes them along.
+    needs: work.kind === 'timer' && work.player > 0 ? [work.player] : [],
     awaitedLog: null,
     awaitedJob: null,
     sentTo: 0,
     triesLeft: VISITS_MAX,
     isLate: false,
-    timerOf: work.kind === 'timer' && work.player === 0 ? work.feature : null,
+    timerOf: work.kind !== 'timer' ? null : work.player === 0 ? work.feature : OWNED_TIMERS,
     row,
   };
 }
@@ -47,12 +51,17 @@ export function isBehind({ state: { jobs } }: Shard, { id, line }: Job): boolean
   return line !== '' && jobs.size > 0 && (firstIn(jobs, line)?.id ?? id) < id;
 }
 
-/** Returns a due timer that must run before the job: an older one of a touched feature, or that of a row that it read. */
+/** Lists the timers of a player's rows that wait in this log. */
+export function waitingTimers({ state: { jobs } }: Shard, player: number): readonly Job[] {
+  return jobs.by('needing', player).filter(({ work }) => work.kind === 'timer');
+}
+
+/** Returns a due timer that must run before the job: an older one of a touched feature, or one of its rows or owners. */
 export function timerBefore({ state: { jobs } }: Shard, { id, work }: Job, { timers }: Needs): Job | undefined {
   if (timers === undefined || work.kind === 'timer' || work.kind === 'hook') return undefined;
   for (const line of timers.lines) {
     const first = firstIn(jobs, line);
-    if (first !== undefined && first.id < id) return first;
+    if (first !== undefined && (first.id < id || first.work.player > 0)) return first;
   }
   for (const row of timers.rows) {
     const [timer] = jobs.by('row', row);

@@ -5,9 +5,9 @@
 // 3. A player gets another home only while the hub has their slot. So the hub's directory is always right.
 import type { Slot } from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
-import { firstDue, nextSerial } from './home-state.ts';
+import { firstDue, firstIn, nextSerial } from './home-state.ts';
 import { AWAY_MS, post, reach } from './letters.ts';
-import { wakeAll } from './lines.ts';
+import { park, waitingTimers, wakeAll } from './lines.ts';
 import type { Shard } from './shard.ts';
 import { countSent, putSlot, takeSlot } from './slots.ts';
 import { admits, noteRepair, withoutDoubles } from './doubles.ts';
@@ -57,6 +57,18 @@ export function noteWanted(shard: Shard, player: number): void {
   if (away.get(player)?.log !== shard.hub) wanted.put({ player, dueMs: away.has(player) ? null : shard.nowMs });
 }
 
+/** Returns the log to ask for a slot. Returns `undefined` if the slot will come here, or no log can use it now. */
+export function seek(shard: Shard, player: number): number | undefined {
+  const { state, hub } = shard;
+  if (shard.has(player)) return shard.number;
+  // The slot's layout is outdated, so it must pass the hub.
+  if (shard.holds(player)) return void noteWanted(shard, player);
+  if (state.unfit.has(player) || (state.away.get(player)?.log ?? hub) !== hub) return undefined;
+  const log = shard.isHub ? shard.homeOf(player) : hub;
+  // The slot may lie in a letter that waits for a publish. Both logs would then name each other.
+  return state.peers.get(log)?.dueMs === null && firstIn(state.letters, log) !== undefined ? undefined : log;
+}
+
 /** Takes a resident's slot out for another log. */
 export function sendAway(shard: Shard, player: number, log: number): Slot {
   const slot = takeSlot(shard, player, nextSerial(shard.state, shard.nowMs));
@@ -65,8 +77,14 @@ export function sendAway(shard: Shard, player: number, log: number): Slot {
 }
 
 export function lend(shard: Shard, player: number): void {
-  shard.state.wanted.delete(player);
-  postSlot(shard, shard.hub, sendAway(shard, player, shard.hub));
+  const { state, hub, nowMs } = shard;
+  state.wanted.delete(player);
+  // The timers go first, so that none of the hub's rules overtakes them.
+  for (const job of waitingTimers(shard, player)) {
+    park(shard, job, { sentTo: hub, sinceMs: nowMs, dueMs: nowMs + AWAY_MS, needs: [] });
+    post(shard, hub, { kind: 'job', body: { job: job.id, work: job.work, guest: null } });
+  }
+  postSlot(shard, hub, sendAway(shard, player, hub));
 }
 
 export function postSlot(shard: Shard, to: number, slot: Slot): void {
@@ -100,11 +118,13 @@ function keepInHub(shard: Shard, player: number, ticket: number): void {
   if (to !== undefined) move(shard, player, to);
 }
 
-function keepAtHome({ state, shards, hub, nowMs }: Shard, origin: number, { player, layout, ticket }: Slot): void {
+function keepAtHome(shard: Shard, origin: number, { player, layout, ticket }: Slot): void {
+  const { state, shards, hub, nowMs } = shard;
   state.away.delete(player);
   if (state.wanted.has(player)) state.wanted.update(player, { dueMs: nowMs });
   // Only the hub can give a slot another layout.
-  state.residents.put({ player, ticket, layout: origin === hub ? layout : (state.residents.get(player)?.layout ?? 0) });
+  const number = layout === shard.layout ? shard.layoutNumber : 0;
+  state.residents.put({ player, ticket, layout: origin === hub ? number : (state.residents.get(player)?.layout ?? 0) });
   if (origin !== hub) return;
   shards.tables.homes.delete(player);
   shards.tables.hints.delete(player);

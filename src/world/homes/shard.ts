@@ -106,6 +106,12 @@ export class Shard {
     return this.shard === 0;
   }
 
+  /** Numbers the layouts of this log from 1. A layout may return after one in which the hub has got new rows. */
+  get layoutNumber(): number {
+    const { layout, layouts } = this.state.head.get();
+    return layouts + Number(layout !== this.layout);
+  }
+
   get nowMs(): number {
     return this.step.timeMs;
   }
@@ -130,7 +136,7 @@ export class Shard {
   has(player: number): boolean {
     const { loans, residents, away } = this.state;
     if (this.isHub) return this.shards.homeOf(player) === undefined || loans.get(player)?.isHere === true;
-    return player === this.guest || (residents.get(player)?.layout === this.layout && !away.has(player));
+    return player === this.guest || (residents.get(player)?.layout === this.layoutNumber && !away.has(player));
   }
 
   /** Returns whether a player's slot is in this log, whatever its layout. */

@@ -1,5 +1,8 @@
 // Describes how a feature takes part in an economy with homes: its rows in players' slots, and its timers.
 
+/** A player owns at most this many rows of one table, so that one entry can move their slot. */
+export const OWNED_ROWS_MAX = 1_000;
+
 /** Hears what the rule under way touches. Outside a rule it ignores everything. */
 export interface SlotGuard {
   /** The rule needs a player's slot. Returns `true` if the slot is elsewhere, so that this run will be undone. */

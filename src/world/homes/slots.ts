@@ -9,6 +9,7 @@ import type { Purse } from '../ledger/stake.ts';
 import type { Transfer } from '../shards/events.ts';
 import type { Shard } from './shard.ts';
 import { bookDeparture } from './books.ts';
+import { SENDER_PREFIX } from '../../wire/events/mirrors.ts';
 
 /** A feature's row takes at least about this many bytes in a slot. */
 const ROW_BYTES = 32;
@@ -48,7 +49,8 @@ function putRows({ ledger, owning }: Shard, { player, goods, parts }: Slot): voi
     feature.slots?.put?.(state, player, rest.get(name));
     rest.delete(name);
   }
-  const [unknown] = rest.keys();
+  // A removed mirror needs no subscriptions.
+  const unknown = rest.keys().find((name) => !name.startsWith(SENDER_PREFIX));
   if (unknown === undefined) return;
   throw new InvalidInputError(`player ${player} has rows of "${unknown}", which this shard lacks: publish it again`);
 }

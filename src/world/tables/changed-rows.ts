@@ -27,6 +27,8 @@ export class ChangedRows {
   readonly #tables: FollowedTable[] = [];
   readonly #keys: Value[] = [];
   #count = 0;
+  /** These rows have gone to another log, perhaps after a change in this one. */
+  #left: Map<string, object | undefined> | undefined;
 
   get isEmpty(): boolean {
     return this.#count === 0;
@@ -35,6 +37,10 @@ export class ChangedRows {
   add(table: FollowedTable, key: Value): void {
     this.#tables[this.#count] = table;
     this.#keys[this.#count++] = key;
+  }
+
+  leaves(table: FollowedTable, slot: number, row: object | undefined): void {
+    if (this.#count > 0) (this.#left ??= new Map()).set(`${table.name}/${table.keyAt(slot)}`, row);
   }
 
   /** Returns each row once, in the order of their latest changes. With `names`, rows of other tables stay. */
@@ -47,7 +53,13 @@ export class ChangedRows {
       if (!names.has(table.name)) this.add(table, this.#keys[at] as Value);
     }
     if (count > KEPT_MAX) this.#tables.length = this.#keys.length = this.#count;
-    return taken;
+    return this.#left === undefined ? taken : this.#withLeft(taken);
+  }
+
+  #withLeft(taken: readonly Changed[]): readonly Changed[] {
+    const left = this.#left;
+    if (this.#count === 0) this.#left = undefined;
+    return taken.map(({ table, key, row }) => ({ table, key, row: row ?? left?.get(`${table}/${key}`) }));
   }
 
   #latestOfFew(names: ReadonlySet<string> | undefined): readonly Changed[] {

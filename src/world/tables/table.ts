@@ -59,8 +59,11 @@ const IN_MANY = 4;
 export class Table<Row extends object = object, Key extends Value = Value> {
   readonly plan: Plan<Fields>;
   readonly name: string;
-  /** Hears of each read and write, with the index and the value if there is one. The guard of a shard sets it. */
-  onUse: ((index?: string, value?: Value) => void) | undefined = undefined;
+  /**
+   * Hears of each read and write, with the index and the value if there is one. The guard of a shard sets it.
+   * It returns `true` if the rows are in another shard.
+   */
+  onUse: ((index?: string, value?: Value) => boolean | void) | undefined = undefined;
   readonly #key: RowKey;
   readonly #keyName: string;
   readonly #undoLog: UndoLog;

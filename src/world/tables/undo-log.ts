@@ -44,6 +44,8 @@ export interface Undoable {
 
 /** Of each change: the table, the slot, what was there before, and whether it is followed. */
 const STRIDE = 4;
+/** This stands in place of "followed" if the row only comes from another log, or goes to one. */
+const MOVED = null;
 /** Of one entry, which every copy applies at once and everybody waits for: some 0.2 seconds. */
 export const CHANGES_MAX = 100_000;
 /** A longer list of changes isn't kept for the next entry. */
@@ -60,6 +62,7 @@ export class UndoLog {
   #count = 0;
   #commits = 0;
   #isTorn = false;
+  #isMoving = false;
   /** This is `undefined` until `follow`. */
   #followed: ChangedRows | undefined;
 
@@ -81,13 +84,23 @@ export class UndoLog {
     changes[at] = changed;
     changes[at + 1] = slot;
     changes[at + 2] = before;
-    changes[at + 3] = isFollowed;
+    changes[at + 3] = this.#isMoving ? MOVED : isFollowed;
     this.#count = at + STRIDE;
     this.#isTorn = true;
   }
 
   end(): void {
     this.#isTorn = false;
+  }
+
+  /** Runs work that only moves rows between logs. Neither `take` nor `changed` reports it. */
+  moving<Result>(work: () => Result): Result {
+    this.#isMoving = true;
+    try {
+      return work();
+    } finally {
+      this.#isMoving = false;
+    }
   }
 
   /** Has `take` return the row as if it had changed. */
@@ -122,7 +135,9 @@ export class UndoLog {
         const table = changed.followed as FollowedTable;
         followed.add(table, table.keyAt(slot));
       }
-      if (changes[at + 2] === DELETED) changed.release?.(slot);
+      if (changes[at + 2] !== DELETED) continue;
+      if (changes[at + 3] === MOVED) followed?.leaves(changed.followed as FollowedTable, slot, changed.rowIn?.(slot));
+      changed.release?.(slot);
     }
     this.#keepFirst(0);
   }
@@ -133,7 +148,7 @@ export class UndoLog {
     const changed = new Map<FollowedTable, Map<Value, Changed>>();
     for (let at = 0; at < this.#count; at += STRIDE) {
       const table = (this.#changes[at] as Undoable).followed;
-      if (table === undefined) continue;
+      if (table === undefined || this.#changes[at + 3] === MOVED) continue;
       const key = table.keyAt(this.#changes[at + 1] as number);
       const rows = changed.get(table) ?? new Map<Value, Changed>();
       changed.set(table, rows.set(key, { table: table.name, key, row: table.get(key) }));

@@ -1,0 +1,66 @@
+// Makes each access to an owned table name the owner, and reports them to the guard of a shard.
+//
+// `rows.ts` calls it before each access, at any size. So a rule that would miss other shards' rows fails in `dev` too.
+import { InvalidInputError } from '../../base/errors.ts';
+import { OWNED_ROWS_MAX } from '../../world/homes/slot-part.ts';
+import { keysOf } from '../../world/tables/plan.ts';
+import type { Value } from '../../world/tables/slots.ts';
+import type { Table } from '../../world/tables/table.ts';
+import type { AnyRow as Row } from '../../world/tables/row-form.ts';
+
+export class OwnerWatch {
+  /** It's true if the last owner's slot is elsewhere, so that this run will be undone. */
+  isGathering = false;
+  readonly #table: Table<Row>;
+  readonly #owner: string;
+  readonly #hasMany: boolean;
+
+  constructor(table: Table<Row>, owner: string) {
+    this.#table = table;
+    this.#owner = owner;
+    this.#hasMany = keysOf(table.plan).length > 1;
+  }
+
+  finds(key: Value | Row): void {
+    this.#needs(typeof key === 'object' && key !== null ? key[this.#owner] : key);
+  }
+
+  writes(values: Row): void {
+    const [table, player] = [this.#table, values[this.#owner] as number | undefined];
+    if (player === undefined) return;
+    this.#needs(player);
+    if (!this.#hasMany || table.count(this.#owner, player) < OWNED_ROWS_MAX || table.has(table.keyOf(values))) return;
+    throw new InvalidInputError(
+      `player ${player} has ${OWNED_ROWS_MAX} rows in ${table.name}, which is the limit: ` +
+        `check countBy('${this.#owner}', player), and delete old rows`,
+    );
+  }
+
+  searches(index: string, value: unknown): void {
+    const isCompound = this.#table.plan.compound?.has(index) === true;
+    const player = isCompound ? (Object(value) as Row)[this.#owner] : index === this.#owner ? value : undefined;
+    if (typeof player !== 'number') this.scans(`by "${index}" without naming one`);
+    this.#needs(player);
+  }
+
+  scans(how: string): never {
+    const owner = this.#owner;
+    const ways = this.#hasMany ? `get(key), by('${owner}', player) or { where: { ${owner} } }` : 'get(player)';
+    throw new InvalidInputError(
+      `the rows of ${this.#table.name} live with their owners, so a rule can't read them ${how}: ` +
+        `use ${ways}. For a list of all players, keep a table without .ownedBy`,
+    );
+  }
+
+  looksAround(): void {
+    this.scans('by place');
+  }
+
+  lists(): void {}
+
+  startsAt(): void {}
+
+  #needs(player: unknown): void {
+    this.isGathering = this.#table.onUse?.(this.#owner, player as Value) === true;
+  }
+}

@@ -1,0 +1,66 @@
+// Refuses a change of rules that would lose owned rows, or leave a slot that no log can take or move.
+//
+// `group-machine.ts` asks in the entry that changes the rules. So a publish's trial finds it before any log changes.
+// The hub judges by the code alone, because rows may lie in any home or letter.
+import { HOMES } from '../../wire/economy/homes.ts';
+import type { Surroundings } from '../feature.ts';
+import { match } from '../handed-over.ts';
+import { type RunningFeature, type RunningFeatures, RulesRefused } from '../running-features.ts';
+import { isOwnFeature } from '../stock-mark.ts';
+import { columnFaults } from '../tables/changed-columns.ts';
+import { keysOf } from '../tables/plan.ts';
+import type { AnyRow } from '../tables/row-form.ts';
+import type { Table } from '../tables/table.ts';
+import { OWNED_ROWS_MAX } from './slot-part.ts';
+
+/** Throws `RulesRefused` with all reasons why the log can't change from `before` to `next`. */
+export function checkOwnedChange(before: RunningFeatures, next: RunningFeatures, { shard = 0 }: Surroundings): void {
+  const known = before.all.flatMap(ownedTables).map(ownerPath);
+  const reasons = next.all
+    .flatMap(ownedTables)
+    .flatMap((table) => (known.includes(ownerPath(table)) ? [] : crowded(table)));
+  for (const former of before.all.some(({ feature }) => feature.name === HOMES) ? before.all : []) {
+    // A home without rows must be able to go back, if the hub has refused a publish.
+    const spread = ownedTables(former).filter(({ size }) => shard === 0 || size > 0);
+    const successor = next.all.find(({ feature }) => feature.name === former.feature.name);
+    if (successor !== former) reasons.push(...spread.flatMap((table) => stranded(table, former, successor)));
+  }
+  if (reasons.length > 0) throw new RulesRefused(reasons.join('. '));
+}
+
+function ownedTables({ feature, state }: RunningFeature): readonly Table[] {
+  return isOwnFeature(feature) ? (feature.tables?.(state).filter(({ plan }) => plan.owner !== undefined) ?? []) : [];
+}
+
+function ownerPath({ name, plan }: Table): string {
+  return `${name}.${plan.owner}`;
+}
+
+function crowded(table: Table): readonly string[] {
+  const { owner = '' } = table.plan;
+  const counts = new Map<unknown, number>();
+  for (const { [owner]: player } of keysOf(table.plan).length > 1 ? (table as Iterable<AnyRow>) : []) {
+    const count = (counts.get(player) ?? 0) + 1;
+    counts.set(player, count);
+    if (count > OWNED_ROWS_MAX)
+      return [
+        `player ${String(player)} has over ${OWNED_ROWS_MAX} rows in ${table.name}: delete some before you add .ownedBy`,
+      ];
+  }
+  return [];
+}
+
+function stranded(table: Table, former: RunningFeature, successor: RunningFeature | undefined): readonly string[] {
+  const { name, plan } = table;
+  const says = (why: string): readonly string[] => [`${name} has rows in all shards, so ${why}`];
+  const removal = `To delete the rows, first publish \`${name.split('.')[1]}: removed\``;
+  if (successor === undefined) return says(`its feature can't be removed or renamed. ${removal}`);
+  const pair = match(successor, { former, followsRenames: true }).pairs.find(({ source }) => source === table);
+  if (pair === undefined) return successor.feature.removed?.includes(name) ? [] : says(`it must stay. ${removal}`);
+  if (pair.columns.find((column) => column.name === pair.table.plan.owner)?.source !== plan.owner)
+    return says(`it must keep .ownedBy('${plan.owner}'). Add another table, and let your rules fill it`);
+  // A row under way finds its table by name.
+  if (pair.table.name !== name && successor.feature.slots?.owned.includes(name))
+    return says('no other table can take its name at once. Publish the rename first');
+  return columnFaults(plan, pair.table.plan, pair.columns);
+}
