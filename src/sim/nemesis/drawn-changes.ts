@@ -66,6 +66,10 @@ export function drawChange(kind: GrowthKind, draw: Draw): TopologyChange {
       const nodes = random.chance(1, 2) ? null : drawMembers('global', draw);
       return { kind: 'add-shard', shard: `${shards[0]?.name}-${shards.length + 1}`, nodes };
     }
+    case 'switch-shards':
+      return { kind };
+    case 'drain-shard':
+      return { kind, shard: pick(random, shardsOf(topology).slice(1)).name, isCancelled: false };
     case 'add-site': {
       const copies = confirmedOf(pick(random, topology.regions)).map((id) => nodeName(topology, id));
       return { kind: 'add-site', name: SITE, nodes: [...new Set([...drawMembers('global', draw), ...copies])] };

@@ -40,7 +40,8 @@ export function withGrowth(
 ): Plan {
   const plan = world.topology.nodes.some(({ isCombined }) => isCombined) ? withOneLoss(drawn) : drawn;
   const random = new Random(`growth ${plan.seed}`);
-  const growth = drawSteps(random, plan).toSorted((a, b) => a.atMs - b.atMs);
+  const { hasHomes, steps } = drawShardSteps(random.split('homes'), plan);
+  const growth = [...drawSteps(random, plan), ...steps].toSorted((a, b) => a.atMs - b.atMs);
   const isLive = world.isPublishable && random.split('publish').chance(1, 2);
   // Members and identities now change only through the topology.
   const kept = plan.faults
@@ -48,7 +49,13 @@ export function withGrowth(
     .map((fault) => (isLive ? asPublish(fault) : fault));
   const aimed = growth.filter(() => random.chance(1, 2)).map((step) => drawStrike(random, step));
   const faults = [...kept, ...aimed.filter(({ atMs }) => atMs < plan.chaosMs)].toSorted((a, b) => a.atMs - b.atMs);
-  const grown = { ...(random.chance(1, FULL_ONE_IN) ? plan : lightened(plan)), isMobile: false, growth, faults };
+  const grown = {
+    ...(random.chance(1, FULL_ONE_IN) ? plan : lightened(plan)),
+    hasHomes,
+    isMobile: false,
+    growth,
+    faults,
+  };
   const isPlain =
     world.hasMarkets && !hasNewCode(plan) && (plan.hasStore ?? plan.hasMarket ?? plan.shards) === undefined;
   return isPlain && growth.some(({ kind }) => kind === 'split') ? inWilds(grown, world.topology) : grown;
@@ -85,6 +92,15 @@ function drawSteps(random: Random, { chaosMs, faults, regions }: Plan): readonly
   if (faults.some(({ kind }) => DISK_LOSSES.includes(kind)) || random.chance(2, 3)) return steps;
   const lost: readonly GrowthKind[] = regions === undefined ? [] : ['replace-region', 'replace-region'];
   return [...steps, drawStep(['replace-global', ...lost])];
+}
+
+/** A third of the stock worlds with shards begin with the older protocol, and half of those switch. */
+function drawShardSteps(random: Random, { shards, chaosMs }: Plan): { hasHomes: boolean; steps: GrowthStep[] } {
+  if (shards === undefined) return { hasHomes: true, steps: [] };
+  const hasHomes = random.chance(2, 3);
+  const atMs = random.integer(QUIET_MS, Math.max(QUIET_MS, chaosMs - 1_500));
+  const kind = hasHomes ? 'drain-shard' : 'switch-shards';
+  return { hasHomes, steps: random.chance(1, hasHomes ? 4 : 2) ? [{ kind, atMs }] : [] };
 }
 
 function drawStrike(random: Random, { atMs }: GrowthStep): Fault {

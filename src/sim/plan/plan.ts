@@ -119,6 +119,8 @@ export type GrowthKind =
   | 'group-members'
   | 'region-copies'
   | 'add-shard'
+  | 'switch-shards'
+  | 'drain-shard'
   | 'add-site'
   | 'split';
 
