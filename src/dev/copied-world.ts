@@ -27,6 +27,7 @@ import { createVersionedMachine, type VersionedMachine } from '../world/group-ma
 import type { Table } from '../world/tables/table.ts';
 import { haveSameMoves, letterCountsIn } from '../world/zones/lost-moves.ts';
 import { copiedTopology } from './copied-topology.ts';
+import { eventStateIn } from '../world/events.ts';
 
 /** Of one log: a larger one is thinned out. A simulated world with so much takes about two seconds of a processor. */
 const STATE_BYTES_MAX = 2_000_000;
@@ -125,16 +126,21 @@ async function opened(log: ChangedLog, { code, topology, alive }: Copying): Prom
   return { plan, number, isRegion, whole, here, timeMs: stored === undefined ? 0 : endOfState(stored).timeMs };
 }
 
-/** All logs of a family are copied whole, or none is. A thinned region gets the rows of its zones, which begin empty. */
+/** All logs of a family are copied whole, or none is. A thinned region or hub gets the rows of its zones or homes. */
 function copiesOf(family: readonly OpenedLog[], code: WorldCode): readonly (readonly [number, CopiedLog])[] {
   if (family.every(mayStayWhole) && fitTogether(family))
     return family.map((log) => [
       log.number,
       { ...described(log), state: log.whole.ruled.machine.snapshot(), isWhole: true },
     ]);
-  const [region, ...zones] = family;
-  if (region?.isRegion === true) return [[region.number, thinned(region, zones, code)]];
-  return family.map((log) => [log.number, thinned(log, [], code)]);
+  const [region] = family;
+  if (region?.isRegion === true) return [[region.number, thinned(region, family, code)]];
+  const homes = family.filter(isHome);
+  return family.map((log) => [log.number, thinned(log, isHome(log) ? [] : [log, ...homes], code)]);
+}
+
+function isHome({ plan }: OpenedLog): boolean {
+  return 'homes' in plan && plan.homes === 'on';
 }
 
 /** Simulated players register. Without the real accounts they get the numbers of the first players, and own their rows. */
@@ -143,13 +149,19 @@ function mayStayWhole({ plan, whole }: OpenedLog): boolean {
   return bytes <= STATE_BYTES_MAX && !plan.features.includes(accounts.name);
 }
 
-/** Rows may move between zones while their logs are read one after the other. */
+/** Rows may move between zones or homes while their logs are read one after the other. */
 function fitTogether(family: readonly OpenedLog[]): boolean {
+  if (family.some(isHome)) return family.every((one) => family.every((other) => hasTakenAll(one, other)));
   const counted = family.map(({ number, whole }) => ({
     log: number,
     letters: letterCountsIn(whole.ruled.parts()) ?? [],
   }));
   return counted.every((one) => counted.every((other) => one === other || haveSameMoves(one, other)));
+}
+
+function hasTakenAll(taker: OpenedLog, sender: OpenedLog): boolean {
+  const [taken, sent] = [taker, sender].map(({ whole }) => eventStateIn(whole.ruled.parts()));
+  return taker === sender || (taken?.cursors.get(sender.number)?.upTo ?? 0) === sent?.outboxes.lastNumber(taker.number);
 }
 
 function described({ whole, timeMs }: OpenedLog): Omit<CopiedLog, 'state' | 'isWhole'> {
@@ -158,9 +170,10 @@ function described({ whole, timeMs }: OpenedLog): Omit<CopiedLog, 'state' | 'isW
   return { featureVersions, codes: all.map(({ code }) => code), timeMs, tables: whole.ownTables() };
 }
 
-function thinned(log: OpenedLog, zones: readonly OpenedLog[], code: WorldCode): CopiedLog {
+/** The copy gets the newest rows of `sources`. */
+function thinned(log: OpenedLog, sources: readonly OpenedLog[], code: WorldCode): CopiedLog {
   const [{ plan, here }, { featureVersions, codes, timeMs }] = [log, described(log)];
-  const tables = [log, ...zones].flatMap(({ whole }) => whole.ownTables());
+  const tables = sources.flatMap(({ whole }) => whole.ownTables());
   const few = new OpenMachine({ ...logRules(plan, code), founding: featureVersions }, (rules) =>
     createVersionedMachine(rules, here),
   );
