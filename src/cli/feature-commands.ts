@@ -24,12 +24,12 @@ import {
   withJson,
 } from './options.ts';
 import type { TwinTestOptions } from './twin-test.ts';
-import { SEED_MAX } from './world-commands.ts';
 
 /** As `client/world-addresses.ts` reads it. */
 const VARIABLE = 'BLUEMARBLE_URL';
 /** As `host/world-folder.ts` writes it; that would load the whole world. */
 const TOPOLOGY_FILE = 'topology.json';
+const SEED_MAX = 1_000_000_000;
 /** Options of Node whose value is a path, and no pattern. */
 const TAKES_FILE = /^(?:-r|--require|--import|--env-file[\w-]*|--test-(?:reporter[\w-]*|global-setup|rerun-failures))$/;
 
@@ -46,6 +46,7 @@ export function testCommand(program: Command): void {
     .option('--world <file>', 'with --twin: your world file', 'world.ts')
     .option('--seeds <n>', 'with --twin: how many seeds to play', wholeNumber(1, SEED_MAX), 10)
     .option('--from <n>', 'with --twin: the first seed', wholeNumber(0, SEED_MAX), 1)
+    .option('--calls <n>', 'with --twin: about how many calls each seed makes (default: 300)', wholeNumber(30, 10_000))
     .option('--shards <n>', "with --twin: the economy's shards (default: 3)", wholeNumber(1, SHARDS_MAX))
     .option('--zones <n>', 'with --twin: the zones (default: 1 or 2, if your features can have any)', wholeNumber(0, 8))
     .option('--accept <rules>', 'with --twin: these rules may differ', names)
@@ -182,6 +183,7 @@ interface PublishOptions extends AskOptions {
   readonly trialLimit?: number;
   readonly tests: boolean;
   readonly simulation: boolean;
+  readonly accept?: readonly string[];
 }
 
 export function publishCommand(program: Command): void {
@@ -192,6 +194,7 @@ export function publishCommand(program: Command): void {
     .option('--dry-run', 'test the change on a copy of the data, and publish nothing', false)
     .option('--trial-limit <span>', 'stop a test that makes no progress for so long (default: 60s)', duration)
     .option('--no-tests', "publish without your project's tests")
+    .option('--accept <rules>', 'with shards or zones: these rules may differ in the twin test', names)
     .option('--no-simulation', 'publish without the simulator');
   withJson(command)
     .addHelpText(
@@ -217,7 +220,13 @@ ${EXIT_HELP}`,
         const { systemClock: clock } = await import('../adapters/node/clock.ts');
         const terminal = openTerminal();
         const note = (text: string): void => terminal.note(`${text}\n`);
-        const trials = { hasTests: words.tests, hasSimulation: words.simulation, limitMs: trialMs, note };
+        const trials = {
+          hasTests: words.tests,
+          hasSimulation: words.simulation,
+          accept: words.accept,
+          limitMs: trialMs,
+          note,
+        };
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
         const ports = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };

@@ -24,6 +24,16 @@ Exit codes: 0 finished, or begun with --no-wait; 1 refused, or not finished in t
 export interface ChangeCommandOptions extends AskOptions {
   readonly wait: boolean;
   readonly timeout?: number;
+  /** Only commands with `withTwinOptions` have these. */
+  readonly simulation?: boolean;
+  readonly accept?: readonly string[];
+}
+
+/** Makes a command run the twin test before it sends its change. */
+export function withTwinOptions(command: Command): Command {
+  return command
+    .option('--accept <rules>', 'these rules may differ in the twin test', names)
+    .option('--no-simulation', "don't run the twin test first");
 }
 
 /** Adds the options that every command has that changes the topology. */
@@ -43,10 +53,14 @@ export async function sendChange(
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
   const { data: folder, json: isJson, wait, timeout = WAIT_MS, keepKeys: keepsKeys } = options;
   const waitMs = wait ? timeout : 0;
+  const terminal = openTerminal();
+  const trial = options.simulation === true ? await import('../dev/division-trial.ts') : undefined;
+  const note = (text: string): void => terminal.note(`${text}\n`);
+  const refusal = await trial?.tryChange(folder, change, { accept: options.accept, note });
   process.exitCode = await runChange(
     change,
-    { folder, isJson, waitMs, finished, keepsKeys, acceptsFindings: options.acceptFindings },
-    { terminal: openTerminal(), clock },
+    { folder, isJson, waitMs, finished, keepsKeys, refusal, acceptsFindings: options.acceptFindings },
+    { terminal, clock },
   );
 }
 
@@ -211,7 +225,11 @@ export function shardCommand(program: Command): void {
     .description('Changes the shards of the economy while players play. `bluemarble shards` lists them.')
     .addHelpText('after', `\nExample:\n  bluemarble shard add economy-2\n${CHANGE_HELP}`);
   withChangeOptions(
-    shard.command('add').option('--members <nodes>', "its global nodes (default: the first shard's)", names),
+    withTwinOptions(shard.command('add')).option(
+      '--members <nodes>',
+      "its global nodes (default: the first shard's)",
+      names,
+    ),
   )
     .option('--accept-missing-spends', 'add it although rules without `spends` may fail for its players')
     .option('--accept-findings', 'add it although `status` lists rules that shards would break')

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { relative } from 'node:path';
 import type { Terminal } from '../adapters/node/terminal.ts';
-import { playTwinSeeds, type TwinResult } from '../dev/twin-seeds.ts';
+import { playTwinSeeds, repeatCommand, type TwinResult } from '../dev/twin-seeds.ts';
 import { EXIT_NOT_DONE, EXIT_USAGE } from '../host/ask.ts';
 import { count, printResult } from '../host/lines.ts';
 import { describeDifference, describeRules, neverSucceeded } from '../sim/twin/twin-report.ts';
@@ -13,6 +13,7 @@ export interface TwinTestOptions {
   readonly world: string;
   readonly seeds: number;
   readonly from: number;
+  readonly calls?: number;
   readonly shards?: number;
   readonly zones?: number;
   readonly accept?: readonly string[];
@@ -30,7 +31,7 @@ export async function runTwinTest(options: TwinTestOptions, terminal: Terminal):
     return EXIT_USAGE;
   }
   const untried = neverSucceeded(rules);
-  printResult(terminal, options.json, { ...result, neverSucceeded: untried }, [
+  printResult(terminal, options.json, { ...result, isBinding: undefined, neverSucceeded: untried }, [
     ...describeRules(rules),
     ...(untried.length === 0
       ? []
@@ -47,12 +48,9 @@ function verdictOf({ seeds, cutShort, difference, error, accepted }: TwinResult,
   const failed = difference ?? error;
   if (failed === null)
     return [...lines, `No ${accepted.length > 0 ? 'other ' : ''}difference in ${count(seeds, 'seed')}.`];
-  const { world, shards, zones, accept } = options;
-  const given = Object.entries({ world: relative('.', world), shards, zones, accept: accept && `"${accept.join()}"` });
-  const flags = given.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${value}`]));
   return [
     ...lines,
     `Seed ${failed.seed}: ${'text' in failed ? failed.text : describeDifference(failed)}`,
-    `To repeat it: bluemarble test --twin ${flags.join(' ')} --from ${failed.seed} --seeds 1`,
+    repeatCommand({ ...options, world: relative('.', options.world) }, failed.seed),
   ];
 }

@@ -1,7 +1,13 @@
 // `bluemarble zone split` and `zone merge`: a region hands cells to another core, or takes them back.
 import { randomInt } from 'node:crypto';
 import { type Command, InvalidArgumentError } from 'commander';
-import { sendChange, CHANGE_HELP, type ChangeCommandOptions, withChangeOptions } from './growth-commands.ts';
+import {
+  sendChange,
+  CHANGE_HELP,
+  type ChangeCommandOptions,
+  withChangeOptions,
+  withTwinOptions,
+} from './growth-commands.ts';
 import { wholeNumber } from './options.ts';
 
 const UNITS_PER_DEGREE = 10_000_000;
@@ -22,7 +28,7 @@ export function zoneCommands(program: Command): void {
     .summary('split a busy region into zones, or merge a zone back')
     .description("A zone runs some of a region's cells on another node.")
     .addHelpText('after', `\nExamples:\n  bluemarble zone split eu\n  bluemarble zone merge eu-105\n${CHANGE_HELP}`);
-  withChangeOptions(zone.command('split'))
+  withChangeOptions(withTwinOptions(zone.command('split')))
     .summary('hand a busy area to another node')
     .description('Moves cells, with their players, creatures and things, into a new zone while players play.')
     .argument('<region>', 'the region or zone that is too busy')

@@ -23,6 +23,7 @@ import { drawnCalls, type KnownValues } from '../world/drawn-calls.ts';
 import type { Feature } from '../world/feature.ts';
 import { namedCalls } from '../world/named-calls.ts';
 import { copiedWorld } from './copied-world.ts';
+import { divisionOf, type TrialOptions, tryDivision } from './division-trial.ts';
 
 const SEEDS_MAX = 8;
 /** No seed begins later. */
@@ -36,7 +37,7 @@ const OLD_FAULTS_MAX = 3;
 /** The last note of a rehearsal that went well. */
 export const TRIED = 'The change holds in all trials.';
 
-export interface RehearsalOptions {
+export interface RehearsalOptions extends Pick<TrialOptions, 'accept'> {
   readonly hasTests: boolean;
   readonly hasSimulation: boolean;
   readonly limitMs: number | undefined;
@@ -66,6 +67,10 @@ export async function rehearseChange(change: ChangeToTry, options: RehearsalOpti
     if (said.kind === 'failed') throw notPublished(said.why, file, '--no-simulation');
     if (said.kind === 'untried') throw notSimulated(said.why, file);
     lines.push(...said.lines);
+    const { folder, own, topology } = change;
+    const verdict = own && (await tryDivision({ folder, own, ...divisionOf(topology) }, options));
+    if (verdict?.isRefused === true) throw new StartError(`Nothing was published. ${verdict.text}`);
+    if (verdict !== undefined) lines.push(verdict.text);
   }
   note(TRIED);
   return lines;

@@ -2,7 +2,7 @@
 //
 // `bluemarble test --twin` and `division-trial.ts` call it. A rule that never ends stops only its thread.
 import { systemClock } from '../adapters/node/clock.ts';
-import { workInThread } from '../adapters/node/processes/thread.ts';
+import { logToStderr, workInThread } from '../adapters/node/processes/thread.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { readAsDigest } from '../host/code/code-levels.ts';
@@ -10,6 +10,7 @@ import { isCodeKept, keptFile } from '../host/code/kept-code.ts';
 import { readWorldFile } from '../host/code/world-file.ts';
 import { spanOf } from '../host/duration.ts';
 import { featuresToTry, tryInThread } from '../host/publish/change-trial.ts';
+import { authoredWith } from '../sim/simulate/authored-level.ts';
 import { ChangeError } from '../sim/simulate/change-error.ts';
 import { playTwin, type TwinSeed } from '../sim/simulate/twin-play.ts';
 import { summedRules, type TwinDifference, type TwinReport, type TwinRule } from '../sim/twin/twin-report.ts';
@@ -18,15 +19,13 @@ import { summedRules, type TwinDifference, type TwinReport, type TwinRule } from
 const SILENCE_MS_MAX = 60_000;
 const MEMORY_MB = 2_048;
 
-export interface TwinSeeds extends Pick<TwinSeed, 'shards' | 'zones' | 'accept'> {
+export interface TwinSeeds extends Pick<TwinSeed, 'shards' | 'zones' | 'calls' | 'accept'> {
   readonly file: string;
   /** With it, the test runs the copy of the file that this world keeps, if there is one. */
   readonly kept?: { readonly folder: string; readonly digest: string };
   readonly from: number;
   readonly seeds: number;
   readonly threads: number;
-  /** No seed but the first begins after this time. */
-  readonly beginMsMax?: number | undefined;
   readonly silenceMsMax?: number | undefined;
 }
 
@@ -43,17 +42,27 @@ export interface TwinResult {
   error: WithSeed<{ readonly text: string; readonly isUsage: boolean }> | null;
   accepted: WithSeed<TwinDifference>[];
   rules: readonly TwinRule[];
+  /** The code's API level lets a difference refuse an operator's command. */
+  isBinding: boolean;
 }
 
 type Message =
-  | { readonly kind: 'alive' | 'over' }
+  | { readonly kind: 'alive' | 'binding' | 'over' }
   | { readonly kind: 'played'; readonly report: TwinReport }
   | { readonly kind: 'failed'; readonly text: string; readonly isUsage: boolean };
 
 /** Stops at the first difference or error. `progress` gets the number of seeds so far. */
 export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) => void): Promise<TwinResult> {
   const { threads, silenceMsMax: limitMs = SILENCE_MS_MAX } = task;
-  const result: TwinResult = { seeds: 0, cutShort: 0, difference: null, error: null, accepted: [], rules: [] };
+  const result: TwinResult = {
+    seeds: 0,
+    cutShort: 0,
+    difference: null,
+    error: null,
+    accepted: [],
+    rules: [],
+    isBinding: false,
+  };
   const play = (offset: number): Promise<unknown> => {
     let seed = task.from + offset;
     let isOver = false;
@@ -70,6 +79,7 @@ export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) 
         memoryMb: MEMORY_MB,
         heard(said) {
           if (isOver) return true;
+          result.isBinding ||= said.kind === 'binding';
           if (said.kind === 'failed') return fail(said.text, said.isUsage);
           if (said.kind === 'played') {
             add(result, said.report, seed);
@@ -88,6 +98,31 @@ export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) 
   return result;
 }
 
+/** Returns the line that tells how to play one seed again. */
+export function repeatCommand(
+  {
+    world,
+    shards,
+    zones,
+    calls,
+    accept = [],
+  }: Pick<TwinSeeds, 'shards' | 'zones' | 'calls' | 'accept'> & { readonly world: string },
+  seed: number,
+): string {
+  const given = Object.entries({
+    world,
+    shards,
+    zones,
+    calls,
+    accept: accept.join() || undefined,
+    from: seed,
+    seeds: 1,
+  });
+  const quoted = (word: string): string => (word.includes(' ') ? `"${word}"` : word);
+  const flags = given.flatMap(([name, value]) => (value === undefined ? [] : [`--${name} ${quoted(String(value))}`]));
+  return `To repeat it: bluemarble test --twin ${flags.join(' ')}`;
+}
+
 function add(result: TwinResult, { difference, accepted, isComplete, rules }: TwinReport, seed: number): void {
   result.seeds += 1;
   result.rules = summedRules([...result.rules, ...rules]);
@@ -98,13 +133,13 @@ function add(result: TwinResult, { difference, accepted, isComplete, rules }: Tw
 }
 
 async function playInThread(task: TwinSeeds, say: (said: Message) => void): Promise<void> {
+  logToStderr();
   try {
     const { features, nextAction } = await load(task);
-    const endMs = systemClock.monotonicMs() + (task.beginMsMax ?? Infinity);
+    if (authoredWith(features, 'binding-twin')) say({ kind: 'binding' });
     for (let seed = task.from; seed < task.from + task.seeds; seed += task.threads) {
       const report = await playTwin({ ...task, features, nextAction, seed, alive: () => say({ kind: 'alive' }) });
       say({ kind: 'played', report });
-      if (systemClock.monotonicMs() >= endMs) break;
     }
     say({ kind: 'over' });
   } catch (cause) {

@@ -53,8 +53,8 @@ test('the trial before a publish keeps zones, shards and sites, and finds a faul
   await light(49, 2, 1);
   await light(42, 13, 2);
   await run('node add eu-2 --kind region');
-  await run('zone split eu --at 49,2 --km 1');
-  await run('shard add economy-2');
+  await run('zone split eu --at 49,2 --km 1 --no-simulation');
+  await run('shard add economy-2 --no-simulation');
   await run('site add europe global-1,global-2,global-3,eu,eu-2,asia,na-east,na-west');
 
   const { change, copy } = await planned(CAMP.replace('[...fires].length', '[...fires].length + 1'));
@@ -65,7 +65,7 @@ test('the trial before a publish keeps zones, shards and sites, and finds a faul
   assert.deepEqual(copy.tiles, change.topology.tiles);
   assert.match(
     (await rehearseChange(change, OPTIONS)).join('\n'),
-    /^Simulated with all of your \d rows.*no new fault$/,
+    /^Simulated with all of your \d rows.*no new fault\nWarning: the twin test found a difference: camp\.count/,
   );
   await assert.rejects(rehearseChange((await planned(FAULTY)).change, OPTIONS), /a lone fire/);
 

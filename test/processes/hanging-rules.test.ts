@@ -188,7 +188,7 @@ test(
     const boss = Number(
       /\d+/.exec(await run(world, ['call', 'raid.summon', JSON.stringify({ place }), '--region', 'east']))?.[0],
     );
-    await run(world, ['zone', 'split', 'east', '--at', '48.857,2.352', '--km', '1']);
+    await run(world, ['zone', 'split', 'east', '--at', '48.857,2.352', '--km', '1', '--no-simulation']);
     const urls = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
     const me = await connect<typeof bossWorld>(urls, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS }).enter();
     t.after(() => me.session.close());

@@ -96,7 +96,7 @@ test('publish tries a change on all rows of a world, and knows the way back', { 
         "camp.heroes.level has a value that the previous file doesn't allow",
       ],
     });
-    await run('shard add economy-2');
+    await run('shard add economy-2 --no-simulation');
     const { rehearsed } = await publish(source(), '--no-tests');
     assert.match(rehearsed.join(), /Simulated with all of your 1 rows/);
   });

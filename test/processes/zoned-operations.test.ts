@@ -62,7 +62,7 @@ test("an operator's commands see a region and its zone as one", { skip: untilNig
   })();
   const { lat, lon } = northOfEdge(1_300);
   await run(world, 'node', 'add', 'eu-2', '--kind', 'region');
-  await run(world, 'zone', 'split', 'eu', '--at', `${lat / 1e7},${lon / 1e7}`, '--km', '1');
+  await run(world, 'zone', 'split', 'eu', '--at', `${lat / 1e7},${lon / 1e7}`, '--km', '1', '--no-simulation');
   await exported(world, me.session.player);
 
   writeFileSync(file, BOSS.replaceAll('fighters', 'heroes'));

@@ -69,6 +69,7 @@ test('a boss fight goes on while its tile moves and either primary dies', { skip
   };
   const { lat, lon } = northOfEdge(300);
   const split = ['zone', 'split', 'eu', '--at', `${(lat + 90_000) / 1e7},${lon / 1e7}`, '--km', '1', '--on', 'eu-2'];
+  split.push('--no-simulation');
   const merge = ['zone', 'merge', ZONE];
 
   assert.match((await runCommand([...split, '--data', world.folder])).err, /node add NAME --kind region/);

@@ -18,6 +18,7 @@ export function withPerZone<Run extends Rule>(run: Run, options: PerZone | undef
     // The rule's `locates` may have run already.
     reach.forget();
     reach.isPerZone = true;
+    reach.perZoneRuns += 1;
     return run(...words);
   };
   return Object.assign(accepting, run, { written: run.written ?? run });

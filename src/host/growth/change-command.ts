@@ -27,6 +27,8 @@ export interface ChangeOptions extends AskOptions {
   readonly keepsKeys?: boolean | undefined;
   /** Whether the world may be divided although rules have findings. */
   readonly acceptsFindings?: boolean | undefined;
+  /** A trial has refused the change with this sentence, so the command doesn't send it. */
+  readonly refusal?: string | undefined;
   /** The sentence for a finished change. */
   readonly finished: string | ((report: Pick<ChangeReport, 'isChanged' | 'zone'>) => string);
 }
@@ -110,9 +112,10 @@ export async function nextShardName(options: AskOptions, terminal: Terminal): Pr
 
 async function sendChange(
   change: TopologyChange,
-  { folder, keepsKeys, acceptsFindings }: ChangeOptions,
+  { folder, keepsKeys, acceptsFindings, refusal }: ChangeOptions,
   { clock }: ChangePorts,
 ): Promise<Heard> {
+  if (refusal !== undefined) return { kind: 'refused', sentence: refusal };
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
   let unsure: Heard | undefined;
   for (;;) {

@@ -3,7 +3,6 @@
 // `index.ts` opens one. The nodes are the shipped ones, and the test brings the players and the faults. The simulator
 // checks logs, disks and copies after every step. An error is thrown with the seed and the end of the timeline.
 import { API_LEVEL } from '../../base/api-level.ts';
-import { supports } from '../../base/api-level.ts';
 import { InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
 import { Random } from '../../base/random.ts';
@@ -47,6 +46,7 @@ import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { PlayRecord } from '../twin/play-record.ts';
 import { describeDifference, type TwinReport } from '../twin/twin-report.ts';
+import { authoredWith } from './authored-level.ts';
 import { ChangeError, HEAL_AND_REPEAT } from './change-error.ts';
 import { splitsOf, withFewCopies, type Zones } from './division.ts';
 import { ErasureWatch } from './erasure-watch.ts';
@@ -159,9 +159,7 @@ export class SimulatedGame implements Growth {
     this.#isWalking = walking;
     this.#hasRegions = regions || walking || needsRegions(features);
     this.#random = new Random(`test ${seed}`);
-    this.#isFaithful = features.some(({ authoredLevel = API_LEVEL }: Feature & { readonly authoredLevel?: number }) =>
-      supports({ apiLevel: authoredLevel }, 'faithful-tests'),
-    );
+    this.#isFaithful = authoredWith(features, 'faithful-tests');
     this.#space = new (this.#isFaithful ? FaithfulSpace : VirtualSpace)(world.topology.regions, () => this.#wallMs);
     this.#judged = new JudgedWorld({
       virtualSpace: walking ? undefined : this.#space,
@@ -194,7 +192,7 @@ export class SimulatedGame implements Growth {
     this.#time = new VirtualTime(this.#judged, () => this.#whyOver());
     // A rehearsal on a copy makes random calls, whose limits say nothing about the game.
     if (copy === undefined && !isDrawn) this.#time.onLimit = (reached) => this.#warnOnce(describeLimit(reached));
-    if (copy === undefined) this.#time.onFinding = this.#zones.note;
+    if (copy === undefined && !isDrawn) this.#time.onFinding = this.#zones.note;
     this.#sanctions = new SanctionWatch(this.#judged.cluster, this.#time, this.#players);
     this.#erasures = new ErasureWatch(this.#judged.cluster, this.#time);
     const [mustLive, relink] = [() => this.#mustLive(), () => this.#relink()];
@@ -633,12 +631,16 @@ function nobodyPlays(): never {
   throw new InvalidInputError('nobody plays by himself in a test');
 }
 
-function newTopology(features: readonly Feature[], shards: number, { hasOlderShards }: GameOptions): Topology {
+function newTopology(features: readonly Feature[], shards: number, { hasOlderShards, isDrawn }: GameOptions): Topology {
   if (!Number.isSafeInteger(shards) || shards < 1)
     throw new InvalidInputError(`shards must be a whole number from 1, such as 3, and not ${String(shards)}`);
   const forbidden = shards > 1 ? shardsForbidden(features) : undefined;
   if (forbidden !== undefined) throw new InvalidInputError(forbidden);
-  const topology = withAllFeatures(firstTopology({ world: 'simulated' }, features), features);
+  // In a world named `simulated`, a finding would throw on both sides of a twin test. Drawn calls ignore such errors.
+  const topology = withAllFeatures(
+    firstTopology({ world: isDrawn === true ? 'twin' : 'simulated' }, features),
+    features,
+  );
   if (shards === 1) return topology;
   return hasOlderShards ? withOlderShards(topology, shards) : withShards(topology, shards, worldFeatures(features));
 }

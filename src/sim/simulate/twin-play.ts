@@ -20,9 +20,11 @@ import type { Position } from './position.ts';
 const PLAYERS = 5;
 /** Each player has this many calls under way at once. */
 const HANDS = 2;
-/** Each hand makes this many calls in each round. Clocks jump between the rounds, so that timers come due among calls. */
+const DEFAULT_CALLS = 300;
+/** Each hand makes up to this many calls in a round. Clocks jump between the rounds, so that timers come due among calls. */
 const CALLS_PER_ROUND = 5;
-const ROUNDS = 6;
+/** A server fails in a round between the first and the last. */
+const ROUNDS_MIN = 3;
 const JUMPS_MS: readonly number[] = [900, 1_500, 4_900, 29_900, 59_900];
 /** Only the last round comes this late, because most of a game's rows are gone by then. */
 const LAST_JUMPS_MS: readonly number[] = [59_900, 599_900, 3_599_900];
@@ -38,6 +40,8 @@ export interface TwinSeed extends Pick<GameOptions, 'seed' | 'shards' | 'zones'>
   readonly features: readonly Feature[];
   /** The world file's `nextAction`, if it has one. */
   readonly nextAction?: DrawDeed | undefined;
+  /** Players make about this many calls. */
+  readonly calls?: number;
   readonly accept?: readonly string[];
   /** It's called with each call of a player, as a sign that rules come to an end. */
   readonly alive?: () => void;
@@ -87,14 +91,18 @@ class TwinPlay {
   async play(): Promise<TwinDifference | undefined> {
     const [game, random] = [this.#game, this.#random];
     this.#players.push(...(await Promise.all(Array.from({ length: PLAYERS }, (_, at) => this.#enter(at)))));
-    const failing = random.integer(1, ROUNDS - 2);
-    for (let round = 0; round < ROUNDS; round++) {
-      const hands = this.#players.flatMap((player) => Array.from({ length: HANDS }, () => this.#act(player)));
+    const perHand = (this.#o.calls ?? DEFAULT_CALLS) / (PLAYERS * HANDS);
+    const rounds = Math.max(ROUNDS_MIN, Math.ceil(perHand / CALLS_PER_ROUND));
+    const failing = random.integer(1, rounds - 2);
+    for (let round = 0; round < rounds; round++) {
+      const hands = this.#players.flatMap((player) =>
+        Array.from({ length: HANDS }, () => this.#act(player, Math.round(perHand / rounds))),
+      );
       await Promise.all([...hands, this.#move(), round === failing && this.#fail()]);
       if (round === failing) await game.heal();
       this.#isCalm = true;
-      const jumpMs = random.pick(round === ROUNDS - 2 ? LAST_JUMPS_MS : JUMPS_MS) ?? 0;
-      if (round < ROUNDS - 1) await this.#jump(jumpMs);
+      const jumpMs = random.pick(round === rounds - 2 ? LAST_JUMPS_MS : JUMPS_MS) ?? 0;
+      if (round < rounds - 1) await this.#jump(jumpMs);
     }
     return this.#unended;
   }
@@ -108,10 +116,10 @@ class TwinPlay {
     return player;
   }
 
-  async #act(player: Face): Promise<void> {
+  async #act(player: Face, calls: number): Promise<void> {
     const { workload } = this.#game.judged;
     const number = player.session.player;
-    for (let made = 0; made < CALLS_PER_ROUND; made++) {
+    for (let made = 0; made < calls; made++) {
       await this.#game.wait(this.#random.integer(0, THINK_MS_MAX));
       this.#o.alive?.();
       workload.lookAround(number);

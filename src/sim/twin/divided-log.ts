@@ -12,6 +12,7 @@ import type { Applied } from '../../protocols/state-machine.ts';
 import { decodeReply } from '../../wire/calls/command.ts';
 import type { FeatureRegistry } from '../../world/feature-versions.ts';
 import type { EntryContext, Feature, Surroundings, Tell } from '../../world/feature.ts';
+import { reach } from '../../world/findings/rule-reach.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { SlotWatch } from '../../world/homes/slot-watch.ts';
 import { Ledger } from '../../world/ledger/ledger.ts';
@@ -117,11 +118,13 @@ export class DividedLog implements FeatureWatcher {
     };
     const heard = rule.kind === 'query' ? context : this.#watch.heard(choosing(context, choices));
     [this.#now, this.#inner, this.#isWaiting, this.#tell] = [tried, undefined, false, given.tell ?? this.#tell];
+    const { perZoneRuns } = reach;
     this.#watch.run(effects, () => {
       const decision = rule.run(state, heard);
       return rule.kind === 'event' ? (this.#inner ?? decision) : decision;
     });
     this.#now = undefined;
+    tried.isPerZone = reach.perZoneRuns > perZoneRuns;
     const guard = this.#watch.ledger?.guard;
     if (guard instanceof SlotWatch) tried.keptBy = guard.needs?.cause;
     if (rule.kind === 'event' && this.#isWaiting && this.#inner === undefined) return done(null);

@@ -53,6 +53,8 @@ export interface RuleRun extends Rule {
   readonly effects: Effects;
   /** It's false for a try that the log took back. */
   isDecided: boolean;
+  /** The rule's author has accepted that it finds only one zone's rows. */
+  isPerZone?: boolean;
   /** Names the first thing that the rule needed of the hub. */
   keptBy?: string | undefined;
 }

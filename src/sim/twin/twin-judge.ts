@@ -28,7 +28,7 @@ export function judgeTwin(world: TwinWorld, moments: readonly Moment[], accepted
 
 class TwinJudge {
   readonly #world: TwinWorld;
-  readonly #acceptedRules: readonly string[];
+  readonly #acceptedRules: Set<string>;
   readonly #families: readonly LogFamily[];
   readonly #counts: RuleCounts;
   readonly #calls = new CallLine();
@@ -47,7 +47,7 @@ class TwinJudge {
 
   constructor(world: TwinWorld, accepted: readonly string[]) {
     this.#world = world;
-    this.#acceptedRules = accepted;
+    this.#acceptedRules = new Set(accepted);
     this.#families = LogFamily.allOf(world);
     this.#counts = new RuleCounts(world.features);
   }
@@ -87,6 +87,7 @@ class TwinJudge {
 
   #tried(run: RuleRun, family: LogFamily): void {
     if (this.#hasParted) return;
+    if (run.isPerZone === true && !family.isEconomy) this.#acceptedRules.add(run.name);
     this.#ruleDiffers(run, this.#otherDraws(run, family));
     if (!run.isDecided) return;
     if (run.kind === 'upkeep') return family.whole.adopt(run.effects.rows);
@@ -108,9 +109,10 @@ class TwinJudge {
     this.#ruleDiffers(run, timers.overtaken(run, effects));
     // Each shard does a part of such a feature's due work, and the whole log does all of it at once.
     const isPart = run.kind === 'due-work' && whole.partNamed(run.feature)?.feature.isSharded === true;
-    const contrast = isPart
-      ? undefined
-      : firstDifference(run.effects, effects, (log) => this.#familyOf(log)?.number ?? log);
+    const contrast =
+      isPart || isOthersOffer(run, effects)
+        ? undefined
+        : firstDifference(run.effects, effects, (log) => this.#familyOf(log)?.number ?? log);
     this.#ruleDiffers(run, contrast);
     if (contrast === undefined || run.kind === 'query') return whole.keep();
     // After an accepted difference, the whole world follows the divided one. It can do that only with rows.
@@ -230,13 +232,20 @@ class TwinJudge {
 
   #differs(difference: TwinDifference): void {
     if (this.#hasParted) return;
-    if (!this.#acceptedRules.includes(difference.rule)) [this.#difference, this.#hasParted] = [difference, true];
+    if (!this.#acceptedRules.has(difference.rule)) [this.#difference, this.#hasParted] = [difference, true];
     else if (!this.#accepted.has(difference.rule)) this.#accepted.set(difference.rule, difference);
   }
 
   #familyOf(log: number): LogFamily | undefined {
     return this.#families.find(({ logs }) => logs.has(log));
   }
+}
+
+/** Only the homes of its two players know an offer. Any other shard can't tell it from one that has ended. */
+function isOthersOffer({ feature, effects }: RuleRun, whole: Effects): boolean {
+  return (
+    feature === 'trade' && effects.answer === 'rejected: no-such-offer' && whole.answer === 'rejected: not-for-you'
+  );
 }
 
 /** Returns false if the work refuses its input. */

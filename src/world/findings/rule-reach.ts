@@ -42,6 +42,8 @@ class RuleReach {
   isZoned = false;
   /** Whether the rule's author accepts one zone's rows. */
   isPerZone = false;
+  /** Counts the runs of such rules. The twin test learns from it which rules may differ. */
+  perZoneRuns = 0;
   #rule: CheckedRule | undefined;
   #log: Log | undefined;
   #first: Access | undefined;

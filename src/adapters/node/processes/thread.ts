@@ -2,6 +2,7 @@
 //
 // `host/publish/change-trial` runs a studio's code this way. The calling module starts itself again as the thread,
 // which dies with its process.
+import { Console } from 'node:console';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 
 export interface ThreadListener {
@@ -34,6 +35,11 @@ export function startThread(module: string, task: unknown, listener: ThreadListe
   worker.on('error', (cause) => (failure = cause));
   worker.on('exit', () => listener.ended(failure));
   return { notify: (message) => worker.postMessage(message), end: () => worker.terminate() };
+}
+
+/** Keeps a studio's `console.log` in this thread out of a command's JSON. */
+export function logToStderr(): void {
+  globalThis.console = new Console(process.stderr);
 }
 
 /** The other end: does the work where this module was started as a thread, and nothing elsewhere. */
