@@ -33,6 +33,7 @@ import { benchRulesChange } from './rules-change.ts';
 import { benchSagas } from './sagas.ts';
 import { benchSaves } from './saves.ts';
 import { benchSessions } from './sessions.ts';
+import { benchFarHome } from './far-home.ts';
 import { benchLoans } from './loans.ts';
 import { benchShards } from './shards.ts';
 import { benchSim } from './sim.ts';
@@ -216,6 +217,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       words: 'numbers of sessions',
       run: asNode(benchSessions),
     },
+    'far-home': { measures: 'a purchase from Asia, in a home there and in the hub', rounds: 40, run: benchFarHome },
     loans: { measures: 'what a call at home, a visit and a loan cost each log', rounds: 5, run: benchLoans },
     shards: { measures: 'gifts inside a shard and between two', rounds: 5, run: benchShards },
     sim: { measures: 'the speed of the simulator', rounds: 5, run: benchSim },

@@ -42,7 +42,7 @@ export async function benchRequests(calls: number): Promise<void> {
 }
 
 /** Each call returns a count, which must rise by one. */
-async function latenciesOf(call: () => Pending<number, string>, calls: number): Promise<readonly number[]> {
+export async function latenciesOf(call: () => Pending<number, string>, calls: number): Promise<readonly number[]> {
   let count = await untilDone('the first call', call);
   const latencies: number[] = [];
   for (let made = -Math.ceil(calls * WARM_UP_SHARE); made < calls; made++) {

@@ -2,11 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from '../src/base/errors.ts';
 import { Random } from '../src/base/random.ts';
-import { type GroupCall, groupCalls } from '../src/services/calls/group-calls.ts';
+import { type GroupCall, GroupCalls } from '../src/services/calls/group-calls.ts';
 import { ShardCalls } from '../src/services/calls/shard-calls.ts';
 import type { HoldingsView } from '../src/wire/calls/calls.ts';
 import { encodeCommand, encodeQuery } from '../src/wire/calls/command.ts';
-import { CARRY } from '../src/wire/economy/journeys.ts';
 import { encodeWith } from '../src/wire/schema.ts';
 import { stockFeatures } from '../src/presets/registry.ts';
 import { GlobalNodes } from './global-nodes.ts';
@@ -60,20 +59,21 @@ interface Citizen {
 
 class Town {
   readonly #calls: ShardCalls;
-  readonly #named: ReadonlyMap<string, GroupCall>;
+  readonly #groups: GroupCalls;
   readonly #random: Random = new Random('shards');
   readonly #books: GoldBooks = new GoldBooks(PLAYERS);
   readonly #citizens: Citizen[] = [];
 
-  private constructor(calls: ShardCalls, named: ReadonlyMap<string, GroupCall>) {
+  private constructor(calls: ShardCalls, groups: GroupCalls) {
     this.#calls = calls;
-    this.#named = named;
+    this.#groups = groups;
   }
 
   static async open({ route, topology }: GlobalNodes): Promise<Town> {
-    const calls = ShardCalls.open({ route, logger: { log: () => {} }, topology });
-    if (calls === undefined) throw new Error('the economy has several shards');
-    const town = new Town(calls, groupCalls(topology, stockFeatures));
+    const options = { route, logger: { log: () => {} }, topology };
+    const calls = ShardCalls.open(options);
+    if (calls?.hasHomes !== true) throw new Error('the economy has homes');
+    const town = new Town(calls, new GroupCalls({ ...options, features: stockFeatures }));
     await forEachPlayer(PLAYERS, (player) => town.#enter(player));
     mustEqual('the number of shards with players', new Set(town.#citizens.map(({ shard }) => shard)).size, SHARDS);
     return town;
@@ -95,7 +95,7 @@ class Town {
 
   async check(): Promise<void> {
     await sleep(ARRIVAL_MS);
-    const call = this.#named.get('holdings.mine') as GroupCall;
+    const call = this.#groups.find('holdings.mine') as GroupCall;
     await this.#books.check(async (player) => {
       const { shard } = this.#citizens[player - 1] as Citizen;
       const body = encodeQuery({ player, call: call.name, args: new Uint8Array(0) });
@@ -104,11 +104,7 @@ class Town {
   }
 
   async #enter(player: number): Promise<void> {
-    const shard = await untilDone('the search for a shard', async (): Promise<Outcome<number>> => {
-      // A busy world answers 0. Gifts of such a player would land in the wrong row of the table.
-      const value = await this.#calls.homeOf(player);
-      return value === 0 ? { kind: 'uncertain' } : { kind: 'done', value };
-    });
+    const shard = (await this.#calls.homeOf(player)) || (this.#calls.logs[0] ?? 0);
     const citizen = { player, shard, next: 1 };
     await untilDone('holdings.open', this.#command(citizen, 'holdings.open', null));
     this.#citizens[player - 1] = citizen;
@@ -117,15 +113,15 @@ class Town {
   /** Each call of the returned function sends the same command. */
   #command(citizen: Citizen, name: string, value: unknown): () => Promise<Outcome<unknown>> {
     const { player, shard } = citizen;
-    const call = this.#named.get(name) as GroupCall;
-    const args = this.#calls.carried(call, value, encodeWith(call.args, value));
+    const call = this.#groups.find(name) as GroupCall;
+    const args = encodeWith(call.args, value);
     const number = citizen.next++;
     const session = { session: player, sessionExpiresAtMs: FAR_MS, number, answeredBelow: Math.max(1, number - 32) };
-    const body = encodeCommand({ ...session, player, call: CARRY, args });
+    const body = encodeCommand({ ...session, player, call: name, args });
     return () => this.#ask(call, body, shard);
   }
 
   #ask(call: GroupCall, body: Uint8Array, shard: number): Promise<Outcome<unknown>> {
-    return new Promise((settle) => this.#calls.ask({ call, body, shard, settle }));
+    return new Promise((settle) => this.#groups.ask({ call, value: call.value, body, log: shard, settle }));
   }
 }

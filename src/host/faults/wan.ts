@@ -2,8 +2,9 @@
 //
 // `bluemarble up --wan` adds them to all links. They are one-way milliseconds between large data centres: Virginia,
 // Oregon, Frankfurt and Tokyo. Each is half the round trip in public measurements of cloud providers, rounded. A region
-// node is placed in the centre nearest to its region, by longitude. Global nodes and pure gateways have no region, and
-// are spread over the centres. Players get no added latency, because they are assumed to be near their region.
+// node is placed in the centre nearest to its region, by longitude. Global nodes and pure gateways have no region. They
+// are placed with a region of their site, or else spread over the centres.
+// Players get no added latency, because they are assumed to be near their region.
 import { type LatLon, LON_TURN, normalLon } from '../../base/earth.ts';
 import type { RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { type DirectedFault, HEALTHY } from './network.ts';
@@ -53,9 +54,11 @@ export function centresOf(topology: Topology): ReadonlyMap<string, LatLon> {
 export function placesOf({ nodes, regions }: Topology): ReadonlyMap<string, DataCentre> {
   let turn = 0;
   return new Map(
-    nodes.map(({ id, name }) => {
+    nodes.map(({ id, name, site }) => {
       const own = regions.find(({ copies }) => copies[0] === id);
-      const region = own ?? regions.find(({ copies }) => copies.includes(id));
+      const inSite = nodes.filter((other) => site !== undefined && other.site === site);
+      const ofSite = regions.find(({ copies }) => inSite.some((other) => other.id === copies[0]));
+      const region = own ?? regions.find(({ copies }) => copies.includes(id)) ?? ofSite;
       const inTurn = (): DataCentre => DATA_CENTRES[turn++ % DATA_CENTRES.length] ?? 'na-east';
       return [name, region === undefined ? inTurn() : placeOf(region)];
     }),
