@@ -109,7 +109,7 @@ export class Client {
       () => this.#gateway,
       opened.player,
       (shard) => {
-        this.#identity = { ...this.#identity, shard };
+        this.#identity = { ...this.#identity, shard, isHome: this.#stage.shards?.hasHomes === true };
         this.#loop();
       },
     );

@@ -35,6 +35,8 @@ export interface Identity {
   readonly expiresAtMs: number;
   /** Where the player lives, if several logs share the economy. */
   readonly shard: number;
+  /** The session has opened in a world with homes. */
+  readonly isHome?: boolean;
 }
 
 interface SessionCall {
@@ -47,14 +49,15 @@ interface SessionCall {
 
 export function commandCall(
   stage: Stage,
-  { client, player, session, expiresAtMs, shard }: Identity,
+  { client, player, session, expiresAtMs, shard, isHome = false }: Identity,
   asked: SessionCall & { readonly number: number; readonly answeredBelow: number },
 ): Call {
   const { plan, args, where, ack, number, answeredBelow } = asked;
   const { shards } = stage;
   const bytes = encodeWith(plan.args, args);
+  const goesHome = isHome && shard !== 0 && plan.inHomes !== undefined;
   const carried =
-    where === undefined && shards?.concerns(plan) === true ? shards.carried(plan, args, bytes) : undefined;
+    !goesHome && where === undefined && shards?.concerns(plan) === true ? shards.carried(plan, args, bytes) : undefined;
   const body = encodeCommand({
     session,
     sessionExpiresAtMs: expiresAtMs,
@@ -66,7 +69,7 @@ export function commandCall(
   });
   const id = { session, number };
   if (carried !== undefined) return { ...stage.newCall({ ...plan, group: shard }, body, id), isCarried: true };
-  const call = stage.newCall(plan, body, id, regionalPart(plan, client, where));
+  const call = stage.newCall(goesHome ? { ...plan, group: shard } : plan, body, id, regionalPart(plan, client, where));
   return { ...call, stored: storedPart(plan, { client, session, ack }) };
 }
 
