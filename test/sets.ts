@@ -20,6 +20,7 @@ export const QUICK_PROCESSES: readonly string[] = [
 export const LONG_PURE: readonly string[] = [
   // It needs Mono.
   'test/host/catalogue-calls.test.ts',
+  'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
   'test/sim/failed-plans.test.ts',
 ];

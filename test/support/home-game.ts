@@ -52,6 +52,7 @@ export async function homeGame() {
   };
   return {
     game,
+    cluster,
     /** This player's session is from before the world had homes. */
     early,
     wait: (ms: number) => simulated.wait(ms),

@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type Player, simulate } from 'bluemarble/test';
 import { RaftGroup } from '../../../src/runtime/raft-group.ts';
-import { decodeCommand, decodeQuery } from '../../../src/wire/calls/command.ts';
+import { decodeCommand, decodeQuery, serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
 import { callerOf } from '../../../src/wire/calls/query-caller.ts';
 import { homeGame, inns } from '../../support/home-game.ts';
+import { PREVIEW, previewCall } from '../../../src/wire/calls/preview.ts';
 
 type Guest = Player<typeof inns>;
 
@@ -155,4 +156,26 @@ test('watches follow a slot, share what is shared, and rest while nothing change
   await wait(500);
   assert.deepEqual([purse, mine.at(-1)?.gold, tab.at(-1)], [[100, 95, 90], 90, [99, 1]]);
   for (const shown of tippers) assert.deepEqual(shown, [0, 1, 2]);
+});
+
+test('a preview sees the goods of a player in another shard, and changes nothing', async () => {
+  const { game, cluster, wait } = await homeGame();
+  const ann = await game.player('ann', 'asia');
+  await wait(1_000);
+  const shape = inns.find(({ name }) => name === 'inn')?.commands['fine'] ?? assert.fail('staff can fine');
+  const preview = { name: PREVIEW, shape: previewCall };
+  const body = serviceQuery(preview, serviceCommand({ name: 'inn.fine', shape }, { player: ann.session.player }));
+  const [gateway] = cluster.regions.values();
+  let shown: unknown;
+  gateway?.ask({
+    group: 2,
+    mode: 'query',
+    body,
+    deadlineMs: 1_000,
+    answer: (said) => void (shown = said.kind === 'answered' && serviceValue(preview, said.reply)),
+  });
+  await wait(1_000);
+  assert.partialDeepStrictEqual(shown, { outcome: { kind: 'done' }, moves: [{ from: ann.session.player }] });
+  assert.equal(await ann.inn.purse().orThrow(), 100);
+  game.check();
 });

@@ -22,6 +22,7 @@ import { inAllShards } from '../../../src/world/shards/feature.ts';
 import { hubMark } from '../../../src/world/shards/hub-mark.ts';
 import { untilNight } from '../../support/nightly.ts';
 import { type TradingWorld, tradingWorld } from '../../support/trading-world.ts';
+import { HOMES_AUDIT, type HomesAudit } from '../../../src/wire/economy/homes.ts';
 
 const SEED = withAllFeatures(seedTopology({ world: 'seed' }), []);
 const HUB = 2;
@@ -50,8 +51,8 @@ async function assertBalanced(world: TradingWorld): Promise<void> {
     const audits = await world.resolved(Promise.all([...world.nodes.values()].map((node) => node.audit(true))));
     const copies = audits.flatMap(({ groups }) => groups.filter(({ group }) => group === name));
     assert.equal(new Set(copies.map(({ stateHash }) => stateHash)).size, 1, `the copies of ${name} are alike`);
-    const { 'holdings.audit': holdings, 'shards.audit': shards } = copies[0]?.facts ?? {};
-    books.push({ ...(holdings as (typeof books)[number]), ...(shards as object) });
+    const { 'holdings.audit': holdings, 'shards.audit': shards, [HOMES_AUDIT]: homes } = copies[0]?.facts ?? {};
+    books.push({ ...(holdings as (typeof books)[number]), ...(shards as object), homes: homes as HomesAudit });
   }
   const all = inAllShards(books);
   assert.equal(
