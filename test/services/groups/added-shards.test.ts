@@ -51,7 +51,7 @@ async function assertBalanced(world: TradingWorld): Promise<void> {
     const audits = await world.resolved(Promise.all([...world.nodes.values()].map((node) => node.audit(true))));
     const copies = audits.flatMap(({ groups }) => groups.filter(({ group }) => group === name));
     assert.equal(new Set(copies.map(({ stateHash }) => stateHash)).size, 1, `the copies of ${name} are alike`);
-    const { 'holdings.audit': holdings, 'shards.audit': shards, [HOMES_AUDIT]: homes } = copies[0]?.facts ?? {};
+    const { 'holdings.audit': holdings, 'shards.audit': shards, [HOMES_AUDIT.name]: homes } = copies[0]?.facts ?? {};
     books.push({ ...(holdings as (typeof books)[number]), ...(shards as object), homes: homes as HomesAudit });
   }
   const all = inAllShards(books);
