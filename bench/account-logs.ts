@@ -140,7 +140,7 @@ const home: AccountLog = {
   share: 1 / SHARDS.length,
   add(log, player) {
     if (player === 1) log.command(RULES_JOIN, joinRules, HOMES);
-    log.homes.residents.insert({ player, layout: LAYOUT });
+    log.homes.residents.insert({ player, layout: LAYOUT, ticket: 0 });
     log.command('holdings.open', openHoldings, null, player);
   },
   check(log, player) {

@@ -29,7 +29,7 @@ const field = feature('regional', {
     earn: takes({}, ({ purses, player }) => purses.add(player, { gold: 1 }).gold),
     toss: takes({ bet: t.int }, ({ purses, random }) => (draw(random), purses.add(SELLER, { gold: 1 }).gold)),
     payAll: takes({}, ({ purses }) => {
-      for (let player = 10; player < 60; player++) purses.update(player as never, { gold: 2 });
+      for (let player = 10; player < 60; player++) purses.update(player as never, { last: 2 });
     }),
     open: takes({ ms: t.int, rots: t.flag }, ({ lots, now }, { ms, rots }) => {
       return lots.insert({ place: placeIn(0), endsAt: now + ms, rotsAt: rots ? now + ms + 1 : null }).id;
@@ -202,7 +202,10 @@ test('an event waits for a waiting timer, and for one that came due while its ce
     const { all, east, region, open, paid, settle } = divided();
     const lot = open(1_000);
     if (isMoving) east.append('$zones.seal', { ...QUARTERS[0], to: region.number, players: [] });
-    else (east.append('$zones.claim', [6]), settle());
+    else {
+      east.append('$zones.claim', [6]);
+      settle();
+    }
     all.nowMs += 1_050;
     all.group.append('bank.tax', lot);
     assert.equal(paid(), 1, 'the lot is sold, and no tax is paid');
