@@ -459,9 +459,9 @@ export class EntryWork {
     if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
     let reply = NO_REPLY;
     const isDecided = this.#orNothing(() => {
-      this.#within.sends(command);
+      const changed = this.homeMeans.changed();
       reply = this.#decide(step, asked, command, this.#marks.decidedWithin++);
-      this.effects.attribution.eventTaken(this.#moved(), '');
+      this.effects.attribution.jobDecided(this.#moved(), this.homeMeans.changed() > changed ? command : undefined);
     });
     return isDecided ? reply : refusal('faulty-call', step.index);
   }

@@ -86,6 +86,7 @@ import { bookedMs } from './homes/books.ts';
 import { HOLDINGS } from './homes/home-features.ts';
 import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
 import { checkOwnedChange } from './homes/owned-changes.ts';
+import { inPlaceOfEdits } from './homes/edits.ts';
 
 /** Before the formats of features: the log's secret comes first, then what has thrown of late. */
 const WITH_SECRET = 254;
@@ -423,11 +424,12 @@ class FeatureMachine implements StateMachine {
     const recovery = this.#revision < REVISION && isEqual(bytes, REVISE) ? strandedGoodsIn(this.#parts.all) : undefined;
     // The recovery needs the corrections in this very entry.
     if (recovery !== undefined) this.#revise(REVISION, index);
-    const asked =
-      release ?? recovery ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
     const wanted = command && editsIn(command);
-    const elsewhere = wanted && (this.#zones.hooks ?? this.#homes.hooks)?.refusalOf(wanted, index);
-    const edits = elsewhere === undefined ? wanted : undefined;
+    const gathering = wanted && this.#homes.hooks && inPlaceOfEdits(this.#homes.hooks.shard, wanted);
+    const special = release ?? recovery ?? gathering;
+    const asked = special ?? (command && (this.#parts.command(command.call) ?? this.#homes.relayFor(command.player)));
+    const elsewhere = wanted && this.#zones.hooks?.refusalOf(wanted, index);
+    const edits = (elsewhere ?? gathering) === undefined ? wanted : undefined;
     const step: Step = {
       index,
       timeMs,

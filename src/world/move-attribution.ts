@@ -40,6 +40,13 @@ export class MoveAttribution {
     this.#shared = this.#heads.length;
   }
 
+  /** A shard with homes has decided a command. It's `undefined` if it changed nothing. As in one log, a nested command wins. */
+  jobDecided(moves: number, command: NestedCommandHead | undefined): void {
+    if (command === undefined) return void (this.#heads.length = this.#shared);
+    if (this.#heads.length === this.#shared) this.add(command);
+    this.eventTaken(moves, '');
+  }
+
   /** To be called before what may be done anew; the answer is to be called then. */
   mark(): () => void {
     const [heads, shares, shared, event] = [this.#heads.length, this.#shares.length, this.#shared, this.#event];

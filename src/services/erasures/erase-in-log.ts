@@ -22,7 +22,7 @@ import {
   serviceQuery,
   serviceValue,
 } from '../../wire/calls/command.ts';
-import { ELSEWHERE, GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
+import { GATHER, UNDER_WAY } from '../../wire/zones/zones.ts';
 import type { Feature } from '../../world/feature.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
 
@@ -54,8 +54,8 @@ export async function eraseInLog(player: number, ask: AskLog, features: readonly
       const edits = wanted.map((edit) => (stubborn.has(idOf(edit)) ? { ...edit, set: null } : edit));
       for (const some of inCommands(edits)) {
         const reply = await ask('command', serviceCommand(EDIT, some));
-        // A log makes none of the edits if one row has left for a zone. The other rows aren't stubborn then.
-        if (reply === undefined || isRefusedAs(reply, [UNDER_WAY, ELSEWHERE])) return false;
+        // A log makes none of the edits if one row has left for a zone or shard. The other rows aren't stubborn then.
+        if (reply === undefined || decodeReply(reply).kind === 'rejected') return false;
       }
       from = page.next;
     } while (from !== null);

@@ -26,13 +26,10 @@ import { readGuarded } from './queries.ts';
 import type { Shard } from './shard.ts';
 import type { SlotWatch } from './slot-watch.ts';
 import { isDoomed, NO_REPLY, Try, tryJob } from './tries.ts';
-import type { RowEdit } from '../../wire/personal.ts';
-import { UNDER_WAY } from '../../wire/zones/zones.ts';
-import { tablesOf } from '../personal/declared-rows.ts';
-import { blankArrived, finishErasures } from '../zones/moving-erasures.ts';
 import { trafficOf } from './books.ts';
 import { searchOverdue } from './losses.ts';
 import { sweepSlots } from './sweeps.ts';
+import { blankErased } from './edits.ts';
 
 /** Features with owned rows run no further timers while this many wait for slots. */
 const OWNED_TIMERS_MAX = 1_024;
@@ -189,14 +186,6 @@ export class HomeLog implements HomeHooks {
     return trafficOf(this.shard, nowMs);
   }
 
-  /** Refuses all edits if one is for an owned row that isn't here. An erasure would take that row for a stubborn one. */
-  refusalOf(edits: readonly RowEdit[], index: number): Uint8Array | undefined {
-    const owned = this.shard.owning.flatMap(tablesOf).filter(({ plan }) => plan.owner !== undefined);
-    const absent = edits.find(({ of, key }) => owned.some((table) => table.name === of && !table.has(key as never)));
-    const why = "isn't in this shard now. Ask the home of its player";
-    return absent && encodeReply({ ...rejected(UNDER_WAY, `a row of ${absent.of} ${why}`), order: index });
-  }
-
   seek(player: number): number | undefined {
     return seek(this.shard, player);
   }
@@ -229,11 +218,7 @@ export class HomeLog implements HomeHooks {
     sweepSlots(shard);
     settleLoans(shard);
     searchOverdue(shard);
-    if (shard.state.erased.size === 0) return;
-    const erasing = { state: shard.state, zoned: shard.parts.filter(({ feature }) => this.watches(feature.name)) };
-    // Slots have brought rows, or jobs have written them.
-    if (shard.means.changed() > changed) blankArrived(erasing);
-    finishErasures(erasing);
+    blankErased(shard, shard.means.changed() > changed);
   }
 
   #runArrivedTimers(): void {

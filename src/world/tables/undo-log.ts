@@ -142,13 +142,13 @@ export class UndoLog {
     this.#keepFirst(0);
   }
 
-  /** The rows that the entry under way has changed, each once, as they are now. */
-  changed(): readonly Changed[] {
+  /** The rows that the entry under way has changed, each once, as they are now. `withMoved` adds those that came or left. */
+  changed(withMoved = false): readonly Changed[] {
     if (this.#count === 0) return NO_CHANGES;
     const changed = new Map<FollowedTable, Map<Value, Changed>>();
     for (let at = 0; at < this.#count; at += STRIDE) {
       const table = (this.#changes[at] as Undoable).followed;
-      if (table === undefined || this.#changes[at + 3] === MOVED) continue;
+      if (table === undefined || (this.#changes[at + 3] === MOVED && !withMoved)) continue;
       const key = table.keyAt(this.#changes[at + 1] as number);
       const rows = changed.get(table) ?? new Map<Value, Changed>();
       changed.set(table, rows.set(key, { table: table.name, key, row: table.get(key) }));

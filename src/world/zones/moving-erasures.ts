@@ -64,7 +64,7 @@ export function blankArrived(zone: Erasing): void {
   const { erased } = zone.state;
   for (const part of erased.size === 0 ? [] : zone.zoned) {
     const tables = markedTablesOf(part);
-    for (const { table, row } of part.feature.undoLog?.(part.state).changed() ?? []) {
+    for (const { table, row } of part.feature.undoLog?.(part.state).changed(true) ?? []) {
       const marked = tables.find((each) => each.table.name === table);
       if (marked === undefined || row === undefined) continue;
       for (const player of playersNamedIn(marked.marks, row as RowValues))

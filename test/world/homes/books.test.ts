@@ -64,6 +64,7 @@ test('an entry that decides three visits books each move under its own call', ()
   homes.ask(4, 'forge.look', { at: 2 });
   homes.ask(7, 'trade.give', { to: 5, gold: 2, items: [], stacks: [] });
   homes.settle();
+  assert.equal(linesOf(homes.shards[2]).at(-1)?.call, 'trade.give');
   const lines = linesOf(homes.shards[2]).slice(-1).flatMap(linesByCause);
   assert.deepEqual(
     lines.map(({ call, player, commandId, moves }) => `${call} ${player} ${commandId} ${moves.map(({ to }) => to)}`),
