@@ -296,7 +296,8 @@ ${CHANGE_HELP}`,
 }
 
 function switchShardsCommand(shard: Command): void {
-  withChangeOptions(shard.command('switch'))
+  withChangeOptions(withTwinOptions(shard.command('switch')))
+    .option('--accept-findings', 'switch although `status` lists rules that shards would break')
     .summary("let older shards decide their players' calls")
     .description('Switches shards of the older protocol while players play. No rule needs `spends` afterwards.')
     .addHelpText(

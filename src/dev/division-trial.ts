@@ -1,7 +1,7 @@
 // Runs the twin test before a command divides a world, or gives a divided world new code.
 //
-// `shard add`, `zone split` and `publish` call it. It writes nothing. A difference refuses the command from API level 3
-// on. Older code only gets a warning, because its operators' scripts must keep working.
+// `shard add`, `shard switch`, `zone split` and `publish` call it. It writes nothing. A difference refuses the command
+// from API level 3 on. Older code only gets a warning, because its operators' scripts must keep working.
 import { readJson } from '../adapters/node/files/process-files.ts';
 import { isOperatorsFolder } from '../host/machines/operators-folder.ts';
 import { count } from '../host/lines.ts';
@@ -13,6 +13,7 @@ import { hasHomes } from '../services/topology/homes.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import { describeDifference } from '../sim/twin/twin-report.ts';
 import { playTwinSeeds, repeatCommand, type TwinResult } from './twin-seeds.ts';
+import { hasOlderShards } from '../services/topology/homes.ts';
 
 export interface TrialOptions {
   /** These rules may differ. */
@@ -72,7 +73,8 @@ export async function tryChange(
   const world = readJson(folder, WORLD_FILE).kind === 'absent' ? undefined : findWorld(folder);
   if (world?.own === undefined) return undefined;
   const { topology, own } = world;
-  const hasShards = change.kind === 'add-shard' && topology.groups.every(({ name }) => name !== change.shard);
+  const isAdded = change.kind === 'add-shard' && topology.groups.every(({ name }) => name !== change.shard);
+  const hasShards = isAdded || (change.kind === 'switch-shards' && hasOlderShards(topology));
   const hasZones = change.kind === 'split-zone' && zoneOfSplit(topology, change) === undefined;
   const verdict = await tryDivision({ folder, own, hasShards, hasZones }, options);
   if (verdict?.isRefused === true) return `Nothing has changed. ${verdict.text}`;

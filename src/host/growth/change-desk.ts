@@ -27,6 +27,7 @@ import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import { KEY_FILE } from '../world-folder.ts';
 import { nodesWithOldTopology, type Statuses } from '../status/awaited-members.ts';
+import { hasOlderShards } from '../../services/topology/homes.ts';
 
 /** An operator's question times out after 15 s. */
 const NODE_MS_MAX = 8_000;
@@ -205,7 +206,8 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
 function findingsAgainst(now: Topology, change: TopologyChange, { findings = [] }: WorldView): readonly Finding[] {
   const addsZone = change.kind === 'split-zone' && zoneOfSplit(now, change) === undefined;
   const addsShard = change.kind === 'add-shard' && now.groups.every(({ name }) => name !== change.shard);
-  return findings.filter(({ breaksIn }) => (breaksIn === 'zones' ? addsZone : addsShard));
+  const switches = change.kind === 'switch-shards' && hasOlderShards(now);
+  return findings.filter(({ breaksIn }) => (breaksIn === 'zones' ? addsZone : addsShard || switches));
 }
 
 /** A split by players finds no tile in a log without players. It would only leave a spare zone, which never closes. */

@@ -137,7 +137,7 @@ test("the hub answers a query of a stock feature that no home has, although it r
   assert.deepEqual(valueOf(await (await game.player('ann')).freight.mine()), []);
 });
 
-test("a publish that gives a table an owner sends its rows home without any call of their player", async (context) => {
+test('a publish that gives a table an owner sends its rows home without any call of their player', async (context) => {
   const scores = table({ player: t.player.key, count: t.counter });
   const scoring = (rows: typeof scores) => {
     const darts = feature('linearizable', { rows })
@@ -149,11 +149,15 @@ test("a publish that gives a table an owner sends its rows home without any call
   const game = await simulate(scoring(scores), { shards: 2 });
   const ann = await game.player('ann');
   valueOf(await ann.darts.score());
-  const layouts = () => [...new Set(states().flatMap(({ residents }) => Array.from(residents, ({ layout }) => layout)))];
+  const layouts = () => [
+    ...new Set(states().flatMap(({ residents }) => Array.from(residents, ({ layout }) => layout))),
+  ];
   const before = layouts();
   await game.publish(scoring(scores.ownedBy('player') as never));
   await game.pass('900 ms');
-  assert.ok(layouts().some((layout) => !before.includes(layout)), 'her slot has passed the hub');
+  assert.ok(
+    layouts().some((layout) => !before.includes(layout)),
+    'her slot has passed the hub',
+  );
   assert.equal(valueOf(await ann.darts.mine()), 1);
 });
-

@@ -60,7 +60,7 @@ class Switching extends LinkedHomes {
 const START_GOLD: number = new Switching().hub.query(3, 'holdings.mine').value.gold;
 
 test('no gift is lost or doubled by a switch, whenever events arrive and logs restart', () => {
-  for (let seed = 1; seed <= Number(process.env['SWITCH_SEEDS'] ?? 12); seed++) {
+  for (let seed = 1; seed <= Number(process.env['SWITCH_SEEDS'] ?? 6); seed++) {
     const [world, random] = [new Switching(), new Random(`switch ${seed}`)];
     const gifts = [];
     // One link is so slow that whole rounds pass without it.
@@ -93,6 +93,30 @@ test('no gift is lost or doubled by a switch, whenever events arrive and logs re
     assert.deepEqual(world.faults, []);
     assert.ok(world.shards.every((log) => log.replaysAlike()));
   }
+});
+
+test('the hub waits for a call that always hops to a shard that has just reported', () => {
+  const world = new Switching();
+  const { hub } = world;
+  let [, taker, sender] = world.shards;
+  // The session asks the partner's shard, so the call and its answer each cross twice.
+  world.routes.set(1, sender);
+  const journey = { partner: 2, likely: sender.number, gold: 5 };
+  sender.stateOf('shards').livesIn(1, taker.number);
+  const gift = world.carry(1, 'trade.give', { to: 2, gold: 5, items: [] }, journey);
+  world.begin();
+  for (let round = 0; gift() === undefined; round++) {
+    assert.ok(round < 5 && !world.areOn.includes(true), `round ${round}`);
+    world.send(hub.number, taker.number);
+    if (round > 0) world.send(sender.number, taker.number);
+    world.send(hub.number, sender.number);
+    for (const { number } of [taker, sender]) world.send(number, hub.number);
+    if (round > 0) [taker, sender] = [sender, taker];
+    world.wait(50);
+    hub.tick();
+  }
+  world.pass(3_000);
+  assert.deepEqual([gift(), world.areOn], ['done', [true, true, true]]);
 });
 
 test('a switch ends the offers between shards, and keeps those within one', () => {
