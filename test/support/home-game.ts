@@ -13,6 +13,7 @@ const inn = feature('linearizable', { goods, tips: table({ player: t.player.key,
     wield: takes({ item: t.int }, ({ goods, player }, { item }) => unless(goods.equip(player, item))),
     tip: ({ goods, tips, player }) => unless(goods.spend(player, 1)) ?? tips.add(player, { gold: 1 }).gold,
   })
+  .requests({ sell: ({ goods, player }) => unless(goods.spend(player, 5) ?? goods.give(player, 'sword')) })
   .commandsBy('operator', {
     fine: takes({ player: t.player }, ({ goods }, { player }) => unless(goods.spend(player, 10))),
   })
@@ -27,16 +28,20 @@ const inn = feature('linearizable', { goods, tips: table({ player: t.player.key,
       Array.from({ length: upTo }, (_, at) => goods.of(at + 1)?.gold ?? 0).reduce((sum, gold) => sum + gold),
     ),
   });
-export const inns = world({ inn }, { stock: [], newPlayers: { gold: 100, items: [] } });
+const town = feature('regional', {}).commands({ buy: ({ ask }) => ask(inn, 'sell') });
+export const inns = world({ inn, town }, { stock: [], newPlayers: { gold: 100, items: [] } });
 
 const IN_ASIA = ['global-6', 'global-7', 'global-8'];
 
+/** These nodes have the copies of the region `asia`. */
+const SITE = [...IN_ASIA, 'asia', 'na-west', 'eu'];
+
 /** New players of `asia` live in `economy-2`. */
 export async function homeGame() {
-  const game = await simulate(inns, { regions: true });
+  const game = await simulate(inns);
   for (const name of IN_ASIA) await game.addNode(name, { kind: 'global' });
-  await game.addSite('east', [...IN_ASIA, 'asia']);
-  const early = await game.player('early');
+  await game.addSite('east', SITE);
+  const early = await game.player('early', 'na-east');
   await game.addShard({ members: IN_ASIA });
   const simulated = game as unknown as SimulatedGame;
   // Gateways hear of the shard a moment after the operator.
@@ -56,8 +61,8 @@ export async function homeGame() {
     /** This player's session is from before the world had homes. */
     early,
     wait: (ms: number) => simulated.wait(ms),
-    cutSite: () => nemesis.block(waysOut([...IN_ASIA, 'asia']), 100),
-    slowSite: (ms: number) => waysOut([...IN_ASIA, 'asia']).forEach(([from, to]) => network.slow(from, to, ms * 1_000)),
+    cutSite: () => nemesis.block(waysOut(SITE), 100),
+    slowSite: (ms: number) => waysOut(SITE).forEach(([from, to]) => network.slow(from, to, ms * 1_000)),
     stop(shard: string) {
       for (const node of topology.groups.find(({ name }) => name === shard)?.members ?? []) cluster.kill(node, true);
     },

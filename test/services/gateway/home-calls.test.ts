@@ -59,7 +59,7 @@ for (const fault of ['the hub is stopped', 'their site is cut off']) {
     assert.equal(purse.at(-1), 114);
     assert.equal((await ann.inn.tip()).kind, 'uncertain');
     assert.equal((await ann.inn.tip()).kind, 'unavailable');
-    await ann.inn.buy().orThrow();
+    await ann.town.buy().orThrow();
     mend?.();
     await game.heal();
     assert.deepEqual(await ann.inn.tab().orThrow(), [109, 0]);
