@@ -21,14 +21,14 @@ interface DeferredAsk {
   readonly untilMs: number;
   /** Answers the attempt that waits here. */
   attempt?: Answer | undefined;
-  /** It has come between two attempts. */
+  /** Holds the log's answer, once it has come. */
   late?: GroupAnswer;
 }
 
 export class DeferredAsks {
   readonly #clock: Clock;
   readonly #waitMs: number;
-  /** The oldest comes first. It holds only asks that their routes may still repeat, and routes limit those. */
+  /** The oldest comes first. It holds only the asks of three seconds, in which routes may repeat them. */
   readonly #asks = new Map<string, DeferredAsk>();
   readonly #byCommand = new Map<string, Set<DeferredAsk>>();
 
@@ -79,7 +79,8 @@ export class DeferredAsks {
 
   #tell(ask: DeferredAsk): void {
     if (ask.late === undefined || ask.attempt === undefined) return;
-    this.#remove(ask);
+    // A far asker's repeat may cross the answer. Only an undone command goes to the log again.
+    if (ask.late.kind !== 'answered') this.#remove(ask);
     ask.attempt(ask.late);
   }
 

@@ -57,6 +57,8 @@ export class Shard {
   readonly rules: number;
   /** Names the set of owned tables. */
   readonly layout: number;
+  /** Numbers the layouts of this log from 1. A layout may return after one in which the hub has got new rows. */
+  readonly layoutNumber: number;
   readonly #guarded = new Map<string, RunningFeature>();
   step: Pick<Step, 'index' | 'timeMs' | 'secret' | 'idle'> = {
     index: 0,
@@ -88,6 +90,9 @@ export class Shard {
       .map(({ name }) => named(name).featureVersion);
     this.rules = digestOf(versions.map(({ name, version, code }) => `${name} ${version} ${code}`));
     this.layout = digestOf(features.flatMap(({ slots }) => slots?.owned ?? []));
+    // A watched query that read the head would run again after every letter.
+    const { layout, layouts } = this.state.head.get();
+    this.layoutNumber = layouts + Number(layout !== this.layout);
   }
 
   get number(): number {
@@ -104,12 +109,6 @@ export class Shard {
 
   get isHub(): boolean {
     return this.shard === 0;
-  }
-
-  /** Numbers the layouts of this log from 1. A layout may return after one in which the hub has got new rows. */
-  get layoutNumber(): number {
-    const { layout, layouts } = this.state.head.get();
-    return layouts + Number(layout !== this.layout);
   }
 
   get nowMs(): number {

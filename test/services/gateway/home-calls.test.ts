@@ -3,7 +3,13 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type Player, simulate } from 'bluemarble/test';
 import { RaftGroup } from '../../../src/runtime/raft-group.ts';
-import { decodeCommand, decodeQuery, serviceCommand, serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
+import {
+  decodeCommand,
+  decodeQuery,
+  serviceCommand,
+  serviceQuery,
+  serviceValue,
+} from '../../../src/wire/calls/command.ts';
 import { callerOf } from '../../../src/wire/calls/query-caller.ts';
 import { homeGame, inns } from '../../support/home-game.ts';
 import { PREVIEW, previewCall } from '../../../src/wire/calls/preview.ts';
