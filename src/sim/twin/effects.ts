@@ -3,6 +3,7 @@
 // `divided-log.ts` and `whole-log.ts` watch their rules with the same class, so both sides are measured alike.
 import type { Decision } from '../../base/errors.ts';
 import { shortened } from '../../base/shortened.ts';
+import { type RoutedEvent, routedEvent } from '../../wire/economy/homes.ts';
 import { AWAITS_REPLY } from '../../wire/events/requests.ts';
 import type { EntryContext } from '../../world/feature.ts';
 import type { Ledger } from '../../world/ledger/ledger.ts';
@@ -20,6 +21,8 @@ export interface SentEvent {
   readonly name: string;
   readonly value: string;
   readonly to: number;
+  /** A region wraps an event for each handler apart, if it sends the event to a player's home. */
+  readonly routed?: RoutedEvent | undefined;
 }
 
 export interface WrittenRow {
@@ -78,7 +81,8 @@ export class EffectWatch {
       },
       emit: (event, args, how) => {
         const isSent = context.emit(event, args, how);
-        if (isSent) this.#now?.events.push({ name: event.name, value: textOf(args), to: how.to });
+        const routed = event.name === routedEvent.name ? (args as RoutedEvent) : undefined;
+        if (isSent) this.#now?.events.push({ name: event.name, value: routed ? '' : textOf(args), to: how.to, routed });
         return isSent;
       },
     };
@@ -130,11 +134,11 @@ export function answerOf(decision: Decision<unknown>): string {
   return decision.kind === 'done' ? `done: ${textOf(decision.value)}` : `rejected: ${decision.reason}`;
 }
 
-/** Returns the first effect in which two runs differ. `wholeOf` returns the log that stands for a shard or zone. */
+/** Returns the first effect in which two runs differ. `delivered` returns events as their handlers get them. */
 export function firstDifference(
   divided: Effects,
   whole: Effects,
-  wholeOf: (log: number) => number,
+  delivered: (events: readonly SentEvent[]) => readonly SentEvent[],
 ): Omit<TwinDifference, 'rule' | 'where'> | undefined {
   const answer = (each: Effects): string => (each.decision ? each.answer : `${THROWS}: ${String(each.cause)}`);
   if (divided.answer !== whole.answer) return { kind: 'answer', ...contrasted(answer(divided), answer(whole)) };
@@ -142,7 +146,7 @@ export function firstDifference(
     rows: ({ rows }: Effects) => rows.map(({ table, key, row }) => `${table} ${row ? textOf(row) : `${key} deleted`}`),
     goods: ({ goods }: Effects) => goods,
     pushes: ({ pushes }: Effects) => pushes,
-    events: ({ events }: Effects) => events.map(({ name, value, to }) => `${name}(${value}) to log ${wholeOf(to)}`),
+    events: ({ events }: Effects) => delivered(events).map(({ name, value, to }) => `${name}(${value}) to log ${to}`),
   };
   for (const kind of ['rows', 'goods', 'pushes', 'events'] as const) {
     const [one = '', other = ''] = [divided, whole].map((each) => lists[kind](each).join(', ') || 'none');

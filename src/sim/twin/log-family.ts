@@ -6,10 +6,12 @@ import { surroundingsOf } from '../../services/topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
-import type { Feature } from '../../world/feature.ts';
+import { readEvent } from '../../world/events.ts';
+import type { EventTaker, Feature } from '../../world/feature.ts';
 import { studioFeatures } from '../../world/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 import { DividedLog } from './divided-log.ts';
+import { type SentEvent, textOf } from './effects.ts';
 import { surroundingTables } from './feature-roles.ts';
 import type { RuleRun } from './rule-run.ts';
 import { TimerLine } from './timer-line.ts';
@@ -19,6 +21,11 @@ type Plan = GroupPlan | RegionPlan;
 
 export interface TwinWorld extends WorldCode {
   readonly topology: Topology;
+}
+
+export interface Delivery extends SentEvent {
+  readonly feature: Feature;
+  readonly taker: EventTaker;
 }
 
 export class LogFamily {
@@ -59,6 +66,20 @@ export class LogFamily {
       surroundingsOf(world.topology, first.number),
     );
     this.timers = new TimerLine(this.whole);
+  }
+
+  /** Returns the event once for each handler in this family, whichever of its logs gets the event. */
+  deliveries({ name, value, routed }: SentEvent): readonly Delivery[] {
+    return this.features.flatMap((feature) =>
+      (feature.events ?? []).flatMap((taker) => {
+        const { event } = taker;
+        const delivery = { name: event.name, value, to: this.number, feature, taker };
+        if (routed === undefined) return event.name === name ? [delivery] : [];
+        if (routed.taker !== feature.name) return [];
+        const read = readEvent(routed.body, (sent) => (sent === event.name ? event : undefined));
+        return read.kind === 'read' ? [{ ...delivery, value: textOf(read.args) }] : [];
+      }),
+    );
   }
 
   /** The whole log also gets the players' rows of the other logs. So it notices a rule that took absent for empty. */

@@ -11,7 +11,7 @@ import { readable } from '../../world/replies.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { describeValue } from '../simulate/story.ts';
 import { CallLine } from './call-line.ts';
-import { type Effects, firstDifference, textOf } from './effects.ts';
+import { type Effects, firstDifference, type SentEvent, textOf } from './effects.ts';
 import { EventLine } from './event-line.ts';
 import { hasGameRules } from './feature-roles.ts';
 import { differingRows } from './final-rows.ts';
@@ -110,9 +110,7 @@ class TwinJudge {
     // Each shard does a part of such a feature's due work, and the whole log does all of it at once.
     const isPart = run.kind === 'due-work' && whole.partNamed(run.feature)?.feature.isSharded === true;
     const contrast =
-      isPart || isOthersOffer(run, effects)
-        ? undefined
-        : firstDifference(run.effects, effects, (log) => this.#familyOf(log)?.number ?? log);
+      isPart || isOthersOffer(run, effects) ? undefined : firstDifference(run.effects, effects, this.#delivered);
     this.#ruleDiffers(run, contrast);
     if (contrast === undefined || run.kind === 'query') return whole.keep();
     // After an accepted difference, the whole world follows the divided one. It can do that only with rows.
@@ -121,19 +119,14 @@ class TwinJudge {
     if (!this.#hasParted) this.#hasParted = !succeeds(() => whole.adopt(run.effects.rows));
   }
 
+  readonly #delivered = (events: readonly SentEvent[]): readonly SentEvent[] =>
+    events.flatMap((event): readonly SentEvent[] => this.#familyOf(event.to)?.deliveries(event) ?? [event]);
+
   #noteEvents({ effects, log: from }: RuleRun): void {
-    for (const { name, value, to } of effects.events) {
-      const family = this.#familyOf(to);
-      if (family === undefined) continue;
-      for (const feature of family.features) {
-        const taker = feature.events?.find(({ event }) => event.name === name && event.isShared === true);
-        if (taker !== undefined && isOwnFeature(feature) && hasGameRules(feature))
-          this.#events.sent(
-            { name, value, from, owner: taker.ownerOf?.(JSON.parse(value)) },
-            family.number,
-            feature.name,
-          );
-      }
+    const deliveries = effects.events.flatMap((event) => this.#familyOf(event.to)?.deliveries(event) ?? []);
+    for (const { name, value, to, feature, taker } of deliveries) {
+      if (taker.event.isShared === true && isOwnFeature(feature) && hasGameRules(feature))
+        this.#events.sent({ name, value, from, owner: taker.ownerOf?.(JSON.parse(value)) }, to, feature.name);
     }
   }
 

@@ -4,7 +4,9 @@ import { test } from 'node:test';
 import { event, feature, holdings, reject, t, table, takes, world } from '../../../src/index.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { type Game, type Player, simulate } from '../../../src/sim/simulate/index.ts';
+import { playTwin } from '../../../src/sim/simulate/twin-play.ts';
 import { describeDifference } from '../../../src/sim/twin/twin-report.ts';
+import { farmWorld } from '../../support/farm-world.ts';
 
 const goods = holdings.with({ kinds: [{ kind: 'sword' }, { kind: 'crown' }], props: { bonus: t.int(0, 9) }, bag: 24 });
 const unless = (refused: string | undefined) => (refused === undefined ? undefined : reject(refused));
@@ -73,6 +75,12 @@ for (const [fault, [play, expected]] of Object.entries(CASES)) {
     assert.match(difference === null ? 'no difference' : describeDifference(difference), expected);
   });
 }
+
+test('owned rows, their timers, and the events and requests that zones send to homes make no difference', async () => {
+  const { difference, rules } = await playTwin({ features: farmWorld, seed: 1, calls: 150 });
+  assert.equal(difference && describeDifference(difference), null);
+  assert.ok(rules.some(({ rule, runs, inHub }) => rule.includes(' on ') && (inHub ?? runs) < runs));
+});
 
 test('with homes the same calls make no difference, and the report says what keeps a rule in the hub', async () => {
   const game = await simulate(town, { twin: true });
