@@ -22,6 +22,8 @@ const CHANGE_OF_STEP: Readonly<Record<GrowthKind, TopologyChange['kind']>> = {
   'group-members': 'set-members',
   'region-copies': 'set-members',
   'add-shard': 'add-shard',
+  'switch-shards': 'switch-shards',
+  'drain-shard': 'drain-shard',
   'add-site': 'add-site',
   split: 'split-zone',
 };
@@ -38,17 +40,18 @@ function planWith(growth: readonly GrowthStep[], faults: readonly Fault[], hasRe
 }
 
 test('every seed changes its topology, and all kinds of steps occur', () => {
-  const plans = Array.from({ length: 200 }, (_, seed) => planOf({ seed, chaosMs: undefined }, stockWorld));
+  const plans = Array.from({ length: 300 }, (_, seed) => planOf({ seed, chaosMs: undefined }, stockWorld));
   assert.ok(plans.every(({ growth = [] }) => growth.length > 0));
-  assert.equal(new Set(plans.flatMap(({ growth = [] }) => growth.map(({ kind }) => kind))).size, 12);
+  assert.equal(new Set(plans.flatMap(({ growth = [] }) => growth.map(({ kind }) => kind))).size, 14);
 });
 
 // A seed accepts a refusal, so only these tests notice a step that is always refused.
 for (const kind of Object.keys(CHANGE_OF_STEP) as GrowthKind[]) {
   test(`the step ${kind} finishes its change in one of a few calm worlds`, async () => {
     const plan = { ...planWith([{ kind, atMs: 1_000 }], [], /region|site|split/.test(kind)), chaosMs: 1_500 };
+    const shards = /switch-shards|drain-shard/.test(kind) && { shards: 2, hasHomes: kind === 'drain-shard' };
     for (const seed of [1, 2, 3, 4]) {
-      const { what, changes } = await runPlan({ ...plan, seed }, stockWorld);
+      const { what, changes } = await runPlan({ ...plan, ...shards, seed }, stockWorld);
       assert.equal(what, '');
       if (changes[CHANGE_OF_STEP[kind]] === 1) return;
     }

@@ -304,6 +304,7 @@ export function calmPlan(seed: number, o: { readonly hasRegions: boolean; readon
     driftPpmMax: 0,
     timerLateUsMax: 0,
     hasOneClock: true,
+    hasHomes: true,
     segmentBytes: 64 * 1_024,
     limits: { checkpointBytesMin: 1_000_000, trailingEntries: 5_000 },
     raft: {},
