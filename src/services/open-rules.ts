@@ -62,12 +62,9 @@ export function openRules(
   releases?.watch(opening.whileOpen(notify));
   opening.atClose(() => troubles.end(about));
   opening.atClose(() => forgetFailures(troubles, name));
-  const nearbyHomes = nearbyHomesOf(setting, plan.number);
   return logRules(plan, setting, {
-    nearbyHomes,
     mayChange,
-    // No older node can read a topology with homes.
-    mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined,
+    ...engineGoals(setting, plan.number),
     revised: () => releases?.upgrade.finish(),
     watch: (changed) => setting.studio?.live?.watch(opening.whileOpen(changed)),
     entropy: (count) => ports.entropy.bytes(count),
@@ -93,17 +90,19 @@ export function openRules(
   });
 }
 
-/** A leader asks before each call, so the result remembers its answer for each topology. */
-function nearbyHomesOf(setting: NodeSetting, log: number): () => readonly number[] | undefined {
+/** A leader asks before each call, so `nearbyHomes` remembers its answer for each topology. */
+function engineGoals(setting: NodeSetting, log: number): Pick<FeatureRegistry, 'mayRevise' | 'nearbyHomes'> {
   let known: Topology | undefined;
   let nearby: readonly number[] | undefined;
-  return () => {
+  const nearbyHomes = (): typeof nearby => {
     if (known === setting.topology) return nearby;
     known = setting.topology;
     const shard = wantsHomes(known) ? shardsOf(known).find(({ number }) => number === log) : undefined;
     nearby = shard && nearbyShards(known, siteOfShard(known, shard));
     return nearby;
   };
+  // No older node can read a topology with homes.
+  return { nearbyHomes, mayRevise: () => isWorldRevised(setting) || nearbyHomes() !== undefined };
 }
 
 /** A gateway that starts now lacks the removed feature's calls, so players may be unable to take their goods out. */

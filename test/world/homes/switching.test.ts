@@ -6,6 +6,7 @@ import { carriedReply, carryReply } from '../../../src/wire/economy/journeys.ts'
 import { BATCH_MAX } from '../../../src/world/homes/sweeps.ts';
 import { PAUSE_MS_MAX, REST_MS } from '../../../src/world/homes/switching.ts';
 import { LinkedHomes } from '../../support/linked-homes.ts';
+import { pick } from '../../../src/sim/plan/pick.ts';
 
 const PLAYERS = [1, 2, 3, 4, 5, 6];
 const NOTHING = { gold: 0, items: [] };
@@ -64,13 +65,13 @@ test('no gift is lost or doubled by a switch, whenever events arrive and logs re
     const [world, random] = [new Switching(), new Random(`switch ${seed}`)];
     const gifts = [];
     // One link is so slow that whole rounds pass without it.
-    const slow = [random.pick(world.shards), random.pick(world.shards)];
+    const slow = [pick(random, world.shards), pick(random, world.shards)];
     for (let step = 0; world.areOn.includes(false); step++) {
       assert.ok(step < 3_000, `seed ${seed} switches`);
-      const [from, to, gold] = [random.pick(PLAYERS), random.pick(PLAYERS), 1 + (step % 5)];
+      const [from, to, gold] = [pick(random, PLAYERS), pick(random, PLAYERS), 1 + (step % 5)];
       if (step < 30 || step % 6 === 0) gifts.push({ from, to, gold, answer: world.give(from, to, gold) });
       if (step % 9 === 1) world.offer(from, to, gold);
-      const [sender, taker] = [random.pick(world.shards), random.pick(world.shards)];
+      const [sender, taker] = [pick(random, world.shards), pick(random, world.shards)];
       if (step % 11 === 2) world.hub.serve('shards.move', { from, upTo: from, to: taker.number });
       if (step >= 25) world.begin();
       world.wait(10);
