@@ -17,8 +17,8 @@ const RAIDERS_PER_TOWN = 3;
 const TOWN_MS = 30_000;
 const HUNT_MS = 60_000;
 const CHAT_EVERY_SECONDS = 300;
-/** Monsters and auctions go on while bots rest, and live queries follow a moment later. So a check may need repeats. */
-const CHECK_MS_MAX = 40_000;
+/** Monsters, auctions and scores go on while bots rest, and live queries follow later. So a check may need repeats. */
+const CHECK_MS_MAX = 120_000;
 const CHECKS_AT_ONCE = 16;
 const IN_DOUBT_SHARE_MAX = 0.05;
 

@@ -67,7 +67,7 @@ export interface CallShape<Args, R, Reason> extends Carried, PerZone {
   readonly returns?: R;
   /** Every reason that the call may pass to `reject`. */
   readonly refuses?: readonly Reason[];
-  /** Returns the player's gold and items that the call needs. Set it if several shards share the economy. */
+  /** BlueMarble still accepts it, but no rule needs it: shards find a rule's goods by themselves. */
   readonly spends?: (args: ArgsOf<Args>) => Spending;
 }
 

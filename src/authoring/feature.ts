@@ -255,7 +255,7 @@ export interface Feature<
       readonly owner?: K extends 'linearizable'
         ? NumberColumn<ToldIn<Theirs['parts'], 'event'>[Name]>
         : 'only handlers of linearizable features have an owner';
-      /** BlueMarble accepts and ignores it. No rule needs to declare its goods. */
+      /** BlueMarble still accepts it, but no rule needs it: shards find a rule's goods by themselves. */
       readonly spends?: (
         value: ToldIn<Theirs['parts'], 'event'>[Name],
       ) => (Spending & { readonly player: number }) | Record<string, never>;

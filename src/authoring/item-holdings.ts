@@ -86,7 +86,7 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
   room(player: number, more: MoreGoods): 'not-open' | BagRefusal | undefined;
-  /** Fetches a player's goods from another shard, as `bring` of `Holdings` does. */
+  /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */
   bring(player: number, stake: ItemStake, event: string, value: object): boolean;
 }
 

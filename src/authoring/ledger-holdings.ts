@@ -65,11 +65,7 @@ export interface Holdings {
   ): 'not-open' | 'too-much-gold' | 'too-many-items' | undefined;
   /** Gives spendable gold to another player. */
   pay(from: number, to: number, gold: number): 'not-open' | 'not-enough-gold' | 'too-much-gold' | undefined;
-  /**
-   * Fetches a player's gold and items from another shard of the economy, for a timer rule. Until they arrive, the rule
-   * can't find them. Returns whether they're on their way. Your feature's `event` arrives with them, so handle it with
-   * `.on`.
-   */
+  /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */
   bring(player: number, stake: Stake, event: string, value: object): boolean;
   /** Destroys items of a player. */
   useUp(player: number, items: readonly number[]): 'not-open' | 'not-yours' | 'item-locked' | undefined;

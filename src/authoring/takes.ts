@@ -35,7 +35,7 @@ export type SaidArgs<A> = A extends StandardSchema
     ? SaidOf<A>
     : never;
 
-/** The player's gold and items that a call needs, in a world where several shards share the economy. */
+/** The result of `spends`. BlueMarble still accepts it, but no rule needs it: shards find a rule's goods by themselves. */
 export interface Spending {
   /** The amount of gold. */
   readonly gold?: number;
@@ -54,14 +54,13 @@ export interface Taking<Context, Args extends Taken, Result> {
   (context: Context, args?: ArgsOf<Args>): Result;
   /** The description of the call's arguments. */
   readonly args: Args;
-  /** Returns the player's gold and items that the call needs. */
+  /** BlueMarble still accepts it, but no rule needs it: shards find a rule's goods by themselves. */
   readonly spends?: (args: ArgsOf<Args>) => Spending;
 }
 
 /**
- * Defines a call with arguments. `args` describes them, and `run` gets them once they're checked. If several shards
- * share the economy, `options.spends` returns the player's gold and items that the call needs. A regional command
- * finds other players with `options.sees` and `options.locates`.
+ * Defines a call with arguments. `args` describes them, and `run` gets them once they're checked. A regional command
+ * finds other players with `options.sees` and `options.locates`. It accepts `options.spends`, which no rule needs.
  */
 export function takes<Context, Args extends Taken, Result extends Answer, Sees extends number | undefined = undefined>(
   args: Args,

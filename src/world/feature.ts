@@ -393,8 +393,8 @@ export function surveyed<Call extends Pick<Command, 'isSurveyed'>>(described: Ca
 }
 
 /**
- * Declares the gold and items that a command spends or moves, for an economy with several shards. The goods that
- * `travels` returns go to the log that decides the command, and the rest comes back afterwards.
+ * Declares the gold and items that a command spends or moves. Only shards without homes need it, and a world has
+ * those only while a hand-written feature uses `holdings` without an `undoLog`.
  *
  * Gateways call `travels` with the arguments alone. The log also passes the feature's state: for a service's call, and
  * to find goods that a player didn't bring.

@@ -13,7 +13,7 @@ export const quests = feature('linearizable', { auction, holdings, done: table({
 
 const buy = (_context: unknown, { price }: { readonly price: number }): number => price;
 export const houses = feature('linearizable', { holdings }).commands({
-  buy: takes({ price: t.int }, buy, { spends: ({ price }) => ({ gold: price }) }),
+  buy: takes({ price: t.int }, buy),
 });
 
 export const closing = feature('linearizable', { holdings, lots: table({ lot: t.id, endsAt: t.time }) })

@@ -87,9 +87,9 @@ test('calls that declare their goods wear and repair a sword in a world of three
   const smithy = feature('linearizable', { goods })
     .commands({
       dig: ({ goods: held, player }) => unless(held.give(player, 'gems', { count: 3 })),
-      repair: takes({ item: t.int }, repair, { spends: ({ item }) => ({ items: [item], stacks: { gems: 3 } }) }),
+      repair: takes({ item: t.int }, repair),
     })
-    .on(field, 'struck', wearOut, { spends: ({ player, item }) => ({ player, items: [item] }) });
+    .on(field, 'struck', wearOut);
   const game = await simulate(world({ field, smithy }, { stock: [], newPlayers: { items: ['sword'] } }), { shards: 3 });
   const ann = await game.player('ann');
   const sword = async () => (await ann.holdings.mine().orThrow()).items[0] ?? assert.fail('ann has a sword');

@@ -13,7 +13,6 @@ const swords = feature('linearizable', { holdings }).commandsBy('service', {
       takes: { player: t.player },
       returns: { item: t.int },
       refuses: ['no-room'],
-      spends: ({ player }) => ({ player }),
     },
     ({ holdings }, { player }) => {
       if (holdings.room(player, { items: 1 }) !== undefined) return reject('no-room');

@@ -5,15 +5,11 @@ const shop = feature('linearizable', {
   holdings,
   torches: table({ player: t.player.key, count: t.counter }),
 }).commands({
-  buyTorch: takes(
-    {},
-    ({ holdings, torches, player }) => {
-      const refused = holdings.spend(player, 5);
-      if (refused) return reject(refused);
-      return torches.add(player, { count: 1 });
-    },
-    { spends: () => ({ gold: 5 }) },
-  ),
+  buyTorch: takes({}, ({ holdings, torches, player }) => {
+    const refused = holdings.spend(player, 5);
+    if (refused) return reject(refused);
+    return torches.add(player, { count: 1 });
+  }),
 });
 
 export default world({ shop }, { stock: [], newPlayers: { gold: 100, items: [] } });

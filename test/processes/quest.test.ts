@@ -39,18 +39,16 @@ async function raid(t: TestContext, basePort: number): Promise<readonly [Bot, Bo
 }
 
 async function assertRewarded(bots: readonly [Bot, Bot, Bot]): Promise<void> {
-  const [ann] = bots;
   for (const { me, map } of bots) {
     assert.equal(map?.name, 'town');
     const { items } = await me.holdings.mine().orThrow();
     assert.equal(items.filter(({ kind }) => kind === 'crown').length, 1);
   }
   // The monsters of the vault give 474 points. Each bot was near for the boss's 300, and none got a kill twice.
-  const { rows } = await ann.me.ladder.best().orThrow();
-  assert.equal(rows.length, 3);
-  assert.ok(rows.every(({ points }) => points >= 100));
+  const sheets = await Promise.all(bots.map(({ me }) => me.field.me().orThrow()));
+  assert.ok(sheets.every(({ xp }) => xp >= 100));
   assert.equal(
-    rows.reduce((sum, { points }) => sum + points, 0),
+    sheets.reduce((sum, { xp }) => sum + xp, 0),
     474,
   );
 }

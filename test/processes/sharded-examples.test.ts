@@ -13,7 +13,6 @@ import potions from '../../examples/potions.ts';
 import trainer from '../../examples/trainer.ts';
 import { NEWEST_API_LEVEL } from '../../src/base/api-level.ts';
 import type { Feature } from '../../src/world/feature.ts';
-import { missingSpends } from '../../src/world/shards/missing-spends.ts';
 import { PAGES, readPage } from '../support/manual.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import shop from '../manual/shop.ts';
@@ -49,10 +48,7 @@ assert.ok(worlds.length >= 20, `Only ${worlds.length} examples were found.`);
 for (const { page, name, source } of worlds) {
   test(`${name} of ${page} runs with three shards, and can be zoned`, async (t) => {
     assert.match(source, /\bstock: \[/, "without options, a world has the demo's free gold");
-    // Only level 2 searches a rule's source for goods that it takes without `spends`.
-    assert.deepEqual(missingSpends(await loadListing(t, page, name, 2)), []);
     const newest = await loadListing(t, page, name, NEWEST_API_LEVEL);
-    assert.deepEqual(missingSpends(newest), [], '`shard add` needs no consent');
     await simulate(newest, { shards: 3 }, async (game) => {
       await game.player('ann');
       assert.deepEqual(game.zoning().faults, []);
