@@ -219,6 +219,11 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     },
     'far-home': { measures: 'a purchase from Asia, in a home there and in the hub', rounds: 40, run: benchFarHome },
     loans: { measures: 'what a call at home, a visit and a loan cost each log', rounds: 5, run: benchLoans },
+    'quest-shards': {
+      measures: "each log's share of quest's economy on eight shards",
+      rounds: 3,
+      run: async (rounds) => (await import('./quest-shards.ts')).benchQuestShards(rounds),
+    },
     shards: { measures: 'gifts inside a shard and between two', rounds: 5, run: benchShards },
     sim: { measures: 'the speed of the simulator', rounds: 5, run: benchSim },
     simulate: { measures: "the speed of a studio's tests", rounds: 5, run: benchSimulate },

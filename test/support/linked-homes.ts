@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { worldFeatures } from '../../src/presets/registry.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { TIME_ENTRY } from '../../src/runtime/applied-state.ts';
-import { withShards } from '../../src/services/topology/shards.ts';
-import { featuresNamed, shardsOf, surroundingsOf } from '../../src/services/topology/surroundings.ts';
+import { shardsOf, withShards } from '../../src/services/topology/shards.ts';
+import { featuresNamed, surroundingsOf } from '../../src/services/topology/surroundings.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
 import { decodeReply, serviceCommand } from '../../src/wire/calls/command.ts';
 import { isDeferred, LATE_PUSH } from '../../src/wire/economy/journeys.ts';
@@ -118,18 +118,20 @@ export class LinkedHomes extends LogLinks {
   constructor(own: readonly Feature[], count = 3, { isOlder = false } = {}) {
     const [all, faults] = [worldFeatures(own), new Array<Fault>()];
     const topology = withShards(withAllFeatures(seedTopology({ world: 'homes' }), own), count);
-    const numbers = shardsOf(topology);
+    const numbers = shardsOf(topology).map(({ number }) => number);
     const named = (log?: { features: readonly string[] }) => featuresNamed(log?.features ?? [], all);
     const inHub = named(topology.groups.find(({ number }) => number === numbers[0]));
     const open = (features: readonly Feature[], number = 0) =>
       new WatchedLog(features, surroundingsOf(topology, number), faults);
-    const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), homesFeature], log));
+    // One log has no homes.
+    const joined = count > 1 ? [homesFeature] : [];
+    const shards = numbers.map((log, at) => open([...(at === 0 ? inHub : homeFeatures(inHub)), ...joined], log));
     const region = open([...named(topology.regions[0]), routesFeature], topology.regions[0]?.number);
     super(new Map([...shards, region].map((log) => [log.number, log])));
     this.shards = shards as LinkedHomes['shards'];
     [this.hub, this.region, this.faults] = [this.shards[0], region, faults];
     for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
-    for (const log of shards) {
+    for (const log of count > 1 ? shards : []) {
       if (!isOlder) log.serve('$homes.begin', null);
       log.serve('$homes.learn', numbers);
     }
@@ -162,7 +164,7 @@ export class LinkedHomes extends LogLinks {
 
   /** Gives a new player a home, and opens their holdings. */
   enter(player: number, home = this.shards[player % this.shards.length] as WatchedLog) {
-    this.hub.serve('shards.settle', { player, among: [home.number] });
+    if (this.shards.length > 1) this.hub.serve('shards.settle', { player, among: [home.number] });
     this.routes.set(player, home);
     return this.play(player, 'holdings.open');
   }
@@ -194,7 +196,9 @@ export class LinkedHomes extends LogLinks {
       before = entries();
       for (const from of running) {
         from.tick();
-        for (const to of running) this.send(from.number, to.number);
+        const { outboxes } = from.stateOf('events');
+        for (const { number: to } of running)
+          if (outboxes.hasUnsent((log: number) => (log === to ? 0 : Infinity))) this.send(from.number, to);
       }
     }
   }
