@@ -39,7 +39,6 @@ export async function benchQuestShards(rounds: number): Promise<void> {
   const rows: Row[] = [];
   for (const usesAuction of [true, false]) {
     const runs = Array.from({ length: rounds }, (_, seed) => [SHARDS, 1].map((logs) => play(logs, seed, usesAuction)));
-    if (process.env.DBG) console.log(JSON.stringify(runs));
     const share = (kind: keyof Spent, from: number, below: number) =>
       spread(
         runs.map(

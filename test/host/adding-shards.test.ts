@@ -74,7 +74,7 @@ test('a machine that added shards alone is told how the others get them', async 
 test('rules without `spends` need consent only for further shards of the older protocol', async (t) => {
   const worldFile = join(studioFolder(t), 'bank.ts');
   const bank = readFileSync(join(import.meta.dirname, '../../examples/bank.ts'), 'utf8');
-  writeFileSync(worldFile, bank.replace(/\{ spends: .*/, ''));
+  writeFileSync(worldFile, bank);
   const options = { folder: folderOf(t), topologyFile: undefined, worldFile, basePort: undefined };
   const plan = async (more: { readonly shards?: number; readonly acceptsMissingSpends?: true }): Promise<World> =>
     withFolder((await planUp({ ...options, ...more }, systemEntropy, () => assert.fail('it has one machine'))).world);

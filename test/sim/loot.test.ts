@@ -58,7 +58,7 @@ test('a new world has its catalogue from the first entry on, also after its firs
   assert.deepEqual(versionsIn(began ?? []), versionsIn());
 });
 
-test('with several shards, a drill compares a command with spends with all shards, and not with one log position', async () => {
+test('with several shards, a drill compares a command of homes with all shards, and not with one log position', async () => {
   const { features } = await readWorldFile(LOOT);
   const noted = (shards: number): readonly string[] => {
     const [events, calls] = [[] as string[], ownCalls(simulatedWith(features, shards), features)];
