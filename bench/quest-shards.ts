@@ -42,8 +42,8 @@ export async function benchQuestShards(rounds: number): Promise<void> {
     const share = (kind: keyof Spent, from: number, below: number) =>
       spread(
         runs.map(
-          ([divided = [], [whole] = []]) =>
-            (100 * Math.max(...divided.slice(from, below).map((log) => log[kind]))) / (whole?.[kind] ?? NaN),
+          ([divided = [], whole = []]) =>
+            (100 * Math.max(...divided.slice(from, below).map((log) => log[kind]))) / (whole[0]?.[kind] ?? NaN),
         ),
       );
     for (const kind of ['entries', 'all'] as const) {

@@ -208,8 +208,8 @@ export class TablePlans {
         [part]: new ReadRows(stored, `only calls of "${this.#name}" change its tables`, apiLevel),
       });
       if (table.owner !== undefined)
-        for (const each of [parts, reading, beside])
-          (each?.[part] as ReadRows).watch = new OwnerWatch(stored, table.owner);
+        for (const each of [parts, reading, beside] as readonly Context[])
+          (each[part] as ReadRows).watch = new OwnerWatch(stored, table.owner);
     }
     this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, watched);
     call.zoned = this.zoning?.rulesOf(tables, [parts, reading, beside] as readonly Context[], needed);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { event, feature, t, table, takes, world } from '../../src/index.ts';
+import { event, feature, mirror, t, table, takes, world } from '../../src/index.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { alone, farmWorld } from '../support/farm-world.ts';
 import { LinkedHomes, type Loose } from '../support/linked-homes.ts';
@@ -112,5 +112,26 @@ test("a region learns of a new shard, and its players' requests then need no hub
   for (const node of shardsOf(cluster.world.topology)[0]?.members ?? []) cluster.kill(node, true);
   await ann.field.order(alone(ann.session.player)).orThrow();
   await game.heal();
+  game.check();
+});
+
+test('a running world with shards takes a publish that adds .ownedBy, and refuses the way back', async () => {
+  const laps = table({ player: t.player.key, count: t.counter });
+  const gameOf = (rows: typeof laps) => {
+    const track = feature('linearizable', { rows }).commands({ run: (it) => it.rows.add(it.player, { count: 1 }) });
+    const board = feature('regional', { rows: mirror(track, 'rows') }).queries({
+      mine: (it) => it.rows.get(it.player),
+    });
+    return world({ track, board }, OPTIONS);
+  };
+  const game = await simulate(gameOf(laps), { shards: 2 });
+  const ann = await game.player('ann');
+  ann.position.enter({ lat: 525_200_000, lon: 134_050_000 });
+  await ann.track.run().orThrow();
+  await game.publish(gameOf(laps.ownedBy('player')));
+  await assert.rejects(game.publish(gameOf(laps)), /must keep \.ownedBy/);
+  await ann.track.run().orThrow();
+  await game.pass('1 s');
+  assert.equal((await ann.board.mine().orThrow())?.count, 2);
   game.check();
 });
