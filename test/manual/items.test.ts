@@ -75,12 +75,13 @@ test('a kill with a full bag costs the loot, and keeps the experience', async ()
   assert.deepEqual([await ann.hunt.xp().orThrow(), (await ann.holdings.mine().orThrow()).items.length], [20, 1]);
 });
 
-test('calls that declare their goods wear and repair a sword in a world of three shards', async () => {
+test('rules wear and repair a sword in a world of three shards', async () => {
   const goods = holdings.with({ kinds: [{ kind: 'sword' }], props: { wear: t.int }, currencies: ['gems'] });
   type Smithy = { readonly goods: ItemHoldings<{ wear: number }, never> };
-  const wearOut = ({ goods: held }: Smithy, { item }: { item: number }) => unless(held.setProps(item, { wear: 1 }));
+  const wearOut = ({ goods: held }: Smithy, { item, player }: { item: number; player: number }) =>
+    unless(held.setProps(item, { wear: 1 }, player));
   const repair = ({ goods: held, player }: Smithy & { player: number }, { item }: { item: number }) =>
-    unless(held.take(player, { stacks: { gems: 3 } }) ?? held.setProps(item, { wear: 0 }));
+    unless(held.take(player, { stacks: { gems: 3 } }) ?? held.setProps(item, { wear: 0 }, player));
   const field = feature('regional', { struck: event({ player: t.player, item: t.int }) }).commands({
     strike: takes({ item: t.int }, ({ send, player }, { item }) => send('struck', { player, item })),
   });
