@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Random } from '../../src/base/random.ts';
 import { ArchivedLines } from '../../src/host/audit/archived-lines.ts';
 import { linesInOrder, type ReadMore } from '../../src/host/audit/lines-in-order.ts';
-import { feature, holdings, t, takes, world } from '../../src/index.ts';
+import { feature, holdings, t, table, takes, world } from '../../src/index.ts';
 import type { Archive } from '../../src/runtime/ports.ts';
 import type { AuditLine } from '../../src/wire/staff/audit-log.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
@@ -14,25 +14,31 @@ import { LinkedHomes, type Loose, type WatchedLog } from './linked-homes.ts';
 export const PLAYERS = [1, 2, 3, 4, 5, 6];
 
 const goods = holdings.with({ kinds: [{ kind: 'sword', slot: 'weapon' }], currencies: ['gems'], bag: 500 });
-const forge = feature('linearizable', { goods }).commands({
-  make: takes({}, ({ goods: held, player }) => {
-    held.earn(player, 7);
-    held.give(player, 'gems', { count: 2 });
-    const item = held.make(player, 'sword');
-    held.equip(player, item);
-    return item;
-  }),
-  rob: takes({ from: t.list(t.player, 2) }, ({ goods: held, player }, { from }) => {
-    for (const victim of from) {
-      const { gold = 0, items = [] } = held.of(victim) ?? {};
-      for (const { id } of Object.values(held.equipped(victim))) held.unequip(victim, id);
-      const loot = { gold, items: items.slice(0, 2).map(({ id }) => id) };
-      if (victim !== player && held.hold(victim, loot) === undefined) held.pass(victim, player, loot);
-    }
-  }),
-  look: takes({ at: t.player }, ({ goods: held }, { at }) => held.of(at)?.gold ?? 0),
-});
-export const forgeWorld = world({ forge }, { stock: [], newPlayers: { gold: 10, items: ['sword'] } });
+const streaks = table({ player: t.player.key, made: t.counter }).ownedBy('player');
+const forge = feature('linearizable', { goods, streaks })
+  .commands({
+    make: takes({}, ({ goods: held, streaks: rows, player }) => {
+      rows.add(player, { made: 1 });
+      held.earn(player, 7);
+      held.give(player, 'gems', { count: 2 });
+      const item = held.make(player, 'sword');
+      held.equip(player, item);
+      return item;
+    }),
+    rob: takes({ from: t.list(t.player, 2) }, ({ goods: held, streaks: rows, player }, { from }) => {
+      rows.add(player, { made: 1 });
+      rows.delete(from[0] ?? player);
+      for (const victim of from) {
+        const { gold = 0, items = [] } = held.of(victim) ?? {};
+        for (const { id } of Object.values(held.equipped(victim))) held.unequip(victim, id);
+        const loot = { gold, items: items.slice(0, 2).map(({ id }) => id) };
+        if (victim !== player && held.hold(victim, loot) === undefined) held.pass(victim, player, loot);
+      }
+    }),
+    look: takes({ at: t.player }, ({ goods: held }, { at }) => held.of(at)?.gold ?? 0),
+  })
+  .queries({ streak: ({ streaks: rows, player }) => rows.get(player)?.made ?? 0 });
+export const forgeWorld = world({ forge }, { apiLevel: 3, stock: [], newPlayers: { gold: 10, items: ['sword'] } });
 
 /** Players 1 and 4 live in the second shard, 2 and 5 in the third, and 3 and 6 in the hub. */
 export function forgeHomes() {
@@ -118,6 +124,9 @@ export async function assertArchived(archive: Archive) {
     for (const player of PLAYERS) {
       const ledger = homes.holderOf(player).stateOf('holdings');
       const items = ledger.rows.itemsOf(player).map(({ id }: Loose) => id);
+      const { value: made } = homes.holderOf(player).query(player, 'forge.streak');
+      const streak = `"row" ->> 'made' from things where kind = 'forge.streaks' and id = '${player}'`;
+      assert.deepEqual(await numbers(streak), made === 0 ? [] : [made]);
       const of = `where player = ${player}`;
       assert.deepEqual(await numbers(`gold from balances ${of}`), [homes.goodsOf(player).gold]);
       assert.deepEqual(await numbers(`"count" from stacks ${of}`), [ledger.stacks.free(player, 'gems')]);

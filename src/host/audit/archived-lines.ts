@@ -33,11 +33,11 @@ export class ArchivedLines {
     if (!this.#begun.has(log)) {
       const {
         place,
-        places = new Map([[log, place]]),
+        places,
         players,
         stacks = [],
       } = valueOf(await this.#archive.balancesBefore(log, { atMs: this.#fromMs, moves: this.#movesBefore }));
-      for (const [each, start] of places) this.#begun.set(each, start);
+      for (const [each, start] of places ?? new Map([[log, place]])) this.#begun.set(each, start);
       const moves = [...players, ...stacks].map(({ player, ...had }) => ({
         from: 0,
         to: player,

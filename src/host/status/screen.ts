@@ -361,11 +361,13 @@ function asideLines({ gold, items, between }: HoldingsTotals): readonly Line[] {
   ];
 }
 
-/** Names the rules that need the hub most often. A cause with a dot is a shared table. */
+/** Names the rules that need the hub most often. A studio can act on shared tables, so those come first. */
 function hubLines({ homes = [] }: WorldView): readonly Line[] {
-  const rules = homes.flatMap(({ inHub }) => inHub).slice(0, HUB_RULES_MAX);
+  const all = homes.flatMap(({ inHub }) => inHub);
+  const onTables = all.filter(({ cause }) => /^[\w-]+\.\w+$/.test(cause));
+  const rules = [...new Set([...onTables, ...all])].slice(0, HUB_RULES_MAX);
   const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);
-  if (rules.some(({ cause }) => cause.includes('.')))
+  if (onTables.length > 0)
     lines.push("If a table's rows belong to players, add .ownedBy('player') and run `bluemarble publish`");
   return lines.map((text, at) => [piece((at === 0 ? 'IN THE HUB' : '').padEnd(12), 'faint'), piece(text)]);
 }
