@@ -6,15 +6,13 @@
 // which costs ten times what its checksum does.
 
 const POLYNOMIAL = 0x82f63b78;
+/** The engine's loop gets very slow with positions beyond 31 bits, so longer inputs go in pieces. */
+const PIECE_BYTES: number = 2 ** 20;
 const TABLE: Int32Array = makeTable();
 
 /** The checksum of `bytes[start, end)`; pass a former result as `seed` to continue it. */
-export function crc32c(
-  bytes: Uint8Array,
-  start: number = 0,
-  end: number = bytes.length,
-  seed: number = 0,
-): number {
+export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes.length, seed: number = 0): number {
+  if (end - start > PIECE_BYTES) return inPieces(bytes.subarray(start, end), seed);
   let crc = ~seed;
   let i = start;
   for (; i + 8 <= end; i += 8) {
@@ -30,6 +28,15 @@ export function crc32c(
   }
   for (; i < end; i++) crc = at((crc ^ byte(bytes, i)) & 255) ^ (crc >>> 8);
   return ~crc >>> 0;
+}
+
+function inPieces(bytes: Uint8Array, seed: number): number {
+  let crc = seed;
+  for (let from = 0; from < bytes.length; from += PIECE_BYTES) {
+    const piece = bytes.subarray(from, from + PIECE_BYTES);
+    crc = crc32c(piece, 0, piece.length, crc);
+  }
+  return crc;
 }
 
 function at(index: number): number {
