@@ -113,3 +113,19 @@ test('an owned timer that needs the hub runs once after an outage, and the other
   farm.pass(60_000);
   assert.deepEqual(ripe(), [2, 1]);
 });
+
+test("a region keeps a wrong route while that shard still has to get the player's work", () => {
+  const farm = misguided();
+  const [{ region }, guessed] = [farm, farm.shards[1]];
+  farm.ask(1, 'field.dig', alone(1, 1), region);
+  farm.send(region.number, guessed.number);
+  farm.stopped.add(region);
+  farm.play(1, 'field.dig', alone(1, 2), region);
+  farm.send(guessed.number, region.number);
+  farm.ask(1, 'field.dig', alone(1, 3), region);
+  farm.send(region.number, farm.shards[2].number);
+  farm.stopped.clear();
+  farm.settle();
+  const ids = farm.told('farm.worked').map(({ value }) => value.id);
+  assert.deepEqual(ids, [1, 2, 3]);
+});
