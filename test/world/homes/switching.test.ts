@@ -7,6 +7,7 @@ import { BATCH_MAX } from '../../../src/world/homes/sweeps.ts';
 import { PAUSE_MS_MAX, REST_MS } from '../../../src/world/homes/switching.ts';
 import { LinkedHomes } from '../../support/linked-homes.ts';
 import { pick } from '../../../src/sim/plan/pick.ts';
+import { assertOneOrder, linesOf, totalsOf } from '../../support/home-books.ts';
 
 const PLAYERS = [1, 2, 3, 4, 5, 6];
 const NOTHING = { gold: 0, items: [] };
@@ -118,6 +119,23 @@ test('the hub waits for a call that always hops to a shard that has just reporte
   }
   world.pass(3_000);
   assert.deepEqual([gift(), world.areOn], ['done', [true, true, true]]);
+});
+
+test('the totals and the merged audit logs follow gold across a switch', async () => {
+  const world = new Switching();
+  const passOn = (from: number) => [world.give(from, from + 1, from * START_GOLD), world.pass(500)];
+  world.pass(500);
+  for (const player of [1, 2]) passOn(player);
+  world.begin();
+  world.pass(5_000);
+  world.shards[1].timeMs += 5_000;
+  for (const player of [3, 4, 5]) passOn(player);
+  assert.deepEqual([world.areOn, world.goodsOf(6).gold], [[true, true, true], 6 * START_GOLD]);
+  assert.partialDeepStrictEqual(totalsOf(world), { players: 6, itemsMinted: 18, itemsConsumed: 0 });
+  await assertOneOrder(world, (log) => {
+    const pages = [linesOf(log)];
+    return async () => pages.pop();
+  });
 });
 
 test('a switch ends the offers between shards, and keeps those within one', () => {
