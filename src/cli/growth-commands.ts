@@ -303,7 +303,7 @@ function switchShardsCommand(shard: Command): void {
     .addHelpText(
       'after',
       `
-All nodes must run this release, and there is no way back. Calls about goods wait during the switch.
+All nodes must be upgraded, and there is no way back. Calls about goods wait during the switch.
 Open offers between players of different shards expire.
 
 Example:

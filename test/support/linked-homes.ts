@@ -27,6 +27,7 @@ import type { Feature, Surroundings } from '../../src/world/feature.ts';
 import type { Fact } from '../../src/wire/staff/audit-log.ts';
 import { routesFeature } from '../../src/world/homes/routes-feature.ts';
 import { isOwnFeature } from '../../src/world/stock-mark.ts';
+import { nearbyShards } from '../../src/services/topology/homes.ts';
 
 const ROUNDS_MAX = 2_000;
 
@@ -103,6 +104,8 @@ export class WatchedLog extends AskedGroup {
 
 export class LinkedHomes extends LogLinks {
   readonly shards: [WatchedLog, WatchedLog, WatchedLog, ...WatchedLog[]];
+  /** New players get their homes in these shards. */
+  readonly nearby: readonly WatchedLog[];
   readonly hub: WatchedLog;
   readonly region: WatchedLog;
   readonly faults: Fault[];
@@ -130,10 +133,12 @@ export class LinkedHomes extends LogLinks {
     super(new Map([...shards, region].map((log) => [log.number, log])));
     this.shards = shards as LinkedHomes['shards'];
     [this.hub, this.region, this.faults] = [this.shards[0], region, faults];
+    const nearby = nearbyShards(topology, undefined);
+    this.nearby = shards.filter(({ number }) => nearby.includes(number));
     for (const log of [...shards, region]) log.onEntry = () => this.#hear(log);
     for (const log of count > 1 ? shards : []) {
       if (!isOlder) log.serve('$homes.begin', null);
-      log.serve('$homes.learn', numbers);
+      log.serve('$homes.learn', nearby);
     }
   }
 
@@ -142,7 +147,7 @@ export class LinkedHomes extends LogLinks {
   }
 
   /** Lets the region send to homes. Until then it sends everything to the hub. */
-  teachRoutes(shards: readonly WatchedLog[] = this.shards) {
+  teachRoutes(shards: readonly WatchedLog[] = this.nearby) {
     this.region.serve(
       '$routes.learn',
       shards.map(({ number }) => number),
@@ -163,7 +168,7 @@ export class LinkedHomes extends LogLinks {
   }
 
   /** Gives a new player a home, and opens their holdings. */
-  enter(player: number, home = this.shards[player % this.shards.length] as WatchedLog) {
+  enter(player: number, home = this.nearby[player % this.nearby.length] as WatchedLog) {
     if (this.shards.length > 1) this.hub.serve('shards.settle', { player, among: [home.number] });
     this.routes.set(player, home);
     return this.play(player, 'holdings.open');

@@ -6,6 +6,9 @@ import type { Feature } from '../../world/feature.ts';
 import { unguardedFeatures } from '../../world/homes/home-features.ts';
 import { findNode, type GroupPlan, type Topology } from './topology.ts';
 
+/** Among this many shards, the hub has enough work without players of its own. */
+const SPARES_HUB_FROM = 5;
+
 type Groups = Pick<Topology, 'groups'>;
 type Places = Pick<Topology, 'groups' | 'nodes'>;
 
@@ -42,7 +45,8 @@ export function nearbyShards(topology: Places, site: string | undefined): readon
     ({ isOpening, drainedPercent }) => isOpening !== true && drainedPercent === undefined,
   );
   const inSite = site === undefined ? [] : open.filter((shard) => siteOfShard(topology, shard) === site);
-  return (inSite.length > 0 ? inSite : open).map(({ number }) => number);
+  const near = (inSite.length > 0 ? inSite : open).map(({ number }) => number);
+  return near.length < SPARES_HUB_FROM ? near : near.filter((log) => log !== shardsOf(topology)[0]?.number);
 }
 
 /** Returns the shards that may hold slots. */

@@ -47,3 +47,9 @@ test('a shard that is added during an upgrade gets the older protocol, and switc
   assert.deepEqual(changed(switching, SWITCH), switching);
   assert.throws(() => changed(switching, { ...ADD, shard: 'economy-3' }), /are switching/);
 });
+
+test('the hub gets new players among four shards, and none among five', () => {
+  const four = [2, 3, 4].reduce((now, count) => changed(now, { ...ADD, shard: `economy-${count}` }), SEED);
+  assert.deepEqual(nearbyShards(four, undefined), [2, 105, 106, 107]);
+  assert.deepEqual(nearbyShards(changed(four, { ...ADD, shard: 'economy-5' }), undefined), [105, 106, 107, 108]);
+});
