@@ -447,7 +447,7 @@ function toldOf(part: string, { columns }: Table, { due }: FeaturePlan): Pick<Pl
 
 function savedAs(plan: Plan<Fields>, saved: SavedTable | undefined): Plan<Fields> {
   if (saved === undefined) return plan;
-  const { timer, columns: _bound, archived: _computed, archivedLast: _last, ...same } = saved;
+  const { timer, columns: _bound, archived: _computed, archivedLast: _last, delayed: _delayed, ...same } = saved;
   const timed = timer === undefined ? {} : { timer: { ...timer, isBehind: true } };
   return { ...plan, ...same, ...timed };
 }

@@ -69,6 +69,8 @@ export interface SavedTable<Row = never, Tables = never> {
   archived?(row: Row, tables: Tables): Readonly<Record<string, number | string>>;
   /** Returns the values that the archive keeps for a deleted row. By default it keeps nothing. */
   archivedLast?(row: Row): Readonly<Record<string, number | string>>;
+  /** Returns further changes for a due row that gets a later time, because its rule needs a shard that is away. */
+  delayed?(row: Row, now: number): object;
   /**
    * The columns that `range` uses, in addition to the key and the timer. Each one slows writes down. The default is all
    * indexed columns.

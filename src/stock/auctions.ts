@@ -94,6 +94,8 @@ function houseOf(goods: CarriedGoods) {
       name: 'auctions',
       archived: (lot) => archived(lot, 'open'),
       archivedLast: (lot) => archived(lot, lot.bidder > 0 ? 'sold' : 'unsold'),
+      // The later time must not open the bidding again.
+      delayed: ({ roomUntilMs }, now) => ({ roomUntilMs: roomUntilMs || now + ROOM_MS_MAX }),
       ordered: [],
       manyOf: ['items', ...(goods.hasCatalogue ? ['stacks'] : [])],
       timer: { column: 'endsAtMs', of: 'lot' },

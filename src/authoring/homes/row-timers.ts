@@ -44,7 +44,10 @@ export function rowTimers(o: Described): TimersAtHome {
     run: (state, row, entry) => runRow(state, entry, state.due.resume(decoded(row))),
     rest({ due: work }, row, nowMs) {
       const due = work instanceof TimedRows ? work.resume(decoded(row)) : undefined;
-      if (due !== undefined) work.postpone(due, nowMs + REST_MS);
+      if (due === undefined) return;
+      const saved = o.plan.saved?.tables[due.at.split('.')[0] as string];
+      work.tableOf(due.at).update(due.key, { ...saved?.delayed?.(due.row as never, nowMs) });
+      work.postpone(due, nowMs + REST_MS);
     },
     submit(state, entry, homes) {
       const { due: work } = state;

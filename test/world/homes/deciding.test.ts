@@ -96,6 +96,20 @@ test('the hub shows a lot after a restart without its seller, and ends it betwee
   assert.equal(homes.hub.stateOf('holdings').slots.copies.size, 0);
 });
 
+test("a lot that has ended takes no bid while its seller's shard is away", () => {
+  const homes = entered(3);
+  const sword = homes.play(1, 'shop.forge').value;
+  const { lot } = homes.play(1, 'auctions.open', { items: [sword], gold: 5, forMs: 60_000 }).value;
+  homes.play(2, 'auctions.bid', { lot, gold: 7 });
+  homes.pass(1_000);
+  homes.stopped.add(homes.shards[1]);
+  homes.pass(75_000);
+  assert.equal(reasonOf(homes.play(3, 'auctions.bid', { lot, gold: 9 })), 'no-such-lot');
+  homes.stopped.clear();
+  homes.pass(30_000);
+  assert.equal(homes.goodsOf(2).items.at(-1).id, sword);
+});
+
 test('the advance of a hand-written feature waits for the players whom it pays', () => {
   const create = (needed: Loose) => {
     const ledger = ledgerOf(needed);
