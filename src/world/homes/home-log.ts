@@ -18,7 +18,7 @@ import type { DueTimer, HomeHooks, HomeTraffic, TakenEvent } from './home-hooks.
 import { firstDue } from './home-state.ts';
 import { isHookWaiting, pursueHook, runHook } from './hooks-with-slots.ts';
 import { dueOwners, readLetters } from './inbox.ts';
-import { isCall, JOBS_MAX, type Outcome, pursue } from './jobs.ts';
+import { isCall, JOBS_MAX, type Outcome, pursue, resume } from './jobs.ts';
 import { announceRules, AWAY_MS } from './letters.ts';
 import { newJob, OWNED_TIMERS } from './lines.ts';
 import { borrow, move, seek, settleLoans } from './loans.ts';
@@ -211,7 +211,7 @@ export class HomeLog implements HomeHooks {
     for (let job; (job = firstDue(shard.state.jobs, shard.nowMs)) && shard.canDecide && shard.takesStep();) {
       // A session can't take a late answer in the entry of the command itself.
       if (job.index === shard.step.index && job.sender === 0 && isCall(job.work)) break;
-      const outcome = job.work.kind === 'hook' ? void pursueHook(shard, job) : pursue(shard, job);
+      const outcome = job.work.kind === 'hook' ? void pursueHook(shard, job) : resume(shard, job);
       if (outcome !== undefined) finish(shard, job, outcome);
     }
     shard.effort = 0;

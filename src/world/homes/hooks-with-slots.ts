@@ -3,7 +3,7 @@
 // The hook's job only gathers the slots, and holds back the feature's calls. The entry itself runs the hook.
 import type { Work } from '../../wire/economy/home-letters.ts';
 import type { Job } from './home-state.ts';
-import { gather, KEEP_MS } from './jobs.ts';
+import { crowdFault, gather, KEEP_MS } from './jobs.ts';
 import { newJob, park, remove } from './lines.ts';
 import { borrow } from './loans.ts';
 import type { Shard } from './shard.ts';
@@ -19,6 +19,8 @@ export function runHook(shard: Shard, work: Work, run: (nowMs: number) => void):
   const [job = newJob(shard, work, work.rule)] = shard.state.jobs.by('row', work.rule);
   if (lacksSlots(shard, job)) return;
   const { isKept, players } = tryJob(shard, job, { run: () => run(job.isLate ? shard.nowMs : job.sinceMs) });
+  const fault = isKept ? undefined : crowdFault(shard, [...players]);
+  if (fault !== undefined) throw fault;
   if (!isKept) return void gather(shard, { ...job, triesLeft: 1 }, [...new Set([...job.needs, ...players])]);
   for (const player of players) borrow(shard, player, KEEP_MS);
   remove(shard, job);

@@ -3,6 +3,7 @@
 // 1. A shard reads a letter of other code only once both logs run the same code. So rows are converted forwards only.
 // 2. A visit never waits. Its slot goes back in the same entry.
 import { decodeLetter, type JobAnswer, type Letter, type LetterBody } from '../../wire/economy/home-letters.ts';
+import { CHANGES_MAX } from '../tables/undo-log.ts';
 import { finish } from './answers.ts';
 import { firstDue, firstIn, type Job, type Peer } from './home-state.ts';
 import { isCall, JOBS_MAX, type Outcome, UNDONE } from './jobs.ts';
@@ -80,12 +81,25 @@ function host(shard: Shard, job: Job, guest: LetterBody<'job'>['guest']): Outcom
   const isAlike = job.work.rules === shard.rules && (slot === null || slot.layout === shard.layout);
   if (isAlike && (slot === null || (!shard.holds(slot.player) && putSlot(shard, slot) === undefined))) {
     shard.guest = slot?.player ?? 0;
-    if (dueOwners(shard).length === 0) outcome = outcomeOf(shard, tryJob(shard, job));
+    if (dueOwners(shard).length === 0) outcome = tryVisit(shard, job);
     slot &&= takeSlot(shard, slot.player, slot.ticket);
     shard.guest = 0;
   }
   if (slot !== null) postSlot(shard, job.sender, slot);
   return outcome;
+}
+
+/** The guest's slot must leave in this entry. So the hub gets the work that throws, or leaves no room for that. */
+function tryVisit(shard: Shard, job: Job): Outcome {
+  const takeBack = shard.means.mark();
+  try {
+    const tried = tryJob(shard, job);
+    if (shard.means.changed() <= CHANGES_MAX / 2) return outcomeOf(shard, tried);
+  } catch {
+    // The hub reports the exception, if its own try has one too.
+  }
+  takeBack();
+  return LACKING;
 }
 
 function outcomeOf({ state, hub }: Shard, { isKept, reply, players, absent, cause }: Try): Outcome {

@@ -3,8 +3,11 @@
 // 1. The log that got the work keeps its job until the answer is back. Only the first job of a line is under way.
 // 2. Work that was sent away is never given up, so it's decided once.
 // 3. If a visit fails, the hub gathers for the job.
+import { InvalidInputError } from '../../base/errors.ts';
 import type { JobAnswer, Work } from '../../wire/economy/home-letters.ts';
 import { SHARD_AWAY } from '../../wire/economy/homes.ts';
+import { openEvent } from '../../wire/events/events.ts';
+import { ACROSS_SHARDS } from '../findings/rule-reach.ts';
 import { ALWAYS_EVENTS_MAX } from '../outboxes.ts';
 import { refused } from '../shards/state.ts';
 import type { Job } from './home-state.ts';
@@ -17,6 +20,8 @@ import { NO_REPLY, type Try, tryJob } from './tries.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
+/** The hub borrows at most this many slots for one job, because one entry asks for all of them. */
+const LOANS_MAX = 32_768;
 /** A waiting job checks this often whether a shard is away. */
 const CHECK_MS = 1_000;
 /** The hub keeps slots this long after a call on shared rows. The next bid on a lot then finds the last bidder. */
@@ -52,10 +57,40 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
   if (isRefused) return UNDONE;
   const timer = timerBefore(shard, job, tried);
   const needs = shard.isHub ? [...new Set([...job.needs, ...tried.players])] : [];
+  const fault = crowdFault(shard, needs);
+  if (fault !== undefined) return refuse(shard, job, fault);
   if (timer !== undefined) return void park(shard, job, { awaitedJob: timer.id, needs });
   const host = hostFor(shard, tried);
   if (host !== undefined && reach(shard, host) !== 'away') return sendOff(shard, tried, host);
   return shard.isHub ? gather(shard, job, needs) : sendOff(shard, tried, shard.hub);
+}
+
+/** Pursues a job that has waited. If that throws, as with a full list of skipped events, the other jobs go on. */
+export function resume(shard: Shard, job: Job): Outcome | undefined {
+  const takeBack = shard.means.mark();
+  try {
+    return pursue(shard, job);
+  } catch (cause) {
+    takeBack();
+    shard.means.failed(job.work.rule, cause);
+    return giveUp(shard, job, { needs: [], dueMs: shard.nowMs + OVERDUE_MS });
+  }
+}
+
+/** Returns the fault of a rule that needs more slots than the hub can borrow at once. */
+export function crowdFault(shard: Shard, needs: readonly number[]): Error | undefined {
+  if (needs.length <= LOANS_MAX || needs.filter((player) => !shard.isResident(player)).length <= LOANS_MAX)
+    return undefined;
+  return new InvalidInputError(`it uses over ${LOANS_MAX} players of other shards: use a timer row for each player`);
+}
+
+/** The work ends like a rule that has thrown. */
+function refuse(shard: Shard, job: Job, fault: Error): Outcome | undefined {
+  const { kind, rule, feature: taker, origin, body } = job.work;
+  shard.means.failed(rule, fault);
+  if (kind === 'timer') return giveUp(shard, job, {});
+  if (kind === 'event') shard.events.state.skipped.keep({ event: openEvent(body).name, origin, body, taker });
+  return { result: 'decided', reply: refused(ACROSS_SHARDS, fault.message) };
 }
 
 function decided(shard: Shard, { job: { work }, reply, players, cause, usesSharedTable }: Try): Outcome {
@@ -69,8 +104,9 @@ function decided(shard: Shard, { job: { work }, reply, players, cause, usesShare
 
 /** The hub asks early for the slots of events and timers, so that a long line doesn't wait for each in turn. */
 function waitInLine(shard: Shard, job: Job, run: (() => void) | undefined): undefined {
-  if (job.id !== NEW_JOB || !shard.isHub || job.work.player !== 0) return void park(shard, job, {});
+  if (job.id !== NEW_JOB || !shard.isHub || job.work.player !== 0 || !shard.canDecide) return void park(shard, job, {});
   const { players, absent } = tryJob(shard, job, { run, isEarly: true });
+  if (players.size > LOANS_MAX) return void park(shard, job, {});
   for (const player of absent) borrow(shard, player);
   return void park(shard, job, { needs: [...players] });
 }

@@ -115,9 +115,9 @@ export class Shard {
     return this.step.timeMs;
   }
 
-  /** It's false once the entry can't number another command. */
+  /** It's false once the entry can't number another command, or has changed many rows. */
   get canDecide(): boolean {
-    return this.means.decided() < COMMANDS_PER_ENTRY_MAX;
+    return this.means.decided() < COMMANDS_PER_ENTRY_MAX && this.means.changed() < CHANGES_BEFORE_A_STEP_MAX;
   }
 
   /** Counts one more step of the entry. Returns `false` if the step must wait for the next entry. */

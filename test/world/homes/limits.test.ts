@@ -1,0 +1,81 @@
+// Shows that work which reaches a limit ends by itself, and stops no shard.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { event, feature, holdings, t, takes, world } from '../../../src/index.ts';
+import { SKIPPED_EVENTS_MAX } from '../../../src/wire/events/skipped-events.ts';
+import { CHANGES_MAX } from '../../../src/world/tables/undo-log.ts';
+import { reasonOf } from '../../support/asked-group.ts';
+import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
+
+const some = { to: t.player, count: t.int };
+const fieldParts = feature('regional', { counted: event(some), broke: event(some) });
+function census({ holdings: goods }: Loose, { to, count }: Loose) {
+  for (let player = to; player < to + count; player++) goods.has(player);
+}
+const bank = feature('linearizable', { holdings })
+  .commands({
+    census: takes(some, census),
+    drip: takes(some, ({ holdings: goods, player }, { to, count }) => {
+      for (let left = goods.has(player) ? count : 0; left > 0; left--) goods.earn(to, 1);
+    }),
+  })
+  .on(fieldParts, 'counted', census)
+  .on(fieldParts, 'broke', ({ holdings: goods }, { to }) => assert.fail(`a bug meets ${goods.has(to)}`));
+const field = fieldParts.commands({
+  count: takes(some, ({ send }, args) => send('counted', args)),
+  break: takes(some, ({ send }, args) => send('broke', args)),
+});
+const game = world({ bank, field }, { stock: [] });
+const FIRST_ABSENT = 10;
+
+/** Player 1 lives in the second shard, 2 in the third, and 3 in the hub. The hub also lists `absent` further players. */
+function entered(absent = 0) {
+  const homes = new LinkedHomes(game);
+  for (const player of [1, 2, 3]) homes.enter(player);
+  for (let at = 0; at < absent; at++) {
+    homes.hub.stateOf('shards').livesIn(FIRST_ABSENT + at, homes.shards[2].number);
+    homes.hub.stateOf('holdings').undoLog.commit();
+  }
+  return homes;
+}
+
+const assertHubLends = (homes: LinkedHomes) =>
+  assert.equal(reasonOf(homes.play(1, 'bank.drip', { to: 3, count: 1 })), 'done');
+
+test('a visit that leaves its entry no room to return the slot runs in the hub', () => {
+  const homes = entered();
+  const count = Math.floor(CHANGES_MAX / 3) - 1;
+  assert.equal(reasonOf(homes.play(1, 'bank.drip', { to: 2, count })), 'done');
+  assert.deepEqual([homes.goodsOf(2).gold, homes.faults], [count, []]);
+});
+
+test('a failed event waits while the list of skipped events is full, and the hub goes on', () => {
+  const homes = entered();
+  const { skipped } = homes.hub.stateOf('events');
+  while (skipped.size < SKIPPED_EVENTS_MAX) skipped.keep({ event: 'old', origin: 1, body: new Uint8Array(1) });
+  homes.play(1, 'field.break', { to: 1, count: 0 }, homes.region);
+  assertHubLends(homes);
+  assert.equal(homes.hub.query(0, '$homes.standing').value.late, 1);
+  skipped.drop('old');
+  homes.pass(30_000);
+  assert.equal(homes.hub.query(0, '$homes.standing').value.waiting, 0);
+  assert.ok(skipped.counts().some((each: Loose) => each.event === 'field.broke'));
+});
+
+test('a rule that needs 100,000 players of other shards is refused, or kept as a skipped event', () => {
+  const homes = entered(CHANGES_MAX);
+  const all = { to: FIRST_ABSENT, count: CHANGES_MAX };
+  assert.equal(reasonOf(homes.play(1, 'bank.census', all)), 'across-shards');
+  homes.play(1, 'field.count', all, homes.region);
+  assert.equal(homes.hub.stateOf('events').skipped.size, 1);
+  assert.match(String(homes.faults[0]?.cause), /players of other shards/u);
+  assertHubLends(homes);
+});
+
+test('the hub takes a batch of events that together name over 100,000 absent players', () => {
+  const homes = entered(2_000);
+  homes.stopped.add(homes.shards[2]);
+  for (let sent = 0; sent < 60; sent++) homes.ask(1, 'field.count', { to: FIRST_ABSENT, count: 2_000 }, homes.region);
+  homes.settle();
+  assert.deepEqual([homes.hub.query(0, '$homes.standing').value.waiting, homes.faults], [60, []]);
+});
