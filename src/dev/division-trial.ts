@@ -15,6 +15,9 @@ import { describeDifference } from '../sim/twin/twin-report.ts';
 import { playTwinSeeds, repeatCommand, type TwinResult } from './twin-seeds.ts';
 import { hasOlderShards } from '../services/topology/homes.ts';
 
+/** Random arguments can make a rule very costly, and an operator who divides a world is often in a hurry. */
+const SEED_MS_MAX = 120_000;
+
 export interface TrialOptions {
   /** These rules may differ. */
   readonly accept?: readonly string[] | undefined;
@@ -43,12 +46,12 @@ export function divisionOf(topology: Topology): Pick<DividedCode, 'hasShards' | 
 /** Returns `undefined` if the code isn't divided at all. */
 export async function tryDivision(code: DividedCode, options: TrialOptions): Promise<Verdict | undefined> {
   const { folder, own, hasShards, hasZones } = code;
-  const { accept = [], limitMs: silenceMsMax } = options;
+  const { accept = [], limitMs = 0 } = options;
   if (!hasShards && !hasZones) return undefined;
   options.note('Running the twin test …');
   const division = { ...(!hasShards && { shards: 1 }), ...(!hasZones && { zones: 0 }) };
-  // One seed takes a few seconds. With a time limit, a repeated command could come to another result.
-  const seeds = { from: 1, seeds: 1, threads: 1, silenceMsMax };
+  // One seed takes a few seconds. A fixed number of seeds gives a repeated command the same result.
+  const seeds = { from: 1, seeds: 1, threads: 1, seedMsMax: Math.max(limitMs, SEED_MS_MAX) };
   const result = await playTwinSeeds({
     file: own.file,
     kept: { folder, digest: own.digest },

@@ -26,7 +26,8 @@ export interface TwinSeeds extends Pick<TwinSeed, 'shards' | 'zones' | 'calls' |
   readonly from: number;
   readonly seeds: number;
   readonly threads: number;
-  readonly silenceMsMax?: number | undefined;
+  /** A seed fails after this time. Without it, only a seed that makes no progress does. */
+  readonly seedMsMax?: number;
 }
 
 type WithSeed<Finding> = Finding & { readonly seed: number };
@@ -53,7 +54,8 @@ type Message =
 
 /** Stops at the first difference or error. `progress` gets the number of seeds so far. */
 export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) => void): Promise<TwinResult> {
-  const { threads, silenceMsMax: limitMs = SILENCE_MS_MAX } = task;
+  const { threads, seedMsMax: limitMs = SILENCE_MS_MAX } = task;
+  const lateness = task.seedMsMax === undefined ? 'has made no progress for' : "hasn't finished within";
   const result: TwinResult = {
     seeds: 0,
     cutShort: 0,
@@ -89,7 +91,7 @@ export async function playTwinSeeds(task: TwinSeeds, progress?: (seeds: number) 
           isOver = said.kind === 'over' || seed > ((result.difference ?? result.error)?.seed ?? Infinity);
           return isOver || undefined;
         },
-        late: () => fail(`the simulator has made no progress for ${spanOf(limitMs)}, so a rule may never end`),
+        late: () => fail(`the simulator ${lateness} ${spanOf(limitMs)}. A rule may never end, or this machine is busy`),
         ended: (cause) => fail(`the simulator has stopped: ${String(cause)}`),
       },
     );
@@ -134,11 +136,12 @@ function add(result: TwinResult, { difference, accepted, isComplete, rules }: Tw
 
 async function playInThread(task: TwinSeeds, say: (said: Message) => void): Promise<void> {
   logToStderr();
+  const alive = (): void => (task.seedMsMax === undefined ? say({ kind: 'alive' }) : undefined);
   try {
     const { features, nextAction } = await load(task);
     if (authoredWith(features, 'binding-twin')) say({ kind: 'binding' });
     for (let seed = task.from; seed < task.from + task.seeds; seed += task.threads) {
-      const report = await playTwin({ ...task, features, nextAction, seed, alive: () => say({ kind: 'alive' }) });
+      const report = await playTwin({ ...task, features, nextAction, seed, alive });
       say({ kind: 'played', report });
     }
     say({ kind: 'over' });

@@ -15,6 +15,8 @@ import { catalogueOf } from '../../world/world-setup.ts';
 
 /** Players remember this many values for each field name. */
 const VALUES_MAX = 6;
+/** Rules trust their staff, so a large number could make thousands of rows in each call. */
+const STAFF_NUMBER_MAX = 5;
 const GOLD_MAX = 20;
 const READ_HOLDINGS: Deed = { call: 'holdings.mine', args: null };
 
@@ -76,6 +78,7 @@ export class TwinActions {
     const own: OwnDraws = (form) => {
       if (isPlace(form)) return this.#o.place();
       if (form.kind !== 'integer') return undefined;
+      if (call.by !== 'player') return Math.min(form.max, Math.max(form.min, 0) + random.integer(0, STAFF_NUMBER_MAX));
       const numbers =
         random.pick([[], known.players, this.#values.get('id') ?? [], this.#seen().map(({ key }) => key)]) ?? [];
       return random.pick(numbers.filter((each) => typeof each === 'number' && each >= form.min && each <= form.max));
