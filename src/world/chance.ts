@@ -34,6 +34,8 @@ export interface DrawingEntry {
 }
 
 /** Of a log that nobody gives a secret: tests, and tools that replay. */
+/** A seed's name may hold a call's arguments. A longer one is hashed once, and not for each draw. */
+const NAME_MAX = 512;
 const NO_SECRET: Uint8Array = new Uint8Array(KEY_BYTES);
 
 /** Work that may run several times, or in several logs, draws the same numbers from the same seed. */
@@ -86,6 +88,10 @@ export class EntryChance implements Chance {
   /** 53 bits. */
   #draw(): number {
     const { index, timeMs, secret = NO_SECRET } = this.#entry;
+    if (this.#scope.length > NAME_MAX) {
+      const digest = keyedHash(secret, new ByteWriter().text(this.#scope).finish());
+      this.#scope = `digest ${digest.high} ${digest.low}`;
+    }
     const message = new ByteWriter()
       .varint(index)
       .varint(timeMs)

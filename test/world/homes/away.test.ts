@@ -9,11 +9,16 @@ import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
 
 const ASK_AGAIN = 'too-many-outstanding';
 const to = { to: t.player };
+const draws = new Set();
 const fieldParts = feature('regional', { won: event(to) });
 const earn = ({ holdings: goods }: Loose, args: { to: number }) => void goods.earn(args.to, 1);
 const bank = feature('linearizable', { holdings, due: table({ to: t.player.key, at: t.time }) })
   .commands({
     earn: takes(to, earn),
+    bet: takes(to, ({ holdings: goods, random }, args) => {
+      draws.add(random.int(0, 2 ** 32));
+      goods.has(args.to);
+    }),
     later: takes(to, ({ due, now }, args) => void due.put({ ...args, at: now + 1_000 })),
   })
   .requests({ grant: takes(to, earn) })
@@ -52,6 +57,14 @@ test('a call or request that needs a home which is away is refused, has no effec
   assert.equal(reasonOf(homes.play(3, 'bank.earn', { to: 2 })), ASK_AGAIN);
   assert.deepEqual(homes.hub.query(0, '$homes.standing').value.silent, [homes.shards[2].number]);
   assert.deepEqual(goldAfterReturn(homes), [0, 0, 0]);
+});
+
+test('a refused call tells nothing about the draws of another call with its number', () => {
+  const homes = without(2);
+  const bet = (on: number) => homes.hub.apply(homes.hub.command(3, 'bank.bet', { to: on }, { number: 9 }));
+  bet(2);
+  homes.pass(AWAY_MS + 1_000);
+  assert.deepEqual([homes.hub.answer('bank.bet', bet(3)).kind, draws.size], ['done', 2]);
 });
 
 test('an event and a timer leave their lines, others go on, and both run once when the home is back', () => {
