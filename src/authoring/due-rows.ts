@@ -299,7 +299,8 @@ export class TimedRows implements DueWork {
   }
 
   resume({ at, key, forMs }: Omit<DueRow, 'row'>): DueRow | undefined {
-    return this.find(at, key, forMs);
+    // A publish may have removed the rule meanwhile.
+    return this.#columns.some(({ names }) => names[0] === at) ? this.find(at, key, forMs) : undefined;
   }
 
   tableOf(at: string): Table<Row> {

@@ -1,7 +1,7 @@
 // Shows that work which reaches a limit ends by itself, and stops no shard.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { event, feature, holdings, t, takes, world } from '../../../src/index.ts';
+import { event, feature, holdings, t, table, takes, world } from '../../../src/index.ts';
 import { SKIPPED_EVENTS_MAX } from '../../../src/wire/events/skipped-events.ts';
 import { CHANGES_MAX } from '../../../src/world/tables/undo-log.ts';
 import { reasonOf } from '../../support/asked-group.ts';
@@ -78,4 +78,20 @@ test('the hub takes a batch of events that together name over 100,000 absent pla
   for (let sent = 0; sent < 60; sent++) homes.ask(1, 'field.count', { to: FIRST_ABSENT, count: 2_000 }, homes.region);
   homes.settle();
   assert.deepEqual([homes.hub.query(0, '$homes.standing').value.waiting, homes.faults], [60, []]);
+});
+
+test('the hub goes on if a publish removes the rule of a ported timer that waits', () => {
+  const plain = feature('linearizable', { holdings, debts: table({ to: t.player.key, at: t.time }) })
+    .savedAs(1, { debts: { name: 'debts' } })
+    .commands({ owe: ({ debts, now }) => void debts.insert({ to: 1, at: now + 500 }) });
+  const timed = plain.at('debts.at', ({ holdings: goods, debts }, { to }) => void (goods.has(to) && debts.delete(to)));
+  const homes = new LinkedHomes(world({ loans: timed }, { stock: [] }));
+  for (const player of [1, 3]) homes.enter(player);
+  homes.play(3, 'loans.owe');
+  homes.stopped.add(homes.shards[1]);
+  homes.pass(1_000);
+  assert.equal(homes.publish(world({ loans: plain }, { stock: [] }), 'next'), undefined);
+  homes.stopped.clear();
+  homes.pass(1_000);
+  assert.deepEqual([homes.hub.query(0, '$homes.standing').value.waiting, homes.faults], [0, []]);
 });
