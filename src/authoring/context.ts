@@ -134,7 +134,7 @@ interface Changing<P> {
   }>;
 }
 interface InLog<P> {
-  /** The position of this entry in its log. Later entries have higher numbers. */
+  /** The position of this entry in its log. Later entries have higher numbers, unless the log is one of several shards. */
   readonly order: number;
   /** Describes the log that runs this rule. `here.name` is the name of its group or region. */
   readonly here: Surroundings;
