@@ -560,7 +560,7 @@ class FeatureMachine implements StateMachine {
     if (to instanceof InvalidInputError) return refusal('invalid-input', order, to.message);
     const revision = revisionIn(to);
     if (revision !== undefined) return this.#revise(revision, order);
-    if (areSameVersions(to, this.featureVersions))
+    if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
       return valueReply(changeRules.value, done({ isChanged: false }), order);
     const before = this.#parts;
     this.#factsBefore = before.factsOfRows();
@@ -603,6 +603,16 @@ class FeatureMachine implements StateMachine {
     const all = this.space.shown();
     if (all !== undefined) this.#work.effects.notices.push(shownNotice(all, true));
     return valueReply(changeRules.value, done({ isChanged: true }), order);
+  }
+
+  /**
+   * A leader that still replays its log may write a change for an earlier state. Such a change lacks the features that came
+   * later, and would delete their states. The leader writes another once it has caught up.
+   */
+  #isOutdated(to: FeatureVersions): boolean {
+    if (!isRevised(this.#here)) return false;
+    const whole = wantedOf(to, takenOverBy(to, this.#parts, this.#rules), this.featureVersions);
+    return whole.slice(to.length).some(({ isAsleep }) => isAsleep);
   }
 
   #revise(revision: number, order: number): Uint8Array {

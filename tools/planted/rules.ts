@@ -45,13 +45,13 @@ let copies = 0;`,
       },
       {
         file: 'world/group-machine.ts',
-        from: `    if (areSameVersions(to, this.featureVersions))
+        from: `    if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
       return`,
         to: `    if (this.#isLate && this.#late === undefined) {
       this.#late = () => void this.#change(command, order);
       return valueReply(changeRules.value, done({ isChanged: true }), order);
     }
-    if (areSameVersions(to, this.featureVersions))
+    if (areSameVersions(to, this.featureVersions) || this.#isOutdated(to))
       return`,
       },
     ],
