@@ -17,6 +17,7 @@ import { borrow, lend, OVERDUE_MS, sendAway } from './loans.ts';
 import type { Shard } from './shard.ts';
 import { countSent } from './slots.ts';
 import { NO_REPLY, type Try, tryJob } from './tries.ts';
+import { isOwnFeature } from '../stock-mark.ts';
 
 /** With this many jobs, a log refuses calls that would have to wait. With half as many, it stops taking events. */
 export const JOBS_MAX = 65_536;
@@ -171,13 +172,22 @@ function hasWaitedTooLong({ nowMs }: Shard, { work, sinceMs }: Job): boolean {
 /** A shard is away. Calls are refused, and timers rest. Other work leaves its line, and runs when the shard is back. */
 function giveUp(shard: Shard, job: Job, awaited: Partial<Job>): Outcome | undefined {
   const { work } = job;
-  if (isCall(work) && work.player === 0) return { result: 'decided', reply: refused(SHARD_AWAY) };
+  if (isCall(work) && work.player === 0 && hasSpends(shard, work))
+    return { result: 'decided', reply: refused(SHARD_AWAY) };
   if (work.kind === 'timer') {
     const part = shard.guarded(work.feature);
     part?.feature.timers?.rest(part.state, work.body, shard.nowMs);
   }
   if (isCall(work) || work.kind === 'request' || work.kind === 'timer') return UNDONE;
   return void park(shard, job, { ...awaited, ...lateIn(job, work.player || (awaited.needs?.[0] ?? 0)) });
+}
+
+/** A refusal is final for its command ID. So only a studio's calls with `spends` get it, whose sagas expect it. */
+function hasSpends(shard: Shard, { feature, rule }: Work): boolean {
+  const known = shard.guarded(feature)?.feature;
+  return (
+    known !== undefined && isOwnFeature(known) && known.commands[rule.slice(feature.length + 1)]?.travels !== undefined
+  );
 }
 
 /** Late work keeps its order for each player. A player's `joined` and `left` stay in their own line. */

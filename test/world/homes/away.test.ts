@@ -6,6 +6,7 @@ import { AWAY_MS } from '../../../src/world/homes/letters.ts';
 import { ALWAYS_EVENTS_MAX } from '../../../src/world/outboxes.ts';
 import { reasonOf } from '../../support/asked-group.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
+import { decodeReply, SERVICE_SESSIONS } from '../../../src/wire/calls/command.ts';
 
 const ASK_AGAIN = 'too-many-outstanding';
 const to = { to: t.player };
@@ -21,6 +22,7 @@ const bank = feature('linearizable', { holdings, due: table({ to: t.player.key, 
     }),
     later: takes(to, ({ due, now }, args) => void due.put({ ...args, at: now + 1_000 })),
   })
+  .commandsBy('service', { deliver: takes(to, earn) })
   .requests({ grant: takes(to, earn) })
   .on(fieldParts, 'won', earn)
   .at('due.at', earn);
@@ -102,4 +104,16 @@ test('a full outbox refuses further calls at once, and each call that it took is
   assert.equal(reasonOf(answers.pop()?.()), ASK_AGAIN);
   assert.deepEqual(goldAfterReturn(homes), [0, 0, ALWAYS_EVENTS_MAX]);
   assert.ok(answers.every((answer) => answer().kind === 'done'));
+});
+
+test("a shop's order for a home that is away can be repeated under its number, and is delivered once", () => {
+  const homes = without(2);
+  const order = homes.hub.command(0, 'bank.deliver', { to: 2 }, { session: SERVICE_SESSIONS });
+  homes.hub.apply(order);
+  homes.pass(AWAY_MS + 1_000);
+  assert.deepEqual(goldAfterReturn(homes), [0, 0, 0]);
+  homes.hub.apply(order);
+  homes.settle();
+  assert.equal(decodeReply(homes.hub.apply(order)).kind, 'done');
+  assert.deepEqual(goldAfterReturn(homes), [0, 1, 0]);
 });
