@@ -439,7 +439,7 @@ export class EntryWork {
 
   #answer(step: Step, asked: LocatedCall<Command>, command: CommandEnvelope): Uint8Array {
     if (step.isFaulty) return refusal('faulty-call', step.index);
-    if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
+    if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
     // Every command passes here, so it does without the closure that `#orNothing` needs.
     const mark = this.#guard();
     try {
@@ -456,7 +456,7 @@ export class EntryWork {
   #answerJob(command: NestedCommand, asked = this.#o.command(command.call)): Uint8Array {
     const step = this.#step as Step;
     if (asked === undefined) return refusal('unknown-call', step.index);
-    if (!mayCommand(asked.call.by, command) || asked.call.isRequest) return refusal('not-allowed', step.index);
+    if (!isAllowed(asked, command)) return refusal('not-allowed', step.index);
     let reply = NO_REPLY;
     const isDecided = this.#orNothing(() => {
       const changed = this.homeMeans.changed();
@@ -648,6 +648,11 @@ function applyCall(
 /** Stock features that take a context have nothing else to do than what is due: most entries make none. */
 function isDue({ feature, state }: RunningFeature, { timeMs }: Step): boolean {
   return (feature.due?.(state) ?? Infinity) <= timeMs;
+}
+
+/** Only another log may make a request. */
+function isAllowed({ call }: LocatedCall<Command>, command: NestedCommand): boolean {
+  return mayCommand(call.by, command) && !call.isRequest;
 }
 
 /** Asked in the name of no player. */

@@ -19,7 +19,7 @@ test('the same seed draws the same plan on every machine', () => {
   assert.equal(new Set(plans).size, 50);
   const sum = crc32c(new TextEncoder().encode(plans.join('\n'))).toString(16);
   // A change of how plans are drawn changes it, a change of machine or Node never.
-  assert.equal(sum, '550d7120');
+  assert.equal(sum, '94b4671d');
 });
 
 test('the same seed gives the same run, event by event', async () => {

@@ -233,14 +233,16 @@ test('saved offers of nobody are refused', () => {
   const ada = ledger.open(playerId(1));
   ledger.open(playerId(2));
   const rope = ledger.mintItem('rope', ada);
-  const load = (from: number, item: number): unknown => {
-    const writer = new ByteWriter().varint(1).varint(7).varint(from).varint(2).varint(50);
+  const load = (from: number, item: number, to = 2): unknown => {
+    const writer = new ByteWriter().varint(1).varint(7).varint(from).varint(to).varint(50);
     const bytes = writer.varint(0).varint(1).varint(item).varint(3).varint(0).finish();
     return atOnce(trade.load(new ByteReader(bytes), new Map([['holdings', ledger]])));
   };
   ledger.lock(rope.id, 7);
   load(1, rope.id);
-  assert.throws(() => load(9, rope.id), CorruptionError);
+  // One of the two players may be in another shard.
+  load(9, rope.id);
+  assert.throws(() => load(9, rope.id, 8), CorruptionError);
 });
 
 /** Players 1 to 3 with 1,000 gold each and the items 1-3, 4-6, 7-9. */

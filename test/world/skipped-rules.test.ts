@@ -73,7 +73,9 @@ test('the watchdog names a schema and a `spends`, wherever they run', async () =
   const shop = feature('linearizable', { holdings }).commands({
     buy: takes({ '~standard': { version: 1, vendor: 'test', validate } }, () => null, { spends }),
   });
-  await simulate(world({ shop }, { stock: [], newPlayers: { gold: 9, items: [] } }), { shards: 2 }, async (game) => {
+  // Only the gateways of older shards run `spends`.
+  const older = { shards: 2, hasOlderShards: true };
+  await simulate(world({ shop }, { stock: [], newPlayers: { gold: 9, items: [] } }), older, async (game) => {
     for (const me of [await game.player('ann'), await game.player('bob')]) await me.shop.buy({} as never).orThrow();
   });
   assert.deepEqual([...seen], ['schema of shop.buy', 'spends of shop.buy']);

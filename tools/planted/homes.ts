@@ -13,7 +13,11 @@ export const inHomes: readonly PlantedFault[] = [
     name: 'new-dice',
     what: 'each try of a rule draws other random numbers',
     changes: [
-      { file: 'world/homes/tries.ts', from: 'name: work.seed }', to: 'name: `${shard.number} ${shard.step.index}` }' },
+      {
+        file: 'world/homes/tries.ts',
+        from: 'secret, name }',
+        to: 'secret, name: `${shard.number} ${shard.step.index}` }',
+      },
     ],
   },
   {

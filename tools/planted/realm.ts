@@ -10,8 +10,8 @@ export const inRealm: readonly PlantedFault[] = [
     changes: [
       {
         file: 'authoring/entry.ts',
-        from: `    takeBack();\n    return result;`,
-        to: `    if (o.isStock) takeBack();\n    return result;`,
+        from: `  if (decision.kind === 'rejected') takeBack();`,
+        to: `  if (o.isStock && decision.kind === 'rejected') takeBack();`,
       },
     ],
   },

@@ -34,8 +34,8 @@ export const inLooks: readonly PlantedFault[] = [
     changes: [
       {
         file: 'authoring/logged-feature.ts',
-        from: `      if (context !== undefined && (state.due.nextMs ?? Infinity) <= nowMs) workOff(state, context);`,
-        to: `      if (context !== undefined) workOff(state, context);`,
+        from: `    if (context === undefined || (state.due.nextMs ?? Infinity) > nowMs) return;`,
+        to: `    if (context === undefined) return;`,
       },
       {
         file: 'authoring/logged-feature.ts',

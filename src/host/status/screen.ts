@@ -367,8 +367,7 @@ function hubLines({ homes = [] }: WorldView): readonly Line[] {
   const onTables = all.filter(({ cause }) => /^[\w-]+\.\w+$/.test(cause));
   const rules = [...new Set([...onTables, ...all])].slice(0, HUB_RULES_MAX);
   const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);
-  if (onTables.length > 0)
-    lines.push("If a table's rows belong to players, add .ownedBy('player') and run `bluemarble publish`");
+  if (onTables.length > 0) lines.push("If such rows belong to players, add .ownedBy('player')");
   return lines.map((text, at) => [piece((at === 0 ? 'IN THE HUB' : '').padEnd(12), 'faint'), piece(text)]);
 }
 
@@ -386,7 +385,7 @@ const FINDING = 'FINDING  ';
 const RISK = 'RISK     ';
 const NOTE = 'NOTE     ';
 const SWITCH_ADVICE =
-  'The shards use the older protocol, so your rules all run in the hub. See `bluemarble shard switch --help`';
+  'The shards use the older protocol, so your rules all run in the hub. Run `bluemarble shard switch`';
 const CHANGE = 'CHANGE   ';
 const HELP = 'HELP     ';
 const RUNBOOK = 'docs/operate/runbook.md';

@@ -19,7 +19,7 @@ const [IN_ZONE, AT_EDGE, FAR] = [placeIn(0), placeIn(1), { lat: 100_000_000, lon
 const [id, place] = [t.int, t.place];
 
 const land = feature('regional', {
-  stores: table({ id: t.id, place, ore: t.counter }),
+  stores: table({ id: t.id, place, ore: t.int.default(0) }),
   notes: table({ store: t.int.key, count: t.counter }).zonedBy('store', { of: 'stores' }),
   carts: table({ id: t.id, place, to: id, arrivesAt: t.time }),
   signs: table({ name: t.text(8).key, place }).zonedBy('place'),

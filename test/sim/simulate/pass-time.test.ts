@@ -163,7 +163,7 @@ const swamp = feature('regional', {
   });
 
 function snakeAfter(everyMs: number, span: Span, options?: PassOptions) {
-  return simulate(world({ swamp }, { stock: [] }), {}, async (game) => {
+  return simulate(world({ swamp }, { stock: [], divisible: false }), {}, async (game) => {
     const ann = await game.player('ann');
     await ann.swamp.hatch({ everyMs }).orThrow();
     await game.pass(span, options);
