@@ -3,6 +3,7 @@ import type { Place } from '../../src/wire/calls/calls.ts';
 import { TURN, turnsOf } from '../../src/wire/space/turns.ts';
 import type { Feature } from '../../src/world/feature.ts';
 import { avatars } from '../../src/stock/avatars.ts';
+import { withRevision } from '../../src/world/revision.ts';
 import { forges } from '../../src/demo/forges.ts';
 import { spawns } from '../../src/system/spawns.ts';
 import { wilds } from '../../src/demo/wilds.ts';
@@ -109,6 +110,11 @@ function refuseAvatars(seen: Seen): void {
   look();
   const full = avatars.create(new Map());
   Object.defineProperty(full.parts['avatars'], 'count', { value: 1_000_000 });
-  seen.apply(avatars as Feature, 'look', { state: full, args: looks, player: 1 });
+  seen.apply(avatars as Feature, 'look', {
+    state: full,
+    args: looks,
+    player: 1,
+    context: { here: withRevision(NOWHERE, () => 0) },
+  });
   seen.query(1, 'avatars.mine');
 }
