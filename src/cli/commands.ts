@@ -2,7 +2,7 @@
 //
 // `main.ts` runs them, and `npm run reference` writes docs/reference/cli.md from them. Each command loads what it needs
 // when it is called, so that a node's process holds nothing of the supervisor or the test players.
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { banCommands } from './ban-commands.ts';
 import { chaosCommand } from './chaos.ts';
@@ -50,6 +50,7 @@ export function makeProgram(script: string, first?: string): Command {
     .helpOption('-h, --help', 'print this help')
     .helpCommand('help [command]', 'print the help of a command')
     .enablePositionalOptions()
+    .configureHelp({ subcommandTerm })
     .showHelpAfterError('Run it with --help to see how to use it.')
     .addHelpText('after', `\nWithout a command, \`bluemarble up\` runs.\n${EXIT_HELP}`)
     .configureOutput({ writeOut, writeErr })
@@ -120,4 +121,10 @@ function staffCommands(program: Command): void {
   erasureCommands(program);
   sagasCommand(program);
   locksCommand(program);
+}
+
+/** The words of `test` include its options, and scripts may read the list of commands. */
+function subcommandTerm(command: Command): string {
+  const term = new Help().subcommandTerm(command);
+  return command.name() === 'test' ? term.replace(' [options]', '') : term;
 }
