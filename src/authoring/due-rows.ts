@@ -89,7 +89,7 @@ export class DueRows implements DueWork, MovingTimers {
     return again && this.#takeAgain(again);
   }
 
-  /** Whether a postponed row is gone by now, or waits for another time. */
+  /** Returns whether a postponed row is gone by now, or waits for another time. */
   isCancelled(at: string, key: string): boolean {
     const again = this.#postponed(at, key);
     return again !== undefined && this.#dueOf(again) === undefined;

@@ -1,6 +1,6 @@
 // Plays a small game on several shards with letters in a random order, and compares it with one log.
 //
-// What the rules touch depends on what they read and draw. A push from each rule shows when it was decided.
+// The rules choose their players by what they read and draw. A push from each rule shows when it was decided.
 import assert from 'node:assert/strict';
 import { Random } from '../../src/base/random.ts';
 import { event, feature, holdings, push, t, table, takes, world } from '../../src/index.ts';

@@ -5,7 +5,7 @@ import { reach } from '../../world/findings/rule-reach.ts';
 
 /** The option by which a regional rule accepts the rows of one zone. */
 export interface PerZone {
-  /** Whether one zone's rows are enough for the rule. Its scans and its `near` then leave out those of other zones. */
+  /** Says whether one zone's rows are enough for the rule. Its scans and its `near` then leave out those of other zones. */
   readonly perZone?: boolean | undefined;
 }
 

@@ -102,7 +102,7 @@ export class RowWatch {
     if (waits?.hasHolds() === true) for (const row of rows) waits.reaches(name, stored.keyOf(row), 'list');
   }
 
-  /** Whether the rule will be undone, and should run on without a player's row. */
+  /** Returns whether the rule will be undone, and should run on without a player's row. */
   get isGathering(): boolean {
     return this.#table.home.kind === 'player' && this.#rule.waits?.isGathering() === true;
   }

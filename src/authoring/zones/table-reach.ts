@@ -16,7 +16,7 @@ import { ground, NO_MAP } from './rule-ground.ts';
 /** `placeOfObject` is set only in a world with maps. */
 export interface ReachedTable extends ZonedTable, Pick<ZonedState, 'placeOfObject'> {
   readonly stored: Table<AnyRow>;
-  /** Whether the world numbers its rows. */
+  /** Says whether the world numbers its rows. */
   readonly hasId: boolean;
 }
 

@@ -25,7 +25,7 @@ export interface ChangeOptions extends AskOptions {
   readonly waitMs: number;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
-  /** Whether the world may be divided although rules have findings. */
+  /** Says whether the world may be divided although rules have findings. */
   readonly acceptsFindings?: boolean | undefined;
   /** A trial has refused the change with this sentence, so the command doesn't send it. */
   readonly refusal?: string | undefined;

@@ -46,7 +46,7 @@ interface Requester extends Pick<ChangeFacts, 'mayReturn'> {
   readonly by?: string | undefined;
   /** Whether a drain leaves all tokens and keys valid. */
   readonly keepsKeys?: boolean | undefined;
-  /** Whether the world may be divided although rules have findings. */
+  /** Says whether the world may be divided although rules have findings. */
   readonly acceptsFindings?: boolean | undefined;
 }
 

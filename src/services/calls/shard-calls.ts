@@ -76,7 +76,7 @@ export class ShardCalls {
     return this.#logs;
   }
 
-  /** Whether `ask` must take the call, unless its session has a home. */
+  /** Returns whether `ask` must take the call, unless its session has a home. */
   concerns(call: GroupCall): boolean {
     return concernsShards(call) && !(this.hasHomes && call.mode === 'query' && call.inHomes !== undefined);
   }

@@ -89,7 +89,7 @@ export interface GameOptions {
   readonly zones?: Zones | undefined;
   /** With it, the game is a twin test, and has shards and zones by default. */
   readonly twin?: TwinOptions | undefined;
-  /** Whether a seed draws the calls. Such a game is cheaper: it has fewer copies and checks, and prints no warnings. */
+  /** Says whether a seed draws the calls. Such a game is cheaper: it has fewer copies and checks, and prints no warnings. */
   readonly isDrawn?: boolean;
   /** Whether players use the shipped client and the nodes' own spaces. */
   readonly walking?: boolean;

@@ -14,7 +14,7 @@ import { reach } from '../../world/findings/rule-reach.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { zonedFeatures } from '../../world/zones/zoned-features.ts';
 
-/** What `game.zoning()` returns. `game.findings()` also covers keys of your own, and shards. */
+/** `game.zoning()` returns this. `game.findings()` also covers keys of your own, and shards. */
 export interface ZoningReport {
   /** Each sentence names a table that keeps regions from being split, and says what to write. */
   readonly faults: readonly string[];

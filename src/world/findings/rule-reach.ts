@@ -25,7 +25,7 @@ export interface CheckedRule {
   readonly at: string;
   /** It's absent for stock rules, and in a world with `divisible: false`. */
   readonly findings?: Findings | undefined;
-  /** Whether a caller gets the rule's refusal. Other rules throw instead, so that the log reports and keeps their work. */
+  /** Says whether a caller gets the rule's refusal. Other rules throw instead, so that the log reports and keeps their work. */
   readonly hasCaller?: boolean;
 }
 
@@ -38,9 +38,9 @@ interface Access {
 }
 
 class RuleReach {
-  /** Whether a checked rule of a zoned feature runs. */
+  /** Says whether a checked rule of a zoned feature runs. */
   isZoned = false;
-  /** Whether the rule's author accepts one zone's rows. */
+  /** Says whether the rule's author accepts one zone's rows. */
   isPerZone = false;
   /** Counts the runs of such rules. The twin test learns from it which rules may differ. */
   perZoneRuns = 0;
@@ -93,7 +93,7 @@ class RuleReach {
     return this.#rule?.findings?.isStrict === true;
   }
 
-  /** Whether the rule has a finding already. Only its first one counts. */
+  /** Returns whether the rule has a finding already. Only its first one counts. */
   get hasFinding(): boolean {
     return this.#first !== undefined;
   }

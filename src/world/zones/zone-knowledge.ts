@@ -13,12 +13,12 @@ const TILE_UNITS: number = 2 ** TILE_SHIFT_MIN;
 /** Closer to a pole, a circle covers too many tiles to visit them. */
 const COSINE_MIN = 0.05;
 
-/** Whether this log has all rows of its region. */
+/** Returns whether this log has all rows of its region. */
 export function hasAllRows(zone: Zone): boolean {
   return zone.isRegion && !isDivided(zone.state, zone.here);
 }
 
-/** Whether this log has every row within that radius. A walking row lives where its way began, which may be farther. */
+/** Returns whether this log has every row within that radius. A walking row lives where its way began, which may be farther. */
 export function hasRowsAround(zone: Zone, { lat, lon }: LatLon, metres: number): boolean {
   const north = Math.ceil((metres + WAY_METRES_MAX) * UNITS_PER_METRE);
   if (cosine(lat) < COSINE_MIN) return hasAllRows(zone);
@@ -29,7 +29,7 @@ export function hasRowsAround(zone: Zone, { lat, lon }: LatLon, metres: number):
   return true;
 }
 
-/** Whether a row with a `t.id`, which this log lacks, exists in no other log either. */
+/** Returns whether a row with a `t.id`, which this log lacks, exists in no other log either. */
 export function isGone(zone: Zone, table: string, key: string): boolean {
   const id = rowId(table, key);
   if (zone.state.pointers.has(id)) return false;

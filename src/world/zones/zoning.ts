@@ -89,9 +89,9 @@ export interface ZoneGuard {
   found(): void;
   /** The rule asks for this row by its key, or has it in a list. It must wait if a timer holds the row. */
   reaches(table: string, key: unknown, how: 'key' | 'list'): void;
-  /** Whether a timer waits in this log. Otherwise nobody needs to report the rows of lists. */
+  /** Returns whether a timer waits in this log. Otherwise nobody needs to report the rows of lists. */
   hasHolds(): boolean;
-  /** Whether the rule will be undone for an absent player, and should run on to name its other players. */
+  /** Returns whether the rule will be undone for an absent player, and should run on to name its other players. */
   isGathering(): boolean;
   /** The rule asks for the rows around a place. Unless it finds a row by its key, the first such place decides its log. */
   looked(place: LatLon): void;
