@@ -90,11 +90,10 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
   await t.test('`who`, `export` and `audit item` show them', async () => {
     assert.match(await printed(world, 'who', 'cheat-0'), /properties: sword \d+ \(bonus 9\), sword \d+ \(bonus 8\)/);
     assert.deepEqual(await exported(world, 'friend-0'), [
-      'economy: 0 gems, 3 locked',
+      'economy: {"bonus":0} in bag',
+      'economy: {"bonus":9} in bag',
+      'economy: 17 gems, 3 locked',
       'economy: letter "my secret"',
-      'economy-3: {"bonus":0} in bag',
-      'economy-3: {"bonus":9} in bag',
-      'economy-3: 17 gems, 0 locked',
     ]);
     const story = await printed(world, 'audit', 'item', String(given));
     const changes = story.split('\n').map((line) => line.split(`sword ${given} `)[1]);
@@ -128,7 +127,7 @@ test('staff commands cover stacks and properties in all shards', { skip: untilNi
       'the letter is blank',
       async () => !JSON.stringify(await cheat.ask('mail.mine')).includes('secret'),
     );
-    const kept = ['economy: 0 gems, 3 locked', 'economy: letter ""', 'economy-3: {"bonus":0} in bag'];
-    assert.deepEqual(await exported(world, '#2'), [...kept, 'economy-3: 17 gems, 0 locked']);
+    const kept = ['economy: {"bonus":0} in bag', 'economy: 17 gems, 3 locked', 'economy: letter ""'];
+    assert.deepEqual(await exported(world, '#2'), kept);
   });
 });
