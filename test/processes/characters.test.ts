@@ -108,7 +108,7 @@ test(
     };
     const purses = rows.filter(({ of, log }) => of === 'balances' && log.startsWith('economy'));
     assert.deepEqual([...new Set(purses.map(({ character }) => character))], [1, 2, 3], JSON.stringify(rows));
-    assert.equal(new Set(purses.map(({ log }) => log)).size, 2);
+    assert.equal(new Set(purses.map(({ log }) => log)).size, 1, 'the hub gathers all characters');
 
     const { staffCall } = JSON.parse(await printed('erase', 'ann', '--in', '0', '--why', 'a request', '--json'));
     const key = await printed('staff', 'add', 'lena', '--role', 'lead');
