@@ -6,7 +6,6 @@
 // Both ways end in the same states. Stock features rarely throw, so a scope of them alone sets one mark for the whole entry.
 import { type Decision, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
-import { shortened } from '../base/shortened.ts';
 import { useStepLimits, withinBudget } from '../base/step-budget.ts';
 import type { Notice } from '../protocols/state-machine.ts';
 import { type CommandEnvelope, encodeReply } from '../wire/calls/command.ts';
@@ -15,7 +14,6 @@ import { LATER, numberOf, SHARDS } from '../wire/economy/journeys.ts';
 import { mustBeNotice } from '../wire/peers/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
-import type { Fact, Move } from '../wire/staff/audit-log.ts';
 import { Blame } from './blame.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { EntryChance } from './chance.ts';
@@ -27,18 +25,16 @@ import type { Faults } from './faults.ts';
 import type { Command, CommandContext, Emit, EventTaker, Feature, Surroundings, Tell, TellRegion } from './feature.ts';
 import type { LocatedCall, RollbackScope, Step } from './rollback-scope.ts';
 import { editRow, holderOf } from './personal/edit-rows.ts';
-import { argsOf, mayCommand, refusal, replyOf, sendable } from './replies.ts';
+import { argsOf, refusal, replyOf, sendable } from './replies.ts';
 import { OwnerRestrictions } from './owner-restrictions.ts';
 import type { RunningFeature } from './running-features.ts';
-import { type Attempt, barredBy, hasEnded, mutedBy, type SanctionList, todaysName } from './sanctions.ts';
+import type { SanctionList } from './sanctions.ts';
 import type { Shards } from './shards/state.ts';
 import { waitsForGoods } from './shards/transfers.ts';
 import { SHOWN_PUSH } from './shown-rows.ts';
 import { type NestedCommand, type NestedCommandContext, nestedContext } from './nested-context.ts';
 import { ReducingLimits } from './step-limits.ts';
 import { welcomeOwner } from './visit-handler.ts';
-import { factsOf } from './tables/of-tables.ts';
-import type { Table } from './tables/table.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
 import { enterCall, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
@@ -46,18 +42,9 @@ import type { HomeHolder } from './homes/home-holder.ts';
 import type { HomeLog } from './homes/home-log.ts';
 import type { HomeMeans } from './homes/shard.ts';
 import { HOMES } from '../wire/economy/homes.ts';
-
-const NONE: ReadonlySet<never> = new Set<never>();
-const SHOWN_CAUSE_MAX = 400;
-
-/** What a command would have done. */
-interface TriedOut {
-  readonly reply: Uint8Array;
-  readonly moves: readonly Move[];
-  readonly rows: readonly Fact[];
-}
-
-type TriedCommand = Pick<Step, 'index' | 'timeMs' | 'asked' | 'command'>;
+import { type TriedOut, type TriedCommand, unhindered, triedOut, triedInVain } from './tried-command.ts';
+import { isAllowed, isForOthers, refusalBySanctions } from './command-rights.ts';
+import { finish, applyCall } from './budgeted-calls.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -625,79 +612,7 @@ export class EntryWork {
   }
 }
 
-/** Features with tables give each rule its budget themselves. A studio's other features get one here. */
-export function needsBudget(feature: Feature): boolean {
-  return feature.tables === undefined && isOwnFeature(feature);
-}
-
-function finish({ feature, state }: RunningFeature, context: CommandContext): void {
-  if (needsBudget(feature)) withinBudget(`${feature.name}.after`, () => feature.after?.(state, context));
-  else feature.after?.(state, context);
-}
-
-function applyCall(
-  { part, call }: LocatedCall<Command>,
-  name: string,
-  args: unknown,
-  context: CommandContext,
-): Decision<unknown> {
-  if (!needsBudget(part.feature)) return call.apply(part.state, args, context);
-  return withinBudget(name, call.apply.bind(call, part.state, args, context));
-}
-
 /** Stock features that take a context have nothing else to do than what is due: most entries make none. */
 function isDue({ feature, state }: RunningFeature, { timeMs }: Step): boolean {
   return (feature.due?.(state) ?? Infinity) <= timeMs;
-}
-
-/** Only another log may make a request. */
-function isAllowed({ call }: LocatedCall<Command>, command: NestedCommand): boolean {
-  return mayCommand(call.by, command) && !call.isRequest;
-}
-
-/** Asked in the name of no player. */
-function isForOthers(by: Command['by']): boolean {
-  return by === 'service' || by === 'operator';
-}
-
-/** Why the player may not make the call now. A gateway's call for a player only needs a live session. */
-function refusalBySanctions(
-  list: SanctionList,
-  { part, call }: LocatedCall<Command>,
-  asked: Attempt,
-  args: unknown,
-): ReturnType<typeof barredBy> {
-  if (call.by !== 'player') return hasEnded(list, asked) ? rejected('session-expired') : undefined;
-  const isExempt = call.forMuted === true || call.forBanned === true;
-  const named = todaysName(asked.call, part.feature);
-  return (
-    barredBy(list, { ...asked, call: named, forBanned: call.forBanned }) ??
-    mutedBy(list, asked, { schema: call.args, args, isExempt })
-  );
-}
-
-/** Returns a step from which nothing is left out. */
-function unhindered(tried: TriedCommand): Step {
-  return {
-    ...tried,
-    edits: undefined,
-    isFaulty: false,
-    idle: NONE,
-    reduced: NONE,
-    secret: undefined,
-    lost: NONE,
-    unfinished: undefined,
-  };
-}
-
-function triedOut({ parts }: RollbackScope, reply: Uint8Array): TriedOut {
-  const toldOf = ({ feature, state }: RunningFeature): readonly Table[] =>
-    feature.tables?.(state).filter(({ plan }) => plan.told?.length !== 0) ?? [];
-  const rows = parts.flatMap((part) => factsOf(part.feature.undoLog?.(part.state).changed() ?? [], toldOf(part)));
-  return { reply, rows, moves: parts.flatMap(({ feature, state }) => feature.moves?.(state) ?? []) };
-}
-
-/** The command has thrown. */
-function triedInVain({ index }: Step, cause: unknown): TriedOut {
-  return { reply: refusal('faulty-call', index, shortened(String(cause), SHOWN_CAUSE_MAX)), rows: [], moves: [] };
 }

@@ -6,7 +6,7 @@
 // decided refusal; so is a call at which a feature throws. Bytes of a snapshot: the sessions, the log's
 // secret, if it has one, what has thrown of late, if anything has, then each feature's name, version, length and
 // state, in the group's order; each feature answers for the order within its own.
-import { ByteReader, ByteWriter, isEqual } from '../base/bytes.ts';
+import { ByteWriter, isEqual } from '../base/bytes.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import { KEY_BYTES } from '../base/keyed-hash.ts';
 import {
@@ -54,7 +54,7 @@ import { EntryWork, type EntryWorkOptions, type Fault } from './entry-work.ts';
 import { Faults, throwIfStock } from './faults.ts';
 import { FeatureReads } from './feature-reads.ts';
 import type { Feature, Surroundings } from './feature.ts';
-import { loadSecret, type LogSecret, NEW_SECRET, newSecret, saveSecret, SecretOffer } from './chance.ts';
+import { type LogSecret, NEW_SECRET, newSecret, SecretOffer } from './chance.ts';
 import { RULES_JOIN, rulesAskedBy } from './joined-features.ts';
 import { withRunningFeatures } from './log-features.ts';
 import { LogScopes } from './log-scopes.ts';
@@ -64,7 +64,7 @@ import { editsIn } from './personal/edit-rows.ts';
 import { finishEdits } from './personal/retired-rows.ts';
 import { releaseIn } from './removed-goods.ts';
 import { checkStockChange, takenOverBy, withStockRule } from './removed-stock.ts';
-import { isRevised, loadRevision, REVISE, REVISION, revisionIn, saveRevision, withRevision } from './revision.ts';
+import { isRevised, REVISE, REVISION, revisionIn, withRevision } from './revision.ts';
 import { SagaStates } from './sagas/saga-states.ts';
 import type { SanctionList } from './sanctions.ts';
 import { argsOf, mayCommand, readable, refusal, valueReply } from './replies.ts';
@@ -87,17 +87,7 @@ import { HOLDINGS } from './homes/home-features.ts';
 import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
 import { checkOwnedChange } from './homes/owned-changes.ts';
 import { inPlaceOfEdits } from './homes/edits.ts';
-
-/** Before the formats of features: the log's secret comes first, then what has thrown of late. */
-const WITH_SECRET = 254;
-const WITH_FAULTS = 255;
-
-interface LogHead {
-  /** It's 0 until an entry raises it. */
-  readonly revision: number;
-  readonly secret: LogSecret | undefined;
-  readonly faults: Faults;
-}
+import { savedHead, headOf } from './snapshot-head.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -670,23 +660,4 @@ class FeatureMachine implements StateMachine {
 
 function* oneByOne(chores: readonly Chore[]): Chore {
   for (const chore of chores) yield* chore;
-}
-
-/** Returns `undefined` if there is nothing to save. */
-function savedHead({ revision, secret, faults }: LogHead): Uint8Array | undefined {
-  const writer = new ByteWriter();
-  if (revision > 0) saveRevision(writer, revision);
-  if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
-  if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
-  return writer.length === 0 ? undefined : writer.finish();
-}
-
-/** Returns a snapshot's head, and the bytes of the features behind it. */
-function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8Array } {
-  const reader = new ByteReader(snapshot);
-  const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
-  const revision = loadRevision(reader, snapshot);
-  const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
-  const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
-  return { revision, secret, faults, bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining) };
 }

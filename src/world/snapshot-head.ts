@@ -1,0 +1,37 @@
+// Saves and reads the start of a log's snapshot: its revision, its secret and its recent faults.
+//
+// `group-machine.ts` calls it. A section that the log doesn't use takes no bytes.
+import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { Faults } from './faults.ts';
+import { loadSecret, type LogSecret, saveSecret } from './chance.ts';
+import { loadRevision, saveRevision } from './revision.ts';
+
+/** These marks stand before the formats of features. The secret comes first. */
+const WITH_SECRET = 254;
+const WITH_FAULTS = 255;
+
+export interface LogHead {
+  /** It's 0 until an entry raises it. */
+  readonly revision: number;
+  readonly secret: LogSecret | undefined;
+  readonly faults: Faults;
+}
+
+/** Returns `undefined` if there is nothing to save. */
+export function savedHead({ revision, secret, faults }: LogHead): Uint8Array | undefined {
+  const writer = new ByteWriter();
+  if (revision > 0) saveRevision(writer, revision);
+  if (secret !== undefined) saveSecret(writer.u8(WITH_SECRET), secret);
+  if (!faults.isEmpty) faults.save(writer.u8(WITH_FAULTS));
+  return writer.length === 0 ? undefined : writer.finish();
+}
+
+/** Returns a snapshot's head, and the bytes of the features behind it. */
+export function headOf(snapshot: Uint8Array): LogHead & { readonly bytes: Uint8Array } {
+  const reader = new ByteReader(snapshot);
+  const has = (mark: number): boolean => snapshot[reader.offset] === mark && reader.u8() === mark;
+  const revision = loadRevision(reader, snapshot);
+  const secret = has(WITH_SECRET) ? loadSecret(reader) : undefined;
+  const faults = has(WITH_FAULTS) ? Faults.load(reader) : new Faults();
+  return { revision, secret, faults, bytes: reader.offset === 0 ? snapshot : reader.rawView(reader.remaining) };
+}
