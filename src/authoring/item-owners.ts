@@ -1,7 +1,6 @@
 // Finds the item that `setProps` or `kindsOf` names. In a world with shards, only its owner leads to it.
 //
 // The methods of `holdings` call it. Without an owner, the item must be set aside, or the rule must have touched its owner.
-import { reach } from '../world/findings/rule-reach.ts';
 import type { HeldItem, Ledger } from '../world/ledger/ledger.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
@@ -22,7 +21,7 @@ export function ownerIn(further: readonly unknown[], call?: CallUnderWay): numbe
 export function namedItem(ledger: Ledger, id: number, owner: number | undefined): HeldItem | undefined {
   // `itemOf` tells the log that the rule needs the owner's goods.
   if (owner !== undefined) return ledger.itemOf(owner, id);
-  checkWithoutOwner(ledger, id, 'calls setProps() for an item without its owner');
+  ledger.checkWithoutOwner(id, 'calls setProps() for an item without its owner');
   return ledger.rows.item(id);
 }
 
@@ -34,17 +33,9 @@ export function kindsBy<Item extends { readonly id: number }>(
   describe: (ids: readonly number[]) => readonly Item[],
 ): readonly Item[] {
   if (owner === undefined) {
-    for (const id of items) checkWithoutOwner(ledger, id, 'calls kindsOf() for an item without its owner');
+    for (const id of items) ledger.checkWithoutOwner(id, 'calls kindsOf() for an item without its owner');
     return describe(items);
   }
   const owned = items.map((id) => (ledger.itemOf(owner, id) === undefined ? NO_ITEM : id));
   return describe(owned).map((item, at) => ({ ...item, id: items[at] ?? item.id }));
-}
-
-function checkWithoutOwner(ledger: Ledger, id: number, access: string): void {
-  if (!reach.isChecking) return;
-  // This read fetches nobody. The hub has a copy of each item that is set aside.
-  const item = ledger.copyOf(id);
-  if (item === undefined) reach.exceedsShard('no-owner', access);
-  else if (item.lockedIn === 0 && !reach.hasTouched(item.owner)) reach.finds('no-owner', access);
 }

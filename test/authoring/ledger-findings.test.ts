@@ -37,6 +37,9 @@ const census: Feature<Ledger> = {
   needs: ['holdings'],
   commands: {},
   queries: {
+    owner: query('operator', { args: integer(0, 99), value: integer(0, 99), refusals: [] }, (ledger: Ledger, id) =>
+      done(ledger.item(id)?.owner ?? 0),
+    ),
     items: query('operator', { args: nothing, value: integer(0, 99), refusals: [] }, (ledger: Ledger) =>
       done([...ledger.allItems()].length),
     ),
@@ -107,4 +110,10 @@ test('a log ignores the owner until its revision, as older nodes do', () => {
     return text(log.append('forge.hone', { item: 1, owner: 2 }));
   });
   assert.deepEqual(outcomes, ['done', 'no-such-item']);
+});
+
+test("a hand-written rule never takes another shard's item for a destroyed one", async () => {
+  assert.match(text(economy(3, { shard: 0, hub: 2 }).query('census.owner', 1)), /^across-shards/);
+  const game = await simulate(worldAt(3));
+  await assert.rejects(game.call('census.owner', 1).orThrow(), /in place of ledger\.itemOf\(owner, id\)/);
 });

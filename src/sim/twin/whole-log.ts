@@ -174,7 +174,7 @@ function mintAs(ledger: Ledger, o: { readonly id: number | undefined; readonly o
   const mark = ledger.undoLog.mark();
   const minted = o.mint();
   if (id === undefined || id === minted.id) return minted;
-  invariant(ledger.item(id) === undefined, `item ${id} is minted once`);
+  invariant(!ledger.isHere(id), `item ${id} is minted once`);
   const items = ledger instanceof ItemLedger ? ledger.packed([minted.id]) : ledger.told([minted.id]);
   ledger.undoLog.undo(mark);
   ledger.admit(owner, { gold: 0, items: items.map((item) => ({ ...item, id })) });

@@ -15,7 +15,7 @@ const KINDS = {
   'own-key': ['zones', `A zone doesn't know the keys of another. Make the key a t.id. ${PER_ZONE}`],
   crowd: ['zones', "A zone would have to fetch them all. Use fewer players' rows at a time"],
   'ledger-scan': ['shards', "A shard has only its own players' goods. Keep the total in your own state"],
-  'no-owner': ['shards', "A shard can't tell a destroyed item from one elsewhere. Pass its owner as the last argument"],
+  'no-owner': ['shards', "A shard can't tell a destroyed item from one elsewhere. Pass its owner too"],
   'many-owners': ['shards', 'A shard would have to fetch them all. Use a gift, or a timer row for each player'],
 } as const;
 

@@ -37,6 +37,7 @@ import type { OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './sta
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import type { SlotGuard } from '../homes/slot-part.ts';
 import { ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
+import { holderWriter, loadKind } from './saved-holders.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
@@ -143,8 +144,18 @@ export class Ledger {
   }
 
   item(id: number): HeldItem | undefined {
+    this.checkWithoutOwner(id, 'calls ledger.item(id) in place of ledger.itemOf(owner, id)');
     const row = this.#item(id);
     return row === undefined ? undefined : itemView(row, this.rows);
+  }
+
+  /** Reports a finding, unless the item is set aside or the rule has touched its owner. */
+  checkWithoutOwner(id: number, access: string): void {
+    if (!reach.isChecking) return;
+    // This read fetches nobody. The hub has a copy of each item that is set aside.
+    const item = this.copyOf(id);
+    if (item === undefined) reach.exceedsShard('no-owner', access);
+    else if (item.lockedIn === 0 && !reach.hasTouched(item.owner)) reach.finds('no-owner', access);
   }
 
   /** Returns the item's row if this player owns it. */
@@ -573,35 +584,6 @@ export function ledgerOf(needed: NeededStates): Ledger {
 /** Returns the kind as players and other logs get it. Older worlds may have kinds that are too long, or empty. */
 export function wireKind(kind: string): string {
   return textWithin(kind, KIND_MAX, 'item-kind').toWellFormed() || '?';
-}
-
-/** Writes each player, then their items. Kinds are few and items many, so each kind is spelled out only once. */
-function holderWriter(
-  itemsOf: (player: number) => readonly HeldItem[],
-): (writer: ByteWriter, balance: BalanceRow) => void {
-  const kinds = new Map<string, number>();
-  return (writer, { player, gold, goldLocked }) => {
-    const items = itemsOf(player);
-    writer.varint(player).varint(gold).varint(goldLocked).varint(items.length);
-    for (const { id, lockedIn, kind } of items) {
-      const known = kinds.get(kind);
-      writer
-        .varint(id)
-        .varint(lockedIn)
-        .varint(known ?? kinds.size);
-      if (known !== undefined) continue;
-      kinds.set(kind, kinds.size);
-      writer.text(kind);
-    }
-  };
-}
-
-function loadKind(reader: ByteReader, kinds: string[]): string {
-  const number = reader.varint();
-  if (number === kinds.length) kinds.push(reader.text());
-  const kind = kinds[number];
-  if (kind === undefined) throw new CorruptionError(`kind ${number} is not spelled out`);
-  return kind;
 }
 
 function sumOf({ gold, goldLocked }: BalanceRow): number {
