@@ -9,8 +9,10 @@ export const WALL = 2;
 
 /** The letter of each value in `MapData.rows`. */
 export const TILE_LETTERS = '.~#';
-/** No map is wider or higher. */
+/** No drawn map is wider or higher. */
 export const SIDE_TILES_MAX = 2_048;
+/** A blank map has only a width and a height, each up to this many tiles. */
+export const BLANK_SIDE_TILES_MAX = 16_384;
 
 /** A position on a map, in tiles from its top left corner. The middle of the first tile is `{ x: 0.5, y: 0.5 }`. */
 export interface Point {
@@ -48,8 +50,19 @@ export interface MapData {
 export interface TileGrid {
   readonly width: number;
   readonly height: number;
-  /** Row by row from the top. A tile's number is its index here: `y * width + x`. */
+  /** Row by row from the top. A tile's number is its index here: `y * width + x`. It's empty for a blank map. */
   readonly tiles: Uint8Array;
+}
+
+/** A blank map has no drawing, and is ground everywhere. */
+export function isBlank({ tiles }: TileGrid): boolean {
+  return tiles.length === 0;
+}
+
+/** Returns the tile as it's drawn, without layers and doors. A number beyond the map is a wall. */
+export function drawnAt({ width, height, tiles }: TileGrid, tile: number): number {
+  if (tiles.length > 0) return tiles[tile] ?? WALL;
+  return tile >= 0 && tile < width * height ? GROUND : WALL;
 }
 
 /** The rows must be equally long, and hold only `TILE_LETTERS`. */

@@ -3,7 +3,8 @@
 // The region's primary, the rules and the clients all decide by this code. It computes in whole units of latitude and
 // longitude, so that the C# client gets the same results.
 import type { LatLon } from './earth.ts';
-import { GROUND, type Point, type TileGrid, WALL } from './tile-grid.ts';
+import { drawnAt, GROUND, type Point, type TileGrid, WALL } from './tile-grid.ts';
+import { STOPS_SIGHT, STOPS_STEPS, type TileCover } from './tile-layers.ts';
 
 /** Where a map lies. */
 export interface Plot {
@@ -29,8 +30,11 @@ export const NO_DOORS: ClosedTiles = new Set();
 export class TileMap {
   readonly grid: TileGrid;
   readonly plot: Plot;
+  /** Layers add obstacles to the drawing. A map without layers has no cover. */
+  readonly cover: TileCover | undefined;
 
-  constructor(grid: TileGrid, plot: Plot) {
+  constructor(grid: TileGrid, plot: Plot, cover?: TileCover) {
+    this.cover = cover;
     this.grid = grid;
     this.plot = plot;
   }
@@ -58,7 +62,9 @@ export class TileMap {
 
   /** Whether somebody can stand on this tile. */
   isFree(tile: number, closed: ClosedTiles): boolean {
-    return this.grid.tiles[tile] === GROUND && !closed.has(tile);
+    if (drawnAt(this.grid, tile) !== GROUND || closed.has(tile)) return false;
+    const { cover, grid } = this;
+    return cover === undefined || (cover.stopsAt(tile % grid.width, Math.floor(tile / grid.width)) & STOPS_STEPS) === 0;
   }
 
   /** Whether somebody can walk the straight line. The first tile doesn't count, so a player can leave a closing door. */
@@ -139,7 +145,9 @@ export class TileMap {
 
   #stops(x: number, y: number, highest: number, closed: ClosedTiles): boolean {
     const tile = this.#tile(x, y);
-    return (this.grid.tiles[tile] ?? WALL) > highest || closed.has(tile);
+    if (drawnAt(this.grid, tile) > highest || closed.has(tile)) return true;
+    const { cover } = this;
+    return cover !== undefined && (cover.stopsAt(x, y) & (highest === GROUND ? STOPS_STEPS : STOPS_SIGHT)) !== 0;
   }
 
   #tile(x: number, y: number): number {

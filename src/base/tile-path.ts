@@ -4,7 +4,8 @@
 // Invariants: costs are integers, ties have a fixed order, and a diagonal step needs both tiles beside it.
 // Source: A* (Hart, Nilsson and Raphael, 1968), with the octile distance as its estimate.
 import type { LatLon } from './earth.ts';
-import { GROUND } from './tile-grid.ts';
+import { GROUND, isBlank } from './tile-grid.ts';
+import { STOPS_STEPS } from './tile-layers.ts';
 import type { ClosedTiles, TileMap } from './tile-map.ts';
 
 /** No search visits more tiles, so that an entry of its queue fits into one number. */
@@ -56,7 +57,7 @@ const STRAIGHT_COST = 5;
 const DIAGONAL_COST = 7;
 /** A visit finds at most this many tiles. */
 const NEIGHBOURS = 8;
-/** A search finds fewer tiles than this, and every estimate is below the second number. */
+/** A search finds fewer tiles than this, and every estimate on a drawn map is below the second number. */
 const NODES = 2 ** 19;
 const ESTIMATES = 2 ** 14;
 /** The cost of a node that was visited. No later path is cheaper. */
@@ -98,7 +99,7 @@ class Queue {
   }
 }
 
-/** One search at a time. Its arrays only grow, so a search allocates nothing. A node is a tile that it has found. */
+/** One search at a time. Its arrays only grow, so a drawn map costs no allocation. A node is a found tile. */
 class Search {
   /** How many steps the last path has. */
   steps = 0;
@@ -113,6 +114,8 @@ class Search {
   #nodes = 0;
   /** By tile. An entry counts only if `#tileOf` points back to it, so nothing needs clearing. */
   #nodeOf = new Int32Array(0);
+  /** A blank map is too large for `#nodeOf`, so its search uses this instead. */
+  #sparseNodeOf: Map<number, number> | undefined;
   #tileOf = new Int32Array(0);
   #costOf = new Int32Array(0);
   #parentOf = new Int32Array(0);
@@ -184,6 +187,7 @@ class Search {
     this.#goalY = Math.floor(goal / width);
     this.#nodes = 0;
     this.#queue.size = 0;
+    this.#sparseNodeOf = isBlank(map.grid) ? new Map() : undefined;
     if (this.#nodeOf.length < tiles.length) this.#nodeOf = new Int32Array(tiles.length);
     const capacity = Math.ceil(visits) * NEIGHBOURS + 1;
     if (this.#tileOf.length >= capacity) return;
@@ -220,19 +224,23 @@ class Search {
   #isFree(x: number, y: number): boolean {
     if (x < 0 || y < 0 || x >= this.#width || y >= this.#height) return false;
     const tile = y * this.#width + x;
-    if (this.#ground[tile] !== GROUND) return false;
-    // Asking for a door is dear, and every node but the first is known to be free.
-    const node = this.#nodeOf[tile] ?? 0;
-    return (node > 0 && node < this.#nodes && this.#tileOf[node] === tile) || this.#closed?.has(tile) !== true;
+    const sparse = this.#sparseNodeOf;
+    if (sparse === undefined && this.#ground[tile] !== GROUND) return false;
+    // Asking for a door or a layer is dear, and every node but the first is known to be free.
+    const node = (sparse === undefined ? this.#nodeOf[tile] : sparse.get(tile)) ?? 0;
+    if (node > 0 && node < this.#nodes && this.#tileOf[node] === tile) return true;
+    return this.#closed?.has(tile) !== true && ((this.#map?.cover?.stopsAt(x, y) ?? 0) & STOPS_STEPS) === 0;
   }
 
   /** Queues a tile, unless a path to it is known that costs no more. */
   #reach(x: number, y: number, cost: number, parent: number): void {
     const tile = y * this.#width + x;
-    let node = this.#nodeOf[tile] ?? 0;
+    const sparse = this.#sparseNodeOf;
+    let node = (sparse === undefined ? this.#nodeOf[tile] : sparse.get(tile)) ?? 0;
     if (node >= this.#nodes || this.#tileOf[node] !== tile) {
       node = this.#nodes++;
-      this.#nodeOf[tile] = node;
+      if (sparse === undefined) this.#nodeOf[tile] = node;
+      else sparse.set(tile, node);
       this.#tileOf[node] = tile;
     } else if ((this.#costOf[node] ?? 0) <= cost) return;
     this.#costOf[node] = cost;
@@ -241,7 +249,7 @@ class Search {
     const down = Math.abs(y - this.#goalY);
     const estimate = STRAIGHT_COST * Math.abs(across - down) + DIAGONAL_COST * Math.min(across, down);
     // The cheapest whole path comes first, then the tile nearest to the goal, then the tile that was found first.
-    this.#queue.add(((cost + estimate) * ESTIMATES + estimate) * NODES + node);
+    this.#queue.add(((cost + estimate) * ESTIMATES + Math.min(estimate, ESTIMATES - 1)) * NODES + node);
   }
 
   #trace(goal: number): void {

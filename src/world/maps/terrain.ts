@@ -4,6 +4,7 @@
 // against this view, and saves where players are from time to time.
 import type { LatLon } from '../../base/earth.ts';
 import type { TileGrid } from '../../base/tile-grid.ts';
+import type { LayerChunk, LayerDescription } from '../../base/tile-layers.ts';
 import type { ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
@@ -27,6 +28,31 @@ export interface OpenMap {
   readonly closed: ClosedTiles;
   /** The tiles that have a door, open or closed. They divide the map into rooms. */
   readonly doors: ReadonlySet<number>;
+  /** A map without layers lacks it. `tiles` follows the layers by itself. */
+  readonly layers?: MapLayers | undefined;
+}
+
+/** Shows the layers of one map as players may see them. Read it between entries. */
+export interface MapLayers {
+  /** Lists the layers that have `seen` columns, with only those columns. */
+  readonly described: readonly LayerDescription[];
+  /** Builds a chunk. `x` and `y` count chunks from the map's top left corner. If a generator fails, its tiles stop all. */
+  chunkAt(x: number, y: number): LayerChunk;
+}
+
+/** Names a chunk by the ID of its map, and by the `x` and `y` of `chunkAt`. */
+export interface ChunkAddress {
+  readonly map: number;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Lists the chunks that rules have written. A write may have been rolled back, or have changed only hidden columns. */
+export interface ChunkChanges {
+  /** Rises with each write. */
+  readonly count: number;
+  /** Returns each chunk once that was written since `count` had this value, or `undefined` if it has forgotten some. */
+  since(count: number): readonly ChunkAddress[] | undefined;
 }
 
 /** Where the log has a player. */
@@ -52,6 +78,8 @@ export interface Terrain {
   /** Finds tiles in the world's code, whether or not a map with them is open. */
   gridWith?(hash: string): TileGrid | undefined;
   readonly doorColumns: readonly DoorColumn[];
+  /** A world without layers lacks it. If it's another object than before, any chunk may have changed. */
+  readonly chunkChanges?: ChunkChanges | undefined;
 }
 
 /**
