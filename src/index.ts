@@ -38,6 +38,8 @@ export {
   type Stake,
 } from './authoring/holdings.ts';
 export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './authoring/item-holdings.ts';
+export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
+export type { Bag } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
 export type { GameMap, MapObject, Maps } from './authoring/maps/maps-api.ts';
 export { type Tilemaps, tilemaps, type TilemapsOptions } from './authoring/maps/tilemaps.ts';

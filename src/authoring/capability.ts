@@ -1,8 +1,10 @@
 // What a feature can do with a stock feature of its log: typed methods, and no state to break.
 import type { EventShape } from '../wire/events/events.ts';
-import type { Surroundings } from '../world/feature.ts';
+import type { EntryContext, Surroundings } from '../world/feature.ts';
 import type { HeldTable } from '../world/held-rows.ts';
 import type { Restriction } from '../wire/economy/restriction-calls.ts';
+import type { Decision } from '../base/errors.ts';
+import type { DroppedBag } from './bags/row-bags.ts';
 
 declare const API: unique symbol;
 
@@ -43,6 +45,14 @@ export interface CallUnderWay {
   readonly here: Surroundings;
   /** It's `undefined` for a rule of a stock feature. */
   readonly author: RuleAuthor | undefined;
+  /** The context of the call's entry. */
+  readonly entry: EntryContext;
+  /** It's false for rules that may take the goods of restricted owners, such as those of staff. */
+  readonly heedsOwners: boolean;
+  /** Runs at the end of a rule, for each bag whose row it has deleted from this feature. A refusal undoes the rule. */
+  onDroppedBag: ((dropped: DroppedBag) => Decision<never> | undefined) | undefined;
+  /** Runs work whose refusals the rule may ignore. */
+  trying<Result>(work: () => Result): Result;
   /** Returns the shape of the calling feature's event with this name. */
   event(name: string): EventShape<unknown>;
   /** Returns why a player can't give gold or items away now, or `undefined` if they can. */

@@ -24,6 +24,8 @@ import { type Reach, type Seen, sightWithin } from './sight.ts';
 import type { ZonedRules } from './zones/zoned-rules.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { emitToHomes } from './homes/owned-events.ts';
+import { BAG_NOT_EMPTY } from '../wire/economy/bags.ts';
+import type { DroppedBag } from './bags/row-bags.ts';
 
 export interface RuleOptions extends CheckedRule {
   /** `feature.call`, for messages. */
@@ -115,6 +117,11 @@ function decideRule(
     );
   }
   if (call.restricted !== undefined) return call.restricted;
+  const kept = call.bagChecks
+    ?.values()
+    .map((check) => check())
+    .find((refusal) => refusal !== undefined);
+  if (kept !== undefined) return kept;
   if (call.isCrowded) return rejected(o.answered?.refusals.includes('too-busy') === true ? 'too-busy' : TOO_BUSY);
   return done(o.answered === undefined ? plain(result) : result);
 }
@@ -147,6 +154,11 @@ export class Call implements CallUnderWay {
   /** Only a regional feature has it. */
   zoned: ZonedRules | undefined;
   tap: RuleTap | undefined;
+  onDroppedBag: CallUnderWay['onDroppedBag'];
+  /** Has a check for each bag whose row the rule has deleted. */
+  bagChecks: (() => Decision<never> | undefined)[] | undefined;
+  /** The rule of this call changes the feature's tables now. */
+  #writer: Call = this;
   #entry: Entry | undefined;
   #hasMovedCaller = false;
   #refusesStandsAt = false;
@@ -191,6 +203,8 @@ export class Call implements CallUnderWay {
     this.isCrowded = false;
     this.isRunning = true;
     this.lacking = undefined;
+    this.bagChecks = undefined;
+    this.#writer = this;
     this.#hasMovedCaller = false;
     if (this.#lenders !== undefined) for (const lender of this.#lenders) this.lendTo(lender);
     const context = this.#context;
@@ -210,11 +224,33 @@ export class Call implements CallUnderWay {
   /** Tables of another feature are changed in this call, too: `call` is that feature's. */
   lendTo(call: Call): void {
     call.#entry = this.#entry;
+    call.#writer = this;
   }
 
   /** Each rule of this feature may change the tables of the feature that `call` belongs to. */
   borrowsFrom(call: Call): void {
     this.#lenders = [...(this.#lenders ?? []), call];
+  }
+
+  /** The check waits for the rule's end, so the rule may empty the bag before or after it deletes the row. */
+  dropsBag(dropped: DroppedBag): void {
+    const check = this.onDroppedBag ?? (() => rejected(BAG_NOT_EMPTY));
+    (this.#writer.bagChecks ??= []).push(() => check(dropped));
+  }
+
+  trying<Result>(work: () => Result): Result {
+    const { refused } = this;
+    const result = work();
+    this.refused = refused;
+    return result;
+  }
+
+  get entry(): Entry {
+    return this.#now;
+  }
+
+  get heedsOwners(): boolean {
+    return this.#rule.heedsOwners;
   }
 
   get order(): number {

@@ -53,6 +53,7 @@ import type { Table } from './table.ts';
 import { reachOf } from './shown-parts.ts';
 import { FeatureZoning } from './zones/feature-zoning.ts';
 import { OwnerWatch } from './homes/owner-watch.ts';
+import { BAG_COUNT, bagColumnsOf, type BagMeans, nextBag, RowBags } from './bags/row-bags.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -380,8 +381,17 @@ function followingOf(
     readonly names: readonly string[];
   },
 ): Following {
-  const { part, names, stored, call, due, reached } = o;
+  const { part, names, table, stored, call, due, reached } = o;
+  const bags: BagMeans = {
+    nextNumber() {
+      const { count, number } = nextBag(call.here, call.nowMs);
+      reached.set(BAG_COUNT, { count, key: null });
+      return call.tap?.id(number) ?? number;
+    },
+    dropped: (dropped) => call.dropsBag(dropped),
+  };
   return {
+    bags: bagColumnsOf(table.columns).length === 0 ? undefined : new RowBags(stored.name, table.columns, bags),
     nextId() {
       const count = (reached.of(names)?.count ?? 0) + 1;
       reached.set(part, { count, key: null });
@@ -415,6 +425,7 @@ function tablePlan(name: string, { columns, found, compound, owner }: Table): Pl
     columns: fieldsOf(columns),
     key: having('key'),
     unique: having('unique'),
+    ...(having('bag').length === 0 ? {} : { bags: having('bag') }),
     by: owner === undefined || having('key').length === 1 ? having('index') : [...new Set([owner, ...having('index')])],
     ...(owner === undefined ? {} : { owner }),
     ...(place === undefined || Object.keys(found ?? {}).length > 0 ? {} : { manyOf: [place] }),

@@ -1,6 +1,6 @@
 // `holdings` as a part of a feature, without a catalogue of items or with one.
 import { InvalidInputError } from '../base/errors.ts';
-import type { Columns, ObjectOf, Shown } from '../wire/columns.ts';
+import type { Column, Columns, ObjectOf, Shown } from '../wire/columns.ts';
 import type { Catalogued } from '../wire/economy/goods.ts';
 import type { Catalogue } from '../wire/economy/item-catalogue.ts';
 import type { ItemLedger } from '../world/ledger/item-ledger.ts';
@@ -13,6 +13,7 @@ import { heldBy, type Holdings, LedgerHoldings } from './ledger-holdings.ts';
 import type { Mirrorable } from './mirrors/mirror-source.ts';
 import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
 import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
+import { type Bag, bagColumn } from '../wire/economy/bags.ts';
 
 export type { HeldItem, Holdings, Stake } from './ledger-holdings.ts';
 
@@ -21,6 +22,8 @@ export interface HoldingsWith<P, Slot extends string>
   extends Capability<ItemHoldings<P, Slot>, 'linearizable'>, Catalogued<P>, Mirrorable<MirroredGoods<P, Slot>> {
   /** The kinds, properties and currencies, and the size of a bag. */
   readonly catalogue: Catalogue;
+  /** Returns a column that gives each row its own bag with this many places. It needs API level 3. */
+  bag(size: number): Column<Bag, 'bag'>;
 }
 
 type SlotIn<Row> = Row extends { readonly slot?: infer Slot } ? Extract<Slot, string> : never;
@@ -48,7 +51,7 @@ export const holdings: HoldingsPart = {
   readsTables: true,
   with(options) {
     const catalogue = readCatalogue(options);
-    return { ...itemHoldings, catalogue, '~mirror': mirroredGoods(catalogue) } as never;
+    return { ...itemHoldings, catalogue, bag: bagColumn, '~mirror': mirroredGoods(catalogue) } as never;
   },
   open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
   look: (ledger) => ({
@@ -113,6 +116,7 @@ export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
     },
     give: refuse,
     take: refuse,
+    move: refuse,
     equip: refuse,
     unequip: refuse,
     setProps: refuse,
@@ -123,8 +127,8 @@ export const itemHoldings: Capability<ItemHoldings, 'linearizable'> = {
 /** A query brings no goods from other shards. It throws for their players, because it would find them empty-handed. */
 function readAtHome(state: ItemLedger): ReturnType<typeof readItems> {
   const read = readItems(state);
-  const atHome = (method: string, player: number): number => {
-    if (state.others?.livesElsewhere?.(player) !== true) return player;
+  const atHome = <Of extends number | Bag>(method: string, player: Of): Of => {
+    if (typeof player !== 'number' || state.others?.livesElsewhere?.(player) !== true) return player;
     throw notInQuery(method, player);
   };
   return {

@@ -13,6 +13,18 @@ import { noteStacks } from './held-record.ts';
 import { kindsBy, namedItem } from './item-owners.ts';
 import { type HeldItem, type Holdings, LedgerHoldings, type Stake, wholeStake } from './ledger-holdings.ts';
 import { mustOwnLocks, takeOffRecords } from './own-locks.ts';
+import { bagNumber, isBag } from '../wire/economy/bags.ts';
+import type { Restriction } from '../wire/economy/restriction-calls.ts';
+import {
+  allOf,
+  droppedRefusal,
+  holderIn,
+  moveGoods,
+  type MoveOptions,
+  mustBeMovable,
+  mustHaveLevel,
+  type Owner,
+} from './bags/goods-moves.ts';
 
 /** Names gold, items and stacks. A method handles all of them or none. */
 export interface ItemStake extends Stake {
@@ -41,6 +53,26 @@ type Short<S> =
   | If<S, 'items', 'not-yours' | 'item-locked'>
   | If<S, 'stacks', 'unknown-kind' | 'not-enough-items'>;
 type Full<S> = If<S, 'gold', 'too-much-gold'> | If<S, 'items' | 'stacks', 'too-many-items' | 'bag-full'>;
+type Unmoved<S> =
+  | Restriction
+  | (S extends 'all'
+      ? 'not-open' | BagRefusal
+      : Short<S> | Full<S> | If<S, 'items', 'item-equipped'> | If<S, 'items' | 'stacks', 'untradeable'>);
+/** These methods can refuse. */
+const REFUSING = [
+  'give',
+  'take',
+  'move',
+  'hold',
+  'pass',
+  'pay',
+  'useUp',
+  'spend',
+  'earn',
+  'equip',
+  'unequip',
+  'setProps',
+] as const;
 type Unchanged = Pick<Holdings, 'has' | 'restriction' | 'pay' | 'useUp' | 'spend' | 'earn'>;
 
 /**
@@ -48,30 +80,42 @@ type Unchanged = Pick<Holdings, 'has' | 'restriction' | 'pay' | 'useUp' | 'spend
  * `Holdings` do. Queries can use only `of`, `has`, `kindsOf`, `kind`, `item` and `equipped`.
  */
 export interface ItemHoldings<P = Props, Slot extends string = string> extends Unchanged {
-  /** Returns the goods that a player can spend, with equipped items, or `undefined` if the player has no holdings. */
+  /** Has the methods that can refuse. If one of these refuses, the rule may go on. It needs API level 3. */
+  readonly try: Pick<ItemHoldings<P, Slot>, (typeof REFUSING)[number]>;
+  /**
+   * Moves goods between players and bags: all of them, or none. `'all'` includes equipment, and leaves a player the goods
+   * that are set aside or untradeable. It needs API level 3.
+   */
+  move<const S extends ItemStake | 'all'>(
+    from: Owner,
+    to: Owner,
+    stake: S,
+    options?: MoveOptions,
+  ): Unmoved<S> | undefined;
+  /** Returns the free goods of a player or a bag, with equipped items, or `undefined` if the player has no holdings. */
   of(
-    player: number,
+    player: Owner,
   ): { readonly gold: number; readonly items: readonly OwnedItem<P, Slot>[]; readonly stacks: StackCounts } | undefined;
   /** Returns each of these item IDs with its kind and properties. Name their `owner`, unless they are set aside. */
   kindsOf(items: readonly number[], owner?: number): readonly ItemWithProps<P>[];
   /** Returns whether a kind has numbered items or stacks, or `undefined` if the catalogue lacks it. */
   kind(name: string): 'item' | 'stack' | undefined;
-  /** Returns one of a player's items, or `undefined` if it isn't theirs. */
-  item(player: number, item: number): OwnedItem<P, Slot> | undefined;
+  /** Returns an item of a player or a bag, or `undefined` if it isn't theirs. */
+  item(player: Owner, item: number): OwnedItem<P, Slot> | undefined;
   /** Returns the items that a player wears, by slot. */
   equipped(player: number): { readonly [Name in Slot]?: ItemWithProps<P> };
-  /** Creates items, a stack or a currency for a player. `count` is 1 by default. Only numbered items have `props`. */
+  /** Creates items, a stack or a currency for an owner. `count` is 1 by default. Only numbered items have `props`. */
   give(
-    player: number,
+    player: Owner,
     kind: string,
     options?: { readonly count?: number; readonly props?: Partial<P> | null | undefined },
   ): 'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | undefined;
   /** Returns whether `give` would succeed. Ask it first if the rule must go on without the goods, as with loot. */
-  fits(player: number, kind: string, options?: { readonly count?: number }): boolean;
+  fits(player: Owner, kind: string, options?: { readonly count?: number }): boolean;
   /** Creates one numbered item and returns its ID. Throws if `give` would refuse, so call `room` first. */
-  make(player: number, kind: string, props?: Partial<P>): number;
-  /** Takes goods from a player and removes them from the world. It takes equipped items too. */
-  take<const S extends ItemStake>(player: number, stake: S): Short<S> | undefined;
+  make(player: Owner, kind: string, props?: Partial<P>): number;
+  /** Takes goods from a player or a bag, and removes them from the world. It takes equipped items too. */
+  take<const S extends ItemStake | 'all'>(player: Owner, stake: S): Short<S> | undefined;
   /** Puts an item into the slot of its kind. The item that was there goes back to the bag. */
   equip(player: number, item: number): 'not-open' | 'not-yours' | 'item-locked' | 'not-equippable' | undefined;
   /** Puts an equipped item back into the bag. */
@@ -85,7 +129,7 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   /** Gives goods that were set aside to another player. Throws unless this feature may free them. */
   pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
-  room(player: number, more: MoreGoods): 'not-open' | BagRefusal | undefined;
+  room(player: Owner, more: MoreGoods): 'not-open' | BagRefusal | undefined;
   /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */
   bring(player: number, stake: ItemStake, event: string, value: object): boolean;
 }
@@ -97,19 +141,18 @@ type Reading = Pick<ItemHoldings, 'of' | 'has' | 'kindsOf' | 'kind' | 'item' | '
 export function readItems(ledger: ItemLedger): Reading {
   const { rows } = ledger;
   const item: Reading['item'] = (player, id) => {
-    const row = ledger.itemOf(player, id);
+    const row = isBag(player) ? ledger.itemInBag(bagNumber(player), id) : ledger.itemOf(player, id);
     if (row === undefined) return undefined;
     const slot = ledger.equipment.slotOf(id) ?? null;
     return { id, kind: row.kind, props: ledger.propsOf(id), slot, locked: row.lockedIn !== 0 };
   };
   return {
     item,
-    of(player) {
-      const balance = rows.balance(player);
+    of(owner) {
+      const player = isBag(owner) ? bagNumber(owner) : owner;
+      const balance = isBag(owner) ? { gold: ledger.bag(player).gold.balance } : rows.balance(player);
       if (balance === undefined) return undefined;
-      const items = rows
-        .itemsOf(player)
-        .flatMap(({ id, lockedIn }) => (lockedIn === 0 ? (item(player, id) ?? []) : []));
+      const items = rows.itemsOf(player).flatMap(({ id, lockedIn }) => (lockedIn === 0 ? (item(owner, id) ?? []) : []));
       return {
         gold: balance.gold,
         items,
@@ -127,11 +170,16 @@ export function readItems(ledger: ItemLedger): Reading {
 export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTable | undefined): ItemHoldings {
   const plain = new LedgerHoldings(ledger, call, held);
   const tools = { ledger, call, held, plain, absent: new AbsentGoods(ledger, call) };
-  return {
+  call.onDroppedBag = (dropped) => droppedRefusal(ledger, dropped);
+  const methods = {
     ...reading(tools),
     ...creating(tools),
     ...wearing(tools),
     ...settingAside(tools),
+    move(from: Owner, to: Owner, given: ItemStake | 'all', options?: MoveOptions) {
+      const refusal = moveGoods(tools, { ...options, from, to, stake: given === 'all' ? given : fullStake(given) });
+      return refusal && call.refuse('holdings.move', refusal);
+    },
     restriction: (player) => plain.restriction(player),
     pay: (from, to, gold) => plain.pay(from, to, gold),
     useUp: (player, items) => plain.useUp(player, items),
@@ -143,6 +191,13 @@ export function changeItems(ledger: ItemLedger, call: CallUnderWay, held: HeldTa
       return plain.bring(player, needed, event, value);
     },
   } as ItemHoldings;
+  const tried =
+    (name: (typeof REFUSING)[number]) =>
+    (...words: unknown[]): unknown => {
+      mustHaveLevel(call, 'holdings.try');
+      return call.trying(() => Reflect.apply(methods[name], undefined, words));
+    };
+  return { ...methods, try: Object.fromEntries(REFUSING.map((name) => [name, tried(name)])) as ItemHoldings['try'] };
 }
 
 interface Tools {
@@ -159,9 +214,10 @@ function reading({ ledger, absent }: Tools): Reading {
   return {
     ...read,
     kindsOf: (items, ...further) => read.kindsOf(items, absent.ownerOf('holdings.kindsOf', items, further)),
-    of: (player) => absent.guarded(read.of(player), player),
+    of: (player) => (isBag(player) ? read.of(player) : absent.guarded(read.of(player), player)),
     item(player, item) {
-      if (ledger.guard === undefined && ledger.rows.item(item) === undefined) absent.noteRead('holdings.item', player);
+      if (!isBag(player) && ledger.guard === undefined && ledger.rows.item(item) === undefined)
+        absent.noteRead('holdings.item', player);
       return read.item(player, item);
     },
     equipped(player) {
@@ -171,17 +227,18 @@ function reading({ ledger, absent }: Tools): Reading {
   };
 }
 
-function creating({ ledger, call, absent }: Tools) {
+function creating(tools: Tools) {
+  const { ledger, call, absent } = tools;
   const room: ItemHoldings['room'] = (player, more) => {
-    const holder = ledger.holder(player);
+    const holder = holderIn(tools, player);
     return holder === undefined ? 'not-open' : ledger.bagRefusal(holder, { ...more, stacks: stackList(more.stacks) });
   };
   const make: ItemHoldings['make'] = (player, kind, props) => {
-    const [holder, refusal] = [ledger.holder(player), room(player, { items: 1 })];
+    const [holder, refusal] = [ledger.owner(player), room(player, { items: 1 })];
     if (holder !== undefined && refusal === undefined) return ledger.mintItem(kind, holder, props).id;
     throw new InvalidInputError(`player ${player} can't take an item (${refusal}): ask holdings.room() first`);
   };
-  const giveRefusal = (player: number, kind: string, count: number) => {
+  const giveRefusal = (player: Owner, kind: string, count: number) => {
     const stacks = stackList([{ kind, count }]);
     if (!ledger.catalogue.has(kind)) return 'unknown-kind';
     return room(player, ledger.catalogue.isStack(kind) ? { stacks } : { items: count });
@@ -189,21 +246,23 @@ function creating({ ledger, call, absent }: Tools) {
   return {
     room,
     make,
-    fits: (player: number, kind: string, { count = 1 } = {}) => giveRefusal(player, kind, count) === undefined,
-    give(player: number, kind: string, { count = 1, props }: Parameters<ItemHoldings['give']>[2] = {}) {
+    fits: (player: Owner, kind: string, { count = 1 } = {}) => giveRefusal(player, kind, count) === undefined,
+    give(player: Owner, kind: string, { count = 1, props }: Parameters<ItemHoldings['give']>[2] = {}) {
       const refusal = giveRefusal(player, kind, count);
       const isStack = ledger.catalogue.isStack(kind);
       if (isStack && Object.keys(props ?? {}).length > 0) {
         throw new InvalidInputError(`"${kind}" stacks, so it has no properties: leave props out`);
       }
       if (refusal !== undefined) return call.refuse('holdings.give', refusal);
-      if (isStack) ledger.stacks.mint(player, stackList([{ kind, count }]));
+      if (isStack) ledger.stacks.mint(isBag(player) ? bagNumber(player) : player, stackList([{ kind, count }]));
       else for (let made = 0; made < count; made++) make(player, kind, props ?? {});
       return undefined;
     },
-    take(player: number, given: ItemStake) {
-      const [holder, stake] = [ledger.holder(player), fullStake(given)];
+    take(owner: Owner, given: ItemStake | 'all') {
+      if (given === 'all') mustBeMovable(tools, "a stake of 'all'");
+      const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
+      const [{ player }, stake] = [holder, named ?? allOf(ledger, holder, true)];
       const refusal = ledger.takeRefusal(holder, stake);
       if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
       if (stake.gold + stake.items.length + stake.stacks.length > 0) call.takesFrom(player, 'otherwise');

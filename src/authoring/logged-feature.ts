@@ -34,8 +34,17 @@ import { watchedQueries } from './watched.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
+import { BAG_COUNT } from './bags/row-bags.ts';
 
 const NONE: readonly Fact[] = [];
+
+const bagCounts: NonNullable<Feature<FeatureState>['bags']> = {
+  lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
+  countFrom({ hidden, undoLog }, count) {
+    hidden?.reached.put({ name: BAG_COUNT, count, key: 'null' });
+    undoLog.commit();
+  },
+};
 
 /** The simulator reads these facts. */
 interface Authored {
@@ -151,12 +160,13 @@ function writtenCommands(o: Described): Feature<FeatureState>['commands'] {
 /** A log uses these parts to change or remove a studio's feature. A node reports its findings. */
 function ofStudios(
   { apiLevel, findings }: Described['plan'],
-  { goods }: TablePlans,
-): Pick<Feature<FeatureState>, 'renaming' | 'goods'> & Pick<HasFindings, '~findings'> {
+  { goods, authored }: TablePlans,
+): Pick<Feature<FeatureState>, 'renaming' | 'goods' | 'bags'> & Pick<HasFindings, '~findings'> {
   return {
     '~findings': findings,
     renaming: renamingOf(supports({ apiLevel }, 'renames')),
     ...(goods === undefined ? {} : { goods }),
+    ...(authored.some(({ bags }) => bags !== undefined) ? { bags: bagCounts } : {}),
   };
 }
 

@@ -13,16 +13,27 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
   const table = tableIn(parts, name);
   if (table === undefined) return `there is no table ${name}`;
   // What stands there now is compared with it. So a column that is left out could have any value.
-  const unseen = Object.entries(table.columns).find(([column, { '~column': { personal } }]) => !Object.hasOwn(before, column) && personal?.isWithheld !== true);
+  const unseen = Object.entries(table.columns).find(
+    ([
+      column,
+      {
+        '~column': { personal },
+      },
+    ]) => !Object.hasOwn(before, column) && personal?.isWithheld !== true,
+  );
   if (unseen !== undefined) return `"was" has all columns of the row as it was seen, and ${unseen[0]} is missing`;
   const { check } = table;
-  if (check === undefined && Object.values(parts).some((part) => part.kind === 'capability' && part.of === 'holdings')) {
+  if (
+    check === undefined &&
+    Object.values(parts).some((part) => part.kind === 'capability' && part.of === 'holdings')
+  ) {
     return `rows of ${name} may promise gold or items: its author can say by checkedBy(…) which changes are safe`;
   }
   for (const [column, value] of Object.entries(set ?? {})) {
     const { kept, traits } = table.columns[column]?.['~column'] ?? {};
     if (kept === undefined || traits === undefined) return `${name} has no column ${column}`;
     if (traits.includes('key') || traits.includes('auto')) return `${column} tells rows apart, and stays`;
+    if (traits.includes('bag')) return `${column} is the row's bag, and stays`;
     try {
       kept.parse(value, column);
     } catch (cause) {
@@ -38,7 +49,9 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
 /** Whom a row is about, by its columns. */
 export function playersIn(parts: Parts, table: string, row: Correction['before']): readonly number[] {
   const marks = Object.entries(personalMarks(tableIn(parts, table)?.columns ?? {}));
-  return marks.flatMap(([name, mark]) => playersBy(mark, row[name])).filter((player): player is number => Number.isSafeInteger(player) && Number(player) > 0);
+  return marks
+    .flatMap(([name, mark]) => playersBy(mark, row[name]))
+    .filter((player): player is number => Number.isSafeInteger(player) && Number(player) > 0);
 }
 
 /** `value` comes from outside, and may be anything. */
@@ -46,7 +59,9 @@ function playersBy(mark: PersonalMark | undefined, value: unknown): readonly unk
   if (mark?.kind === 'player') return [value];
   if (mark?.kind === 'list') return Array.isArray(value) ? value.flatMap((each) => playersBy(mark.of, each)) : [];
   if (mark?.kind !== 'fields' || typeof value !== 'object' || value === null) return [];
-  return Object.entries(mark.of).flatMap(([name, of]) => playersBy(of, (value as Readonly<Record<string, unknown>>)[name]));
+  return Object.entries(mark.of).flatMap(([name, of]) =>
+    playersBy(of, (value as Readonly<Record<string, unknown>>)[name]),
+  );
 }
 
 function tableIn(parts: Parts, name: string): Table | undefined {

@@ -18,6 +18,7 @@ import { needsRanking, type RangeOptions, Ranking, type RankOptions } from './ra
 import { nullKeyError } from './table.ts';
 import type { RowWatch } from './zones/row-watch.ts';
 import type { OwnerWatch } from './homes/owner-watch.ts';
+import type { RowBags } from './bags/row-bags.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 /** Of one column, or of several. */
@@ -213,6 +214,8 @@ export interface Following {
   /** Missing where nothing follows besides. */
   readonly written?: ((key: Value, former: Row | undefined, row: Row) => void) | undefined;
   deleted(row: Row): void;
+  /** Only a table with bag columns has it. */
+  readonly bags?: RowBags | undefined;
 }
 
 export class WrittenRows extends ReadRows {
@@ -267,7 +270,7 @@ export class WrittenRows extends ReadRows {
   override insert(row: Row): Row {
     const whole = this.#whole(row, this.#id);
     this.watch?.writes(whole);
-    return this.#written(undefined, this.table.insert(whole));
+    return this.#written(undefined, this.table.insert(this.#following.bags?.filled(whole, undefined) ?? whole));
   }
 
   override update(key: Key, changes: Row): Row {
@@ -279,6 +282,7 @@ export class WrittenRows extends ReadRows {
     this.watch?.writes(changes);
     // An exception would end this try at its first absent player, and the log would fetch them one by one.
     if (this.watch?.isGathering === true && !this.table.has(found)) return changes;
+    changes = this.#following.bags?.filled(changes, this.table.get(found)) ?? changes;
     if (this.#following.written === undefined) return this.table.update(found, changes);
     const former = this.table.get(found);
     const row = this.table.update(found, changes);
@@ -297,7 +301,7 @@ export class WrittenRows extends ReadRows {
     if (this.#following.needsWholeKey === true && !hasAll(whole, this.keys)) throw this.noKey(whole);
     this.watch?.writes(whole);
     const former = this.#following.written === undefined ? undefined : this.get(whole);
-    return this.#written(former, this.table.put(whole));
+    return this.#written(former, this.table.put(this.#following.bags?.filled(whole, this.get(whole)) ?? whole));
   }
 
   override add(key: Key, more: Row): Row {
@@ -325,6 +329,7 @@ export class WrittenRows extends ReadRows {
     const found = this.keyOf(key);
     const row = this.table.get(found);
     if (row !== undefined) this.#following.deleted(row);
+    if (row !== undefined) this.#following.bags?.deleted(row);
     return row !== undefined && this.table.delete(found);
   }
 

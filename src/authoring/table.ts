@@ -95,7 +95,7 @@ export function table<C extends Columns>(
   Named<C, 'key'>,
   Named<C, 'optional' | 'default'>,
   Named<C, 'index' | 'time'>,
-  MarkOf<C, 'auto' | 'unique' | 'time' | 'counter' | 'set' | 'place' | 'seen'>
+  MarkOf<C, 'auto' | 'bag' | 'unique' | 'time' | 'counter' | 'set' | 'place' | 'seen'>
 > {
   const given = mustBeColumns(columns);
   if (!Object.values(given).some((column) => column['~column'].traits.includes('key'))) {
@@ -143,7 +143,9 @@ export type KeyOf<Row, Key> =
   IsOne<Key> extends true ? Row[Key & keyof Row] : { readonly [Name in Key & keyof Row]: Row[Name] };
 /** The columns that you give for a new row. The world fills in numbers that count up, and defaults. */
 type New<Row, Free, Marks> = Shown<
-  { [Name in Exclude<keyof Row, Free | Marked<Marks, 'auto'>>]: Row[Name] } & { [Name in Free & keyof Row]?: Row[Name] }
+  { [Name in Exclude<keyof Row, Free | Marked<Marks, 'auto' | 'bag'>>]: Row[Name] } & {
+    [Name in Free & keyof Row]?: Row[Name];
+  }
 >;
 /** One value for each set. */
 type Members<Row, Marks> = {
@@ -251,7 +253,7 @@ export interface Rows<Row, Key, Free, Found, Marks> extends Reading<Row, Key, Fo
   /** Changes columns of a row and returns the new row. Throws if no row has this key. */
   update(
     key: KeyOf<Row, Key>,
-    changes: { readonly [Name in Exclude<keyof Row, Key | Marked<Marks, 'counter'>>]?: Row[Name] },
+    changes: { readonly [Name in Exclude<keyof Row, Key | Marked<Marks, 'counter' | 'bag'>>]?: Row[Name] },
   ): Readonly<Row>;
   /** Adds a row, or replaces the row with the same key. Returns the new row. */
   put(row: New<Row, Free, Marks>): Readonly<Row>;

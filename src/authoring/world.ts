@@ -25,6 +25,7 @@ import { Requests } from './requests.ts';
 import { refuseHearing, visitFeatures } from './visits.ts';
 import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
+import { refuseBags } from './bags/refuse-bags.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -118,6 +119,7 @@ function featureOf(name: string, feature: SomeFeature, o: WholeWorld): Feature {
   refuseHearing(name, plan);
   refuseLooks(name, plan);
   refuseOwners(name, plan);
+  refuseBags(name, plan);
   const isMerging = guarantee === 'convergent' || guarantee === 'tunable';
   if (isMerging && Object.values(plan.callers).some((caller) => caller !== 'player')) {
     throw new InvalidInputError(

@@ -222,6 +222,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
     personal: { rowsOf: offerRowsOf },
     locks: ({ offers }, player) => offers.by('from', player).map(lockOf),
     endOffers,
+    withdrawOffers,
   },
   promise: 'linearizable',
   version: 1,
@@ -310,6 +311,14 @@ function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: Entry
     for (const player of [offer.from, offer.to]) tellSettled(tell, player, { offer: offer.offer, result: 'expired' });
   }
   return ended.length;
+}
+
+function withdrawOffers(state: Trade, player: number, { tell, here }: EntryContext): void {
+  for (const offer of [...state.offers.by('from', state.ledger.touched(player))]) {
+    returnStake(state, offer, here);
+    for (const side of [player, state.ledger.touched(offer.to)])
+      tellSettled(tell, side, { offer: offer.offer, result: 'withdrawn' });
+  }
 }
 
 function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer, here: Surroundings | undefined): void {

@@ -17,6 +17,7 @@ declare const TRAITS: unique symbol;
 export type Trait =
   | 'key'
   | 'auto'
+  | 'bag'
   | 'index'
   | 'unique'
   | 'optional'
@@ -43,6 +44,8 @@ export interface ColumnFacts<Value = unknown> {
   readonly personal: PersonalMark | undefined;
   /** The fields of its object, or of the objects in its list. */
   readonly fields?: Columns | undefined;
+  /** A bag column gives each new row a bag with this many places. */
+  readonly bagSize?: number;
 }
 
 /**
@@ -154,9 +157,17 @@ const SET_MAX = 1_000;
 /** A column out of its check and its bytes. */
 export function column<Value, Traits extends Trait = never>(
   schema: Schema<Value>,
-  { kept = schema, traits = [], initial, formerly, personal, fields }: Partial<Omit<ColumnFacts, 'schema'>> = {},
+  {
+    kept = schema,
+    traits = [],
+    initial,
+    formerly,
+    personal,
+    fields,
+    ...more
+  }: Partial<Omit<ColumnFacts, 'schema'>> = {},
 ): Column<Value, Traits> {
-  return described({}, { schema, kept, traits, initial, formerly, personal, fields }) as Column<Value, Traits>;
+  return described({}, { ...more, schema, kept, traits, initial, formerly, personal, fields }) as Column<Value, Traits>;
 }
 
 /** All columns share these getters, because a process keeps the columns of each version that it has loaded. */

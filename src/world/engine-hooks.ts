@@ -84,6 +84,8 @@ export interface EngineHooks<State> {
   readonly keeping?: RowKeeping<State>;
   /** The record of the gold and items that a studio's feature has set aside. */
   readonly goods?: GoodsRecord<State>;
+  /** A feature with bag columns shares their numbering with the other features of its log. */
+  readonly bags?: { lastCount(state: State): number; countFrom(state: State, count: number): void };
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
 }

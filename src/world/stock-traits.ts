@@ -31,6 +31,8 @@ export interface StockTraits<State = unknown> {
   locks?(state: State, player: number, item: number): readonly Lock[];
   /** Ends the offers of players who live in another shard, before a switch to homes. Returns how many it has ended. */
   endOffers?(state: State, whose: Guests, entry: never): number;
+  /** Withdraws the offers that a player has made, for a rule that moves their goods. */
+  withdrawOffers?(state: State, player: number, entry: never): void;
   /** Says what a restore of the region must keep, because another log has the other half. */
   readonly outlivesRestore?: OutlivesRestore;
   /** The primary of each region runs this task regularly. */

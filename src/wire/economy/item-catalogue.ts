@@ -34,6 +34,8 @@ export interface Catalogue {
   readonly props: readonly ItemProp[];
   /** The number of places in a player's bag. */
   readonly bag: number;
+  /** Goods of these kinds and currencies never leave their player for another owner. */
+  readonly untradeable?: readonly string[];
   /** All properties that items may store. Only a ledger has it, after a change that left some out or narrowed them. */
   readonly storedProps?: readonly ItemProp[];
 }
@@ -50,6 +52,7 @@ export class CatalogueIndex {
   readonly stored: Pick<CatalogueIndex, 'pack' | 'unpack'>;
   readonly #kinds: ReadonlyMap<string, ItemKind>;
   readonly #currencies: ReadonlySet<string>;
+  readonly #untradeable: ReadonlySet<string>;
   readonly #props: readonly PackedProp[];
 
   constructor(data: Catalogue) {
@@ -58,6 +61,7 @@ export class CatalogueIndex {
     this.stored = storedProps === undefined ? this : new CatalogueIndex({ ...shown, kinds: [], props: storedProps });
     this.#kinds = new Map(data.kinds.map((each) => [each.kind, each]));
     this.#currencies = new Set(data.currencies);
+    this.#untradeable = new Set(data.untradeable);
     this.#props = data.props.map((prop) => {
       const schema = propSchema(prop.form);
       return { ...prop, schema, packedInitial: octetText(encodeWith(schema, prop.initial)) };
@@ -76,6 +80,10 @@ export class CatalogueIndex {
   /** Returns whether each item of this kind has a number. */
   isItem(kind: string): boolean {
     return this.#kinds.get(kind)?.stack === 1;
+  }
+
+  isUntradeable(kind: string): boolean {
+    return this.#untradeable.has(kind);
   }
 
   slotOf(kind: string): string | undefined {

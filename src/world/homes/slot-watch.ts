@@ -2,6 +2,7 @@
 //
 // It is the guard of a log with homes. It never throws, so a rule's `try` can't hide a miss.
 import { rowName, type SlotGuard } from './slot-part.ts';
+import { FIRST_BAG } from '../../wire/economy/bags.ts';
 
 /** Says what one run of a rule has needed. */
 export class Needs {
@@ -74,8 +75,8 @@ export class SlotWatch implements SlotGuard {
     const needs = this.#needs;
     // Arguments may hold any value. No log has rows of an invalid player.
     if (needs === undefined || !Number.isSafeInteger(player) || player < 0) return false;
-    if (player === 0) {
-      this.needsHub('player 0');
+    if (player === 0 || player >= FIRST_BAG) {
+      this.needsHub(player === 0 ? 'player 0' : 'a bag');
       return false;
     }
     if (feature !== undefined) needs.timers?.lines.add(timerLine(feature, player));

@@ -62,7 +62,7 @@ export function catalogueRefusal(
 }
 
 /** The hub goes by its mark and its players' homes, because a replay may have a topology with more shards. */
-function hasOtherShards(parts: readonly HasState[], { shard = 0 }: Surroundings): boolean {
+export function hasOtherShards(parts: readonly HasState[], { shard = 0 }: Surroundings): boolean {
   const shards = parts.find(({ feature }) => feature.name === SHARDS)?.state as ShardsState | undefined;
   return shard > 0 || (shards?.tables?.homes?.size ?? 0) > 0 || parts.some(({ feature }) => feature.name === HUB_MARK);
 }

@@ -32,6 +32,8 @@ export interface Holder {
   readonly goldLocked: Account;
   /** Includes both free and locked items. */
   readonly items: ReadonlySet<HeldItem>;
+  /** Only a row's bag has it: the number of its places. */
+  readonly size?: number;
 }
 
 export interface BalanceRow {

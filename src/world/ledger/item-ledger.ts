@@ -31,6 +31,7 @@ import { type HeldItem, type Holder, Ledger, ledgerOf, wireKind } from './ledger
 import { StackBook } from './stack-book.ts';
 import { type Purse, type RoomRefusal, roomRefusals, type Stake, type StakeRefusal, stakeRefusals } from './stake.ts';
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
+import { type Bag, bagNumber, bagSize, isBag } from '../../wire/economy/bags.ts';
 
 /** A holder can't give a stake away for one of these reasons. */
 export const giveRefusals = [...stakeRefusals, 'unknown-kind', 'not-enough-items', 'item-equipped'] as const;
@@ -94,6 +95,27 @@ export class ItemLedger extends Ledger {
     return atOnce(Ledger.loadInto(new ItemLedger(), new ByteReader(writer.finish())));
   }
 
+  /** Returns the holder of a player's goods, or of a bag's. A bag's bare number finds nothing. */
+  owner(owner: number | Bag): Holder | undefined {
+    return isBag(owner) ? this.bag(bagNumber(owner), bagSize(owner)) : this.holder(owner);
+  }
+
+  /** Gives free goods to another holder. Ask for the refusals first. */
+  hand(giver: Holder, taker: Holder, { gold, items, stacks }: Stake): void {
+    this.move(giver.gold, taker.gold, gold);
+    for (const id of items) this.pass(id, taker);
+    this.stacks.give(giver.player, taker.player, stacks);
+  }
+
+  /** Returns `untradeable` if some of these goods must stay with their player. */
+  tradeRefusal({ items, stacks = NO_STACKS }: Stake): 'untradeable' | undefined {
+    const { catalogue } = this;
+    if (catalogue.data.untradeable === undefined) return undefined;
+    return [...this.told(items), ...stacks].some(({ kind }) => catalogue.isUntradeable(kind))
+      ? 'untradeable'
+      : undefined;
+  }
+
   propsOf(id: number, catalogue: CatalogueIndex['stored'] = this.catalogue): Props {
     const copy = this.slots.copies.unwatchedSize > 0 && !this.isHere(id) ? this.slots.copies.get(id) : undefined;
     return catalogue.unpack(copy?.packed ?? this.packedOf(id));
@@ -146,7 +168,7 @@ export class ItemLedger extends Ledger {
       if (before + count > STACK_MAX) return 'too-many-items';
       places += this.catalogue.placesOf(kind, Math.max(0, before + count)) - this.catalogue.placesOf(kind, before);
     }
-    if (places > 0 && this.placesOf(player) + places > this.catalogue.data.bag) return 'bag-full';
+    if (places > 0 && this.placesOf(player) + places > (holder.size ?? this.catalogue.data.bag)) return 'bag-full';
     return super.roomRefusal(holder, more);
   }
 

@@ -7,6 +7,7 @@
 // 3. An item has one owner. IDs count from 1 and are never reused, even after an item is consumed.
 // 4. A consumed item becomes at most one other item, whatever the crafting region remembers.
 // 5. With homes, every read of a player's goods reports to the guard. Goods that move in a slot change no owner.
+// 6. A row's bag is an owner too, but `holder`, `rows.balance` and `itemOf` never find one. Only `bag` leads to it.
 // Three orders are part of the state: players by opening, their items by arrival, and items in work by consumption.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
@@ -38,6 +39,7 @@ import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import type { SlotGuard } from '../homes/slot-part.ts';
 import { ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
+import { FIRST_BAG, isBagNumber } from '../../wire/economy/bags.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
@@ -86,6 +88,17 @@ export class Ledger {
   readonly #inWork = createTable({ ...OWN, name: 'inWork', columns: { id: number }, key: 'id' }, this.undoLog);
   readonly #balances: Table<BalanceRow, number> = createTable(
     { ...OWN, name: 'balances', columns: { player: number, gold: number, goldLocked: number }, key: 'player' },
+    this.undoLog,
+  );
+  /** A bag has a row only while it holds goods. Nothing in it is ever locked. */
+  readonly #bags: Table<BalanceRow, number> = createTable(
+    {
+      ...OWN,
+      name: 'bags',
+      columns: { player: number, gold: number, goldLocked: number },
+      key: 'player',
+      isOrdered: true,
+    },
     this.undoLog,
   );
   readonly #items = createTable(
@@ -143,6 +156,29 @@ export class Ledger {
     return this.#isOpen(player) ? new HolderView(playerId(player), this.rows) : undefined;
   }
 
+  /** Returns the holder of a bag's goods. Staff know only its number, and may fill it up to the largest size. */
+  bag(bag: number, size: number = HELD_ITEMS_MAX): Holder {
+    invariant(isBagNumber(this.touched(bag)), 'a bag has the number of a bag');
+    const rows = { ...this.rows, balance: () => this.#bags.get(bag) };
+    return Object.assign(new HolderView(playerId(bag), rows), { size });
+  }
+
+  /** Returns the holder of a player or a bag. Never pass it a number that a player has chosen. */
+  holderForStaff(owner: number): Holder | undefined {
+    return isBagNumber(owner) ? this.bag(owner) : this.holder(owner);
+  }
+
+  isFilled(bag: number): boolean {
+    this.guard?.touches(bag);
+    return this.#bags.has(bag);
+  }
+
+  /** Lists the bags that hold goods, by number. */
+  filledBags(after: number = 0, max: number = Infinity): readonly number[] {
+    this.guard?.touches(FIRST_BAG);
+    return this.#bags.inOrder(undefined, { from: after + 1, max }).map(({ player }) => player);
+  }
+
   item(id: number): HeldItem | undefined {
     this.checkWithoutOwner(id, 'calls ledger.item(id) in place of ledger.itemOf(owner, id)');
     const row = this.#item(id);
@@ -162,12 +198,18 @@ export class Ledger {
   itemOf(player: number, id: number): HeldItem | undefined {
     this.touched(player);
     const row = this.#items.get(id);
-    return row?.owner === player ? row : undefined;
+    return row?.owner === player && player < FIRST_BAG ? row : undefined;
+  }
+
+  itemInBag(bag: number, id: number): HeldItem | undefined {
+    this.touched(bag);
+    const row = this.#items.get(id);
+    return row?.owner === bag ? row : undefined;
   }
 
   /** Returns whether a player has anything in this log, free or locked. */
   hasGoods(player: number): boolean {
-    const balance = this.#balance(player);
+    const balance = this.#balance(player) ?? this.#bags.get(player);
     return balance !== undefined && sumOf(balance) + this.#items.count('owner', player) > 0;
   }
 
@@ -359,7 +401,7 @@ export class Ledger {
 
   /** Returns why a holder can't give up a stake, if they can't. The stake must not list an item twice. */
   stakeRefusal({ player }: Holder, { gold, items }: Stake): StakeRefusal | undefined {
-    if (gold > (this.#balance(player)?.gold ?? 0)) return 'not-enough-gold';
+    if (gold > ((this.#balance(player) ?? this.#bags.get(player))?.gold ?? 0)) return 'not-enough-gold';
     for (const id of items) {
       const item = this.#items.get(id);
       if (item?.owner !== player) return this.others?.hasElsewhere(player, id) === true ? 'item-locked' : 'not-yours';
@@ -371,7 +413,7 @@ export class Ledger {
   /** Returns why a holder has no room for this much more, if they have none. Negative amounts mean less. */
   roomRefusal({ player }: Holder, more: { gold: number; items: number }): RoomRefusal | undefined {
     const home = this.others?.atHome(player) ?? NOTHING;
-    const { gold = 0, goldLocked = 0 } = this.#balance(player) ?? {};
+    const { gold = 0, goldLocked = 0 } = this.#balance(player) ?? this.#bags.get(player) ?? {};
     if (gold + goldLocked + home.gold + more.gold > GOLD_MAX) return 'too-much-gold';
     return this.#items.count('owner', player) + home.items + more.items > HELD_ITEMS_MAX ? 'too-many-items' : undefined;
   }
@@ -389,7 +431,7 @@ export class Ledger {
 
   /** Runs the audit in slices. */
   *count(): Counting<Audit> {
-    const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot()];
+    const [balances, items] = [this.#ownersNow(), this.#items.snapshot()];
     const [players, goldMinted, totals] = [this.players, 0 - this.mint.balance, { ...this.#totals.get() }];
     // A log's own books balance if items count as minted when they arrive, and as consumed when they leave.
     const { made, arrived, left } = this.slots.counts.get();
@@ -411,7 +453,7 @@ export class Ledger {
     this.facts.note('balances', this.mint.player, {
       gold: this.mint.balance + (vault === undefined ? 0 : sumOf(vault)),
     });
-    for (const balance of this.#balances) {
+    for (const balance of chained(this.#balances, this.#bags)) {
       const { player } = balance;
       if (player !== VAULT) this.facts.note('balances', player, { gold: sumOf(balance) });
       for (const { id, kind, lockedIn } of this.#items.by('owner', player)) {
@@ -424,7 +466,7 @@ export class Ledger {
     this.slots.save(writer);
     this.#saveHead(writer);
     const save = holderWriter((player) => this.#items.by('owner', player));
-    for (const balance of this.#balances) save(writer, balance);
+    for (const owners of [this.#balances, this.#bags]) for (const balance of owners) save(writer, balance);
   }
 
   *slices(): Slices {
@@ -434,7 +476,7 @@ export class Ledger {
   *#goodsSlices(): Slices {
     const head = new ByteWriter();
     this.#saveHead(head);
-    const [balances, items] = [this.#balances.snapshot(), this.#items.snapshot(['owner'])];
+    const [balances, items] = [this.#ownersNow(), this.#items.snapshot(['owner'])];
     const parts = yield* savedInSlices(
       head,
       balances.rows(),
@@ -458,9 +500,10 @@ export class Ledger {
     let minted = 0;
     yield* loadedInSlices(reader, reader.varint(), () => {
       const player = playerId(reader.varint());
-      if (ledger.#balances.has(player)) throw new CorruptionError(`player ${player} is saved twice`);
+      const owners = isBagNumber(player) ? ledger.#bags : ledger.#balances;
+      if (owners.has(player)) throw new CorruptionError(`player ${player} is saved twice`);
       const [gold, goldLocked] = [reader.varint(), reader.varint()];
-      ledger.#balances.insert({ player, gold, goldLocked });
+      owners.insert({ player, gold, goldLocked });
       minted += gold + goldLocked;
       const items = reader.varint();
       for (let k = 0; k < items; k++) ledger.#loadItem(reader, player, kinds);
@@ -474,7 +517,18 @@ export class Ledger {
   #saveHead(writer: ByteWriter): void {
     this.#totals.save(writer);
     this.#inWork.save(writer);
-    writer.varint(this.#balances.size);
+    writer.varint(this.#balances.size + this.#bags.size);
+  }
+
+  /** Takes a snapshot of the players' balances, followed by those of the bags. */
+  #ownersNow(): { rows(): IterableIterator<BalanceRow>; end(): void } {
+    const players = this.#balances.snapshot();
+    if (this.#bags.size === 0) return players;
+    const bags = this.#bags.snapshot();
+    return {
+      rows: () => chained(players.rows(), bags.rows()),
+      end: () => [players, bags].forEach((each) => each.end()),
+    };
   }
 
   #loadItem(reader: ByteReader, owner: PlayerId, kinds: string[]): void {
@@ -502,11 +556,24 @@ export class Ledger {
     if (account === this.mint) return this.#minted.update({ gold: this.#minted.get().gold - amount });
     const { player, isLocked } = account;
     const balance = this.#balance(player);
+    if (balance === undefined && isBagNumber(player) && isLocked !== true) return this.#addToBag(player, amount);
     invariant(balance !== undefined, 'an owner has holdings');
     const gold = (isLocked === true ? balance.goldLocked : balance.gold) + amount;
     invariant(gold >= 0, 'no account is overdrawn');
     if (this.guard !== undefined && !this.#balances.has(player)) this.#balances.insert(balance);
     this.#balances.update(player, isLocked === true ? { goldLocked: gold } : { gold });
+  }
+
+  #addToBag(bag: number, amount: number): void {
+    const gold = (this.#bags.get(bag)?.gold ?? 0) + amount;
+    invariant(gold >= 0, 'no bag is overdrawn');
+    this.#bags.put({ player: bag, gold, goldLocked: 0 });
+  }
+
+  /** Keeps a row for each bag that holds goods after this move. */
+  protected followBags({ from, to }: Move): void {
+    if (isBagNumber(to) && !this.#bags.has(to)) this.#addToBag(to, 0);
+    if (isBagNumber(from) && !this.hasGoods(from)) this.#bags.delete(from);
   }
 
   /** Removes an item. The audit log distinguishes one that moves to another shard from one that is destroyed. */
@@ -519,7 +586,7 @@ export class Ledger {
   }
 
   #put(item: HeldItem, from: number): HeldItem {
-    invariant(this.#isOpen(item.owner), 'an owner has holdings');
+    invariant(this.#isOpen(item.owner) || isBagNumber(item.owner), 'an owner has holdings');
     const row = this.#items.insert(item);
     this.#note(row, from);
     return row;
@@ -533,6 +600,7 @@ export class Ledger {
     this.undoLog.begin(this.#movesUndo, this.#moves.length, undefined);
     this.#moves.push(move);
     this.undoLog.end();
+    if (move.from >= FIRST_BAG || move.to >= FIRST_BAG) this.followBags(move);
   }
 
   /** An absent player seems to have empty holdings, in a run that will be undone. So a paying loop names all its players. */
@@ -584,6 +652,11 @@ export function ledgerOf(needed: NeededStates): Ledger {
 /** Returns the kind as players and other logs get it. Older worlds may have kinds that are too long, or empty. */
 export function wireKind(kind: string): string {
   return textWithin(kind, KIND_MAX, 'item-kind').toWellFormed() || '?';
+}
+
+function* chained<Row>(first: Iterable<Row>, second: Iterable<Row>): Generator<Row> {
+  yield* first;
+  yield* second;
 }
 
 function sumOf({ gold, goldLocked }: BalanceRow): number {

@@ -30,6 +30,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   readonly key: Key | readonly Key[];
   /** Each row belongs to the player in this column, and moves between shards with their slot. */
   readonly owner?: NameIn<Columns>;
+  /** These columns hold the bags of each row. */
+  readonly bags?: readonly NameIn<Columns>[];
   /** No two rows have the same value; any number may have `null`. */
   readonly unique?: readonly NameIn<Columns>[];
   /** Rows are found by value, in the order of insertion. */

@@ -1,0 +1,66 @@
+// Names the bags of rows. A bag owns goods in the ledger, as a player does.
+//
+// The ledger, the audit log and staff know a bag by its number. Rules get a text with that number and the bag's size.
+// So no number from a client is ever a bag, even in a rule that passes it on unchecked.
+// Source: `docs/decisions/0172`.
+import { InvalidInputError } from '../../base/errors.ts';
+import { HELD_ITEMS_MAX } from '../calls/calls.ts';
+import { type Column, column } from '../columns.ts';
+import { type Schema, text } from '../schema.ts';
+import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
+
+/** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
+export type Bag = string & { readonly brand: 'Bag' };
+
+/** Players' numbers have 32 bits. */
+export const FIRST_BAG: number = 2 ** 52;
+/** Each log numbers its bags in a span of this size. It has room for each Unix millisecond until the year 2109. */
+export const BAG_SPAN: number = 2 ** 42;
+const END_OF_BAGS: number = FIRST_BAG + (LOG_NUMBER_MAX + 1) * BAG_SPAN;
+const BAG = /^bag:\d{16}:[1-9]\d{0,3}$/;
+
+/** A rule gets this refusal if it deletes a row whose bag holds goods. */
+export const BAG_NOT_EMPTY = 'bag-not-empty';
+
+export function isBagNumber(owner: number): boolean {
+  return owner >= FIRST_BAG && owner < END_OF_BAGS;
+}
+
+export function isBag(value: unknown): value is Bag {
+  return typeof value === 'string' && BAG.test(value) && isBagNumber(bagNumber(value as Bag));
+}
+
+export function bagOf(number: number, size: number): Bag {
+  return `bag:${number}:${size}` as Bag;
+}
+
+export function bagNumber(bag: Bag): number {
+  return Number(bag.split(':')[1]);
+}
+
+export function bagSize(bag: Bag): number {
+  return Number(bag.split(':')[2]);
+}
+
+/** Names a player or a bag for people. */
+export function ownerText(owner: number): string {
+  return `${isBagNumber(owner) ? 'bag' : 'player'} ${owner}`;
+}
+
+/** Describes a bag that a rule stores or sends. */
+export const bagSchema = text(22, 25, BAG, 'a bag') as Schema<string> as Schema<Bag>;
+
+/** Returns a column that the engine fills in tables. Events may carry its values, but no caller can pass one. */
+export function bagColumn(size: number): Column<Bag, 'bag'> {
+  if (!Number.isInteger(size) || size < 1 || size > HELD_ITEMS_MAX)
+    throw new InvalidInputError(`a bag has 1 to ${HELD_ITEMS_MAX} places, and not ${size}: write goods.bag(24)`);
+  const parse = (_input: unknown, path: string): never => {
+    throw new InvalidInputError(`${path} is a bag, which no caller may name: take the key of its row instead`);
+  };
+  return column({ ...bagSchema, parse }, { kept: bagSchema, traits: ['bag'], bagSize: size });
+}
+
+/** Returns the number of the log that made a bag. */
+export function logOfBag(number: number): number {
+  return Math.floor((number - FIRST_BAG) / BAG_SPAN);
+}
