@@ -54,6 +54,8 @@ import { reachOf } from './shown-parts.ts';
 import { FeatureZoning } from './zones/feature-zoning.ts';
 import { OwnerWatch } from './homes/owner-watch.ts';
 import { BAG_COUNT, bagColumnsOf, type BagMeans, nextBag, RowBags } from './bags/row-bags.ts';
+import type { Plots } from '../world/maps/plots.ts';
+import { PLOTS } from '../world/maps/terrain.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -64,6 +66,8 @@ export interface FeatureState extends TablesState, Waiting {
   /** The progress of `due`, for rows that change zones. It's absent if the rows hold all of it. */
   readonly timers: MovingTimers | undefined;
   readonly placeOfObject: ZonedState['placeOfObject'];
+  /** It's `undefined` in a world without maps. */
+  readonly plots: Plots | undefined;
   /** Rows whose rules look around first. */
   readonly turns: TimedRows;
   /** What commands get. */
@@ -226,6 +230,7 @@ export class TablePlans {
       due,
       timers: due instanceof DueRows ? due : undefined,
       placeOfObject: objectPlaces(needed),
+      plots: needed.get(PLOTS) as Plots | undefined,
       turns,
       parts: parts as Context,
       reading: reading as Context,

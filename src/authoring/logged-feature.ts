@@ -21,6 +21,7 @@ import {
   takerOf,
   waitingWork,
 } from './logged-calls.ts';
+import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './push.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
@@ -173,10 +174,10 @@ function ofStudios(
 /** Players see rows of it. */
 function showing(shown: ShownParts): Pick<Feature<FeatureState>, 'shown' | 'after'> {
   return {
-    shown: ({ tables }) => shown.all(tables),
-    after({ undoLog, tables }, { tellRegion }) {
+    shown: ({ tables, plots }) => withGates(shown.all(tables), plots),
+    after({ undoLog, tables, plots }, { tellRegion }) {
       const rows = shown.changed(undoLog.changed(), tables);
-      if (rows.length > 0) tellRegion(SHOWN_PUSH, { isAll: false, rows });
+      if (rows.length > 0) tellRegion(SHOWN_PUSH, { isAll: false, rows: withGates(rows, plots) });
     },
   };
 }

@@ -49,6 +49,12 @@ export const FIRST_LEVELS = {
   nearness: 2,
   /** A world file may choose and retire stock features. */
   'stock-options': 2,
+  /** Rules have `maps.isFree`. */
+  'free-tiles': 3,
+  /** `.met` takes unseen rows and short distances, and its rule gets the player. */
+  'close-meetings': 3,
+  /** Refuses a second `.at` for a column, which would never run. */
+  'one-timer-rule': 3,
   /** A feature declares that it needs positions. */
   positions: 3,
   /** `shard add` judges rules by their `spends` alone, and doesn't read their source. */

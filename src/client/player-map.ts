@@ -9,7 +9,7 @@ import { GROUND, type Point, WATER } from '../base/tile-grid.ts';
 import type { ClosedTiles, TileMap, Walls } from '../base/tile-map.ts';
 import { findPath, VISITS_MAX } from '../base/tile-path.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import type { MapNews } from '../wire/space/map-calls.ts';
+import { coveredTiles, COVERS, type MapNews } from '../wire/space/map-calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 
 /** No game has a reason to name a point farther from a map's corner, in tiles. */
@@ -121,8 +121,7 @@ export class KnownMap implements PlayerMap, Walls {
     this.#closed ??= new Set(
       [...this.#sight.things().values()]
         .filter(({ of, row }) => this.news.doors.some((door) => door.of === of && row[door.column] === true))
-        .map(({ place }) => this.tiles.tileAt(place))
-        .filter((tile) => tile >= 0),
+        .flatMap(({ place, row }) => coveredTiles(this.tiles.tileAt(place), row[COVERS], this.news)),
     );
     return this.#closed;
   }

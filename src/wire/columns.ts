@@ -72,7 +72,7 @@ export interface Column<Value = unknown, Traits extends Trait = never> {
   readonly unique: Column<Value, Traits | 'index' | 'unique'>;
   /** Shows this column to players who have the row's place in sight. They don't see columns without `.seen`. */
   readonly seen: Column<Value, Traits | 'seen'>;
-  /** Makes a `t.flag` a door: while it's true, the row closes its tile of the map. The column is also `.seen`. */
+  /** Makes a `t.flag` a door: while it's true, the row closes its tile, or its object's tiles. It's also `.seen`. */
   readonly blocks: Column<Value, Traits | 'seen' | 'blocks'>;
   /**
    * Marks a text that is blanked when its player is erased, like `t.visibleText`. The text belongs to the row's first

@@ -1,4 +1,5 @@
 // Implements `maps` and `move` for the rules of a world with maps. Wrong use throws a sentence for the author.
+import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
@@ -13,6 +14,7 @@ import type { Call, Entry } from '../entry.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
+import { groundsOf, isDoorInWay } from './rule-doors.ts';
 
 /** About thirty years. */
 const LASTS_MS_MAX = 1_000_000_000_000;
@@ -65,22 +67,23 @@ export function mapsApi(plots: Plots, call: Call): Maps {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
     walk(from, to, speed) {
       needDoors(from, to);
-      return walkOn(plots, from, to, { speed, nowMs: call.nowMs });
+      return walkOn(groundsOf(plots, call), from, to, { speed, nowMs: call.nowMs });
     },
     canSee(from, to) {
       needDoors(from, to);
-      return canSeeOn(plots, from, to, call.nowMs);
+      return canSeeOn(groundsOf(plots, call, to), from, to, call.nowMs);
     },
-    open(name, { lastsMs } = {}) {
-      beginChange(plots, call, 'maps.open');
-      const blueprint = plots.maps.atlas.blueprints.get(name);
-      if (blueprint?.isInstanced !== true)
-        throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
-      if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
-      const id = instances.open(blueprint, { nowMs: call.nowMs, isRevised: isRevised(call.here) }, lastsMs);
-      const instance = id === undefined ? undefined : register.withId(id);
-      return instance && gameMapOf(instance);
+    isFree(at) {
+      if (!supports(plots.maps, 'free-tiles'))
+        throw new InvalidInputError('maps.isFree() needs API level 3: write apiLevel: 3 in the options of world()');
+      if (!at) return false;
+      const place = placeAt(spot.parse(at, 'the place of maps.isFree()'), call.nowMs);
+      const map = register.open(register.at(place)?.id ?? 0);
+      if (map === undefined) return false;
+      needDoors(place, place);
+      return map.tiles.isFree(map.tiles.tileAt(place), map.closed);
     },
+    open: (name, options) => openInstance(plots, call, name, options),
     close(instance, { inMs = 0 } = {}) {
       beginChange(plots, call, 'maps.close');
       if (typeof instance?.id !== 'number' || register.withId(instance.id)?.isInstance === false)
@@ -98,6 +101,23 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   };
 }
 
+function openInstance(plots: Plots, call: Call, name: string, { lastsMs, partOf }: Parameters<Maps['open']>[1] = {}): ReturnType<Maps['open']> {
+  const { register, instances } = plots;
+  beginChange(plots, call, 'maps.open');
+  const blueprint = plots.maps.atlas.blueprints.get(name);
+  if (blueprint?.isInstanced !== true)
+    throw new InvalidInputError(`"${name}" is no instanced map: list it under instanced in tilemaps()`);
+  if (lastsMs !== undefined) mustBeSpan(lastsMs, 'lastsMs', 1);
+  const moment = { nowMs: call.nowMs, isRevised: isRevised(call.here) };
+  // Release 0.2.0 ignores the option.
+  const floor = moment.isRevised && partOf !== undefined ? Number(partOf?.id) : undefined;
+  if (floor !== undefined && register.open(floor)?.isInstance !== true)
+    throw new InvalidInputError('partOf is no open instance: pass a map that maps.open() has returned');
+  const id = instances.open(blueprint, moment, { lastsMs, partOf: floor });
+  const instance = id === undefined ? undefined : register.withId(id);
+  return instance && gameMapOf(instance);
+}
+
 /** Returns the `move` of a rule's context. It writes the stay, which the primary follows. */
 export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot) => void {
   const { register, instances, stays } = plots;
@@ -113,6 +133,8 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
         `move() can't put a player on tile ${Math.floor(x)}, ${Math.floor(y)} of "${map.name}": choose a tile of ground`,
       );
     }
+    if (isDoorInWay(plots, call, map, place))
+      throw new InvalidInputError(`move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`);
     const left = stays.of(playerOf(plots, player, 'move')).map;
     stays.move(player, { map, place }, call.movesFrom(player));
     if (left === map) return;

@@ -32,7 +32,8 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   const hearers = entries.filter(([, feature]) => feature['~plan'].opened !== undefined).map(([name]) => name);
   const editions = [...atlas.blueprints.values()].map(({ name, isInstanced, edition }) => [name, isInstanced, edition]);
   const doorColumns = entries.flatMap(([name, { parts }]) => doorColumnsIn(name, parts));
-  return { atlas, doorColumns, digest: digestOf([editions, atlas.start, hearers]) };
+  const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
+  return { atlas, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
 }
 
 export function atlasesIn(parts: Parts): readonly Atlas[] {

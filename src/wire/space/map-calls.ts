@@ -21,6 +21,23 @@ export interface DoorColumn {
   readonly column: string;
 }
 
+/** The row of a closed door that covers several tiles has this further field. */
+export const COVERS = '$covers';
+/** Names a rectangle of tiles. Its corner counts from the door's own tile. */
+export type Covers = readonly [x: number, y: number, width: number, height: number];
+
+/** Returns the numbers of the map's tiles that a door on this tile covers. */
+export function coveredTiles(tile: number, covers: unknown, map: Pick<MapNews, 'width' | 'height'>): readonly number[] {
+  if (tile < 0) return [];
+  if (!Array.isArray(covers)) return [tile];
+  const [across = 0, down = 0, width = 1, height = 1] = covers.map(Number);
+  const [left, top] = [(tile % map.width) + across, Math.floor(tile / map.width) + down];
+  const covered = [tile];
+  for (let y = Math.max(0, top); y < Math.min(map.height, top + height); y++)
+    for (let x = Math.max(0, left); x < Math.min(map.width, left + width); x++) covered.push(y * map.width + x);
+  return covered;
+}
+
 /** A client gets it when it appears, when the world moves its player, and when the speed or the tiles change. */
 export const MAP_PUSH = 'position.map';
 

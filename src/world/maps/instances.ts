@@ -2,8 +2,10 @@
 //
 // An instance is empty while none of its players stands in the region. So a player who is offline doesn't keep it open.
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
+// So a floor with players regularly restarts the other floors' time without players, in all logs.
 import type { Visitors } from '../region-visits.ts';
 import type { Blueprint } from './atlas.ts';
+import type { Floor, Floors } from './floors.ts';
 import type { PlotCopies } from './plot-copies.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
 import type { Stays } from './stays.ts';
@@ -12,6 +14,10 @@ import type { Stays } from './stays.ts';
 /** Instances count until their plots are free. */
 export const INSTANCES_MAX = 2_000;
 export const EMPTY_MS = 300_000;
+/** A floor with players tells the other floors this often. */
+const VISITED_MS = 60_000;
+/** A timer that is this late shows that its log was down. */
+const LATE_MS = 5_000;
 /** One entry handles at most this many rows, stays and plots. The next entry continues. */
 const SLICE_MAX = 1_000;
 
@@ -21,13 +27,21 @@ export interface Moment {
   readonly isRevised: boolean;
 }
 
+export interface Opening {
+  readonly lastsMs?: number | undefined;
+  /** The new instance is a further floor of this one. */
+  readonly partOf?: number | undefined;
+}
+
 export class Instances {
   readonly #plots: PlotRegister;
   readonly #stays: Stays;
   readonly #visitors: Visitors;
   readonly #copies: PlotCopies;
+  readonly #floors: Floors;
 
-  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors, copies: PlotCopies) {
+  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors, { copies, floors }: { copies: PlotCopies; floors: Floors }) {
+    this.#floors = floors;
     this.#copies = copies;
     this.#plots = plots;
     this.#stays = stays;
@@ -35,15 +49,36 @@ export class Instances {
   }
 
   /** Returns the new instance's ID, or `undefined` at the limit. */
-  open(blueprint: Blueprint, moment: Moment, lastsMs: number | undefined): number | undefined {
+  open(blueprint: Blueprint, moment: Moment, { lastsMs, partOf }: Opening): number | undefined {
     const { nowMs } = moment;
     if (this.#plots.rows.count('isInstance', true) >= INSTANCES_MAX) return undefined;
     const added = this.#copies.addInstance(blueprint, nowMs);
     if (added === undefined) return undefined;
-    const row = lastsMs === undefined ? added : this.#plots.rows.update(added.id, { closesAtMs: nowMs + lastsMs });
+    const inherited = partOf === undefined ? null : (this.#plots.rows.get(partOf)?.closesAtMs ?? null);
+    const closesAtMs = lastsMs === undefined ? inherited : nowMs + lastsMs;
+    const row = closesAtMs === null ? added : this.#plots.rows.update(added.id, { closesAtMs });
     this.#copies.tell({ kind: 'opened', rows: [row] });
     this.begin(row, moment);
+    if (partOf === undefined) return row.id;
+    const first = this.#floors.firstOf(partOf) ?? partOf;
+    const rows = [partOf, row.id].map((id) => ({ id, first }));
+    this.#copies.tell({ kind: 'floors', rows });
+    this.join(rows, nowMs);
     return row.id;
+  }
+
+  /** Makes these instances floors. */
+  join(floors: readonly Floor[], nowMs: number): void {
+    const known = floors.filter(({ id }) => this.#plots.rows.has(id));
+    for (const floor of known) this.#floors.add(floor);
+    for (const { id } of known) this.review(id, nowMs);
+  }
+
+  /** A player was on a floor of this dungeon just now. The empty floors' timers find the later time when they run. */
+  noteVisit(first: number, nowMs: number): void {
+    const { rows } = this.#plots;
+    for (const { id } of this.#floors.rows.by('first', first))
+      if ((rows.get(id)?.emptySinceMs ?? nowMs) < nowMs) rows.update(id, { emptySinceMs: nowMs });
   }
 
   /** Call it for each new row of an instance. */
@@ -60,6 +95,7 @@ export class Instances {
     if (!row.isClosing) this.#plots.close(id, moment.nowMs, this.#plots.nextStamp());
     this.#stays.release(id, Infinity);
     if (moment.isRevised) this.#vacate(row, Infinity, moment);
+    this.#floors.rows.delete(id);
     this.#plots.free(row);
   }
 
@@ -77,9 +113,15 @@ export class Instances {
     if (row === undefined || !row.isInstance || row.isClosing) return;
     const isServed = this.#copies.serves(row.plot);
     const isEmpty = isServed && !this.#stays.playersIn(id).some((player) => this.#visitors.players.has(player));
-    const emptySinceMs = isEmpty ? (row.emptySinceMs ?? nowMs) : null;
+    const first = isServed ? this.#floors.firstOf(id) : undefined;
+    if (first !== undefined && (!isEmpty || row.emptySinceMs === null)) {
+      this.noteVisit(first, nowMs);
+      this.#copies.tell({ kind: 'visited', first });
+    }
+    const emptySinceMs = isEmpty ? this.#emptySinceMs(row, nowMs) : null;
     // An instance with players has a timer too, because an erasure deletes a stay without notice.
-    const dueAtMs = Math.min(row.closesAtMs ?? Infinity, isServed ? (emptySinceMs ?? nowMs) + EMPTY_MS : Infinity);
+    const waitMs = first === undefined || isEmpty ? EMPTY_MS : VISITED_MS;
+    const dueAtMs = Math.min(row.closesAtMs ?? Infinity, isServed ? (emptySinceMs ?? nowMs) + waitMs : Infinity);
     if (dueAtMs <= nowMs) this.#plots.close(id, nowMs, this.#plots.nextStamp());
     else this.#plots.rows.update(id, { emptySinceMs, dueAtMs: dueAtMs === Infinity ? null : dueAtMs });
   }
@@ -96,11 +138,18 @@ export class Instances {
     }
   }
 
+  /** After an outage, a floor waits for the news of floors in other zones. */
+  #emptySinceMs({ id, emptySinceMs, dueAtMs }: PlotRow, nowMs: number): number {
+    const mayLackNews = this.#copies.link !== undefined && this.#floors.rows.has(id) && nowMs - (dueAtMs ?? nowMs) > LATE_MS;
+    return Math.max(emptySinceMs ?? nowMs, mayLackNews ? nowMs - EMPTY_MS + VISITED_MS : 0);
+  }
+
   /** Frees the plot once nothing is left on it. Returns how many stays and rows it handled. */
   #clear(row: PlotRow, max: number, moment: Moment): number {
     const released = this.#stays.release(row.id, max);
     const handled = released + this.#vacate(row, max - released, moment);
     if (handled >= max) return handled;
+    this.#floors.rows.delete(row.id);
     if (row.isInstance || !moment.isRevised) this.#plots.free(row);
     else this.#plots.keepVacant(row);
     if (row.isInstance) this.#copies.tell({ kind: 'freed', id: row.id });

@@ -3,8 +3,10 @@
 // `plot-register.ts` makes one for each plot in use. It holds no state of the log, so a rollback leaves it right.
 import type { LatLon } from '../../base/earth.ts';
 import { type ClosedTiles, NO_DOORS, TileMap } from '../../base/tile-map.ts';
+import { coveredTiles } from '../../wire/space/map-calls.ts';
 import type { Atlas, Blueprint } from './atlas.ts';
-import type { PlacedRows } from './placed-rows.ts';
+import { Gates } from './gates.ts';
+import type { Door, PlacedRows } from './placed-rows.ts';
 import { originOf } from './plot-grid.ts';
 import type { OpenMap } from './terrain.ts';
 
@@ -25,6 +27,9 @@ export class LaidMap implements OpenMap {
   readonly metresPerTile: number;
   readonly tiles: TileMap;
   readonly closed: ClosedTiles;
+  /** It has only the tiles on which closed doors' rows stand. */
+  readonly closedByRows: ClosedTiles;
+  readonly gates: Gates;
   readonly spawn: LatLon;
   readonly #rows: PlacedRows;
   #doors: ReadonlySet<number> = new Set();
@@ -41,7 +46,11 @@ export class LaidMap implements OpenMap {
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
     this.tiles = tilesOn(plot, blueprint, atlas);
-    this.closed = { has: (tile) => tile >= 0 && rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y) };
+    this.closedByRows = {
+      has: (tile) => tile >= 0 && rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y),
+    };
+    this.gates = new Gates(this, (tile) => rows.closedAt(plot, (tile % width) - x, Math.floor(tile / width) - y));
+    this.closed = { has: (tile) => rows.hasDoors && (this.closedByRows.has(tile) || this.gates.closes(tile)) };
     this.spawn = Object.freeze(this.tiles.placeOf(blueprint.spawn));
     this.#rows = rows;
   }
@@ -51,8 +60,9 @@ export class LaidMap implements OpenMap {
     const commits = this.#rows.doorCommits;
     if (commits === this.#doorCommits) return this.#doors;
     this.#doorCommits = commits;
-    const tiles = this.#rows.doorsOn(this.plot).map((place) => this.tiles.tileAt(place));
-    const doors = new Set(tiles.filter((tile) => tile >= 0));
+    const tilesOf = (door: Door): readonly number[] =>
+      coveredTiles(this.tiles.tileAt(door.place), this.gates.coversOf(door), this.blueprint.grid);
+    const doors = new Set(this.#rows.doorsOn(this.plot).flatMap(tilesOf));
     if (doors.size !== this.#doors.size || !doors.isSubsetOf(this.#doors)) this.#doors = doors;
     return this.#doors;
   }

@@ -46,6 +46,15 @@ export interface PlacedTable extends PlacedColumns {
   readonly undoLog: UndoLog;
 }
 
+/** Describes a row that can close tiles. */
+export interface Door {
+  readonly place: LatLon;
+  /** These parts of its key may be an object's ID. */
+  readonly keys: readonly unknown[];
+  /** Returns whether players know it by this table and key. */
+  isShownAs(of: string, key: unknown): boolean;
+}
+
 /** Returns the functions for the `many` of a table's plan. */
 export function plotIndexes(
   { place, morePlaces, blocking }: PlacedColumns,
@@ -78,6 +87,14 @@ function columnsOn({ place, morePlaces }: PlacedColumns, row: Row, plot: number)
 
 function isOfObject({ objectKeys }: PlacedColumns, row: Row, { id }: MapOnPlot): boolean {
   return objectKeys.some((column) => typeof row[column] === 'number' && Math.floor(row[column] / OBJECT_IDS) === id);
+}
+
+function doorOf({ table, place, objectKeys }: PlacedTable, row: Row): Door {
+  return {
+    place: row[place] as LatLon,
+    keys: objectKeys.map((column) => row[column]),
+    isShownAs: (of, key) => of === table.name && key === table.factOf(table.keyOf(row), undefined).key,
+  };
 }
 
 function tileKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
@@ -120,9 +137,22 @@ export class PlacedRows {
     return commits;
   }
 
-  /** Returns the places of a plot's doors, open or closed. */
-  doorsOn(plot: number): readonly LatLon[] {
-    return this.#doors.flatMap(({ table, place }) => table.by(ON_PLOT, plot).map((row) => row[place] as LatLon));
+  get hasDoors(): boolean {
+    return this.#doors.length > 0;
+  }
+
+  /** Returns the rows for which `isClosed` is true. */
+  closedAt(plot: number, x: number, y: number): readonly Door[] {
+    return this.isClosed(plot, x, y) ? this.#doorsBy(CLOSES, tileKey(plot, x, y)) : [];
+  }
+
+  /** Returns a plot's doors, open or closed. */
+  doorsOn(plot: number): readonly Door[] {
+    return this.#doorsBy(ON_PLOT, plot);
+  }
+
+  #doorsBy(index: string, value: number): readonly Door[] {
+    return this.#doors.flatMap((placed) => placed.table.by(index, value).map((row) => doorOf(placed, row)));
   }
 
   /** Returns the plots of a row's places. */

@@ -10,6 +10,7 @@ import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneLink } from '../zones/zoning.ts';
 import type { Blueprint } from './atlas.ts';
+import type { Floor } from './floors.ts';
 import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT } from './plot-grid.ts';
 import type { PlotRegister, PlotRow } from './plot-register.ts';
 import { PLOTS } from './terrain.ts';
@@ -32,6 +33,9 @@ export type PlotNews =
   | { readonly kind: 'maps'; readonly rows: readonly PlotRow[]; readonly lastId: number; readonly isFirst: boolean }
   | { readonly kind: 'opened'; readonly rows: readonly PlotRow[] }
   | { readonly kind: 'closes'; readonly id: number; readonly atMs: number }
+  | { readonly kind: 'floors'; readonly rows: readonly Floor[] }
+  /** A player was on a floor of this dungeon. */
+  | { readonly kind: 'visited'; readonly first: number }
   | { readonly kind: 'freed'; readonly id: number }
   /** Says which rules of `.opened` have run on plots that change logs. */
   | { readonly kind: 'told'; readonly rows: readonly Pick<PlotRow, 'id' | 'edition' | 'told'>[] }

@@ -13,10 +13,11 @@ import type { Plots } from './plots.ts';
 import { STAYS, staysPlan } from './stays.ts';
 
 const copying: Copying<Plots> = {
-  introduce({ copies, register }, zone, link) {
+  introduce({ copies, register, floors }, zone, link) {
     copies.link = link;
     copies.tellMaps(zone);
     copies.tell({ kind: 'opened', rows: register.rows.by('isInstance', true) }, zone);
+    if (floors.rows.size > 0) copies.tell({ kind: 'floors', rows: [...floors.rows] }, zone);
     copies.reserveFor(zone);
   },
   hear(plots, news, link) {
@@ -79,6 +80,10 @@ function takeNews(plots: Plots, news: PlotNews, moment: Moment): void {
       return;
     case 'closes':
       return instances.closeAt(news.id, news.atMs, nowMs);
+    case 'floors':
+      return instances.join(news.rows, nowMs);
+    case 'visited':
+      return instances.noteVisit(news.first, nowMs);
     case 'freed':
       return instances.forget(news.id, moment);
     case 'told':

@@ -10,6 +10,7 @@ import type { Visitors } from '../region-visits.ts';
 import type { Table } from '../tables/table.ts';
 import { UndoLog } from '../tables/undo-log.ts';
 import type { ZoneGuard } from '../zones/zoning.ts';
+import { Floors } from './floors.ts';
 import { Instances } from './instances.ts';
 import type { LaidMap } from './laid-map.ts';
 import { PlotCopies } from './plot-copies.ts';
@@ -20,6 +21,7 @@ import { MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
 /** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
 export interface WorldMaps extends MapsCode {
   readonly doorColumns: readonly DoorColumn[];
+  readonly apiLevel?: number;
 }
 
 export class Plots implements Terrain {
@@ -30,6 +32,7 @@ export class Plots implements Terrain {
   readonly stays: Stays;
   readonly instances: Instances;
   readonly copies: PlotCopies;
+  readonly floors: Floors;
   /** In a log with zones, it has the guard of the rule under way. */
   readonly zoned: { readonly guard: Pick<ZoneGuard, 'touches'> | undefined } | undefined;
 
@@ -39,8 +42,9 @@ export class Plots implements Terrain {
     this.register = new PlotRegister(maps, this.undoLog);
     this.stays = new Stays(this.register, maps.atlas.speed, this.undoLog);
     this.copies = new PlotCopies(this.register, this.undoLog);
-    this.instances = new Instances(this.register, this.stays, visitors, this.copies);
-    const tables = [this.register.totals, this.register.rows, this.stays.rows, this.copies.reserved];
+    this.floors = new Floors(this.register, this.undoLog);
+    this.instances = new Instances(this.register, this.stays, visitors, this);
+    const tables = [this.register.totals, this.register.rows, this.stays.rows, this.copies.reserved, this.floors.rows];
     this.tables = tables as readonly unknown[] as readonly Table[];
   }
 

@@ -1,6 +1,6 @@
 // Saves and loads the tables of `$plots`.
 //
-// The last table holds the reservations of zones. A region without zones leaves it out, and the earlier tables say so.
+// A region leaves out the reservations of zones and the floors until it has any. The first table says so.
 import type { Feature, NeededStates } from '../feature.ts';
 import { ofTables, type TablesState } from '../tables/of-tables.ts';
 import type { Plots } from './plots.ts';
@@ -12,7 +12,7 @@ export function savedPlots(create: (needed: NeededStates) => Plots): Saved {
   const load: Feature<Plots>['load'] = function* (reader, needed) {
     const plots = create(needed);
     for (const table of plots.tables)
-      if (table !== plots.tables.at(-1) || plots.copies.isInUse) yield* table.load(reader);
+      if (isInUse(plots, table)) yield* table.load(reader);
     plots.undoLog.follow();
     return plots;
   };
@@ -24,6 +24,10 @@ export function savedPlots(create: (needed: NeededStates) => Plots): Saved {
   };
 }
 
-function tablesInUse({ undoLog, tables, copies }: Plots): TablesState {
-  return { undoLog, tables: copies.isInUse ? tables : tables.slice(0, -1) };
+function tablesInUse(plots: Plots): TablesState {
+  return { undoLog: plots.undoLog, tables: plots.tables.filter((table) => isInUse(plots, table)) };
+}
+
+function isInUse({ copies, floors }: Plots, table: unknown): boolean {
+  return table === copies.reserved ? copies.isInUse : table !== floors.rows || floors.isInUse;
 }

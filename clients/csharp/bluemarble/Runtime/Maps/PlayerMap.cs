@@ -91,7 +91,7 @@ namespace BlueMarble
                 _closed.Clear();
                 foreach (Thing thing in _things)
                 {
-                    if (IsDoor(thing, true) && Holds(thing.Place)) _closed.Add(Lines.TileAt(thing.Place));
+                    if (IsDoor(thing, true) && Holds(thing.Place)) Close(Lines.TileAt(thing.Place), thing.Row["$covers"]);
                 }
                 return _closed;
             }
@@ -146,6 +146,18 @@ namespace BlueMarble
         internal Place Reach(Place from, Place to) => Lines.Reach(from, to, Closed);
 
         internal TilePoint VelocityOf(Track track) => new TilePoint((double)track.East / Lines.UnitsPerTile, (double)-track.North / Lines.UnitsPerTile);
+
+        // A gate's row names a rectangle, whose corner counts from the gate's own tile. Other doors name none.
+        private void Close(int tile, JsonValue covers)
+        {
+            _closed.Add(tile);
+            long left = tile % Width + covers[0].AsLong, top = tile / Width + covers[1].AsLong;
+            long right = Math.Min(Width, left + covers[2].AsLong), bottom = Math.Min(Height, top + covers[3].AsLong);
+            for (long y = Math.Max(0, top); y < bottom; y++)
+            {
+                for (long x = Math.Max(0, left); x < right; x++) _closed.Add((int)(y * Width + x));
+            }
+        }
 
         private bool IsDoor(Thing thing, bool mustBeClosed)
         {

@@ -1,0 +1,45 @@
+// Records which instances are floors of one dungeon. A player on any floor keeps all of them open.
+//
+// `instances.ts` keeps the timers. In a region with zones, each log has a copy of all rows.
+import { integer } from '../../wire/schema.ts';
+import { createTable } from '../tables/of-tables.ts';
+import type { RowOf } from '../tables/plan.ts';
+import type { Table } from '../tables/table.ts';
+import type { UndoLog } from '../tables/undo-log.ts';
+import type { PlotRegister } from './plot-register.ts';
+import { PLOTS } from './terrain.ts';
+
+/** This row of the register's totals says that the saved state has floors. */
+const IN_USE = { key: 2, code: '', lastId: 0, lastPlot: 0, stamp: 0, settled: 0 };
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+/** `first` is the ID of the dungeon's first floor, which may have closed. */
+const columns = { id: count, first: count };
+export type Floor = RowOf<typeof columns>;
+
+export class Floors {
+  readonly rows: Table<Floor, number>;
+  readonly #plots: PlotRegister;
+
+  constructor(plots: PlotRegister, undoLog: UndoLog) {
+    this.#plots = plots;
+    this.rows = createTable(
+      { name: `${PLOTS}.floors`, columns, key: 'id', by: ['first'], told: [], isFrozen: false },
+      undoLog,
+    );
+  }
+
+  get isInUse(): boolean {
+    return this.#plots.totals.has(IN_USE.key);
+  }
+
+  add(floor: Floor): void {
+    this.#plots.totals.put(IN_USE);
+    this.rows.put(floor);
+  }
+
+  /** Returns `undefined` for an instance that stands alone. */
+  firstOf(id: number): number | undefined {
+    return this.rows.get(id)?.first;
+  }
+}
