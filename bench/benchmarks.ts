@@ -17,6 +17,7 @@ import { benchGrowth } from './growth.ts';
 import { benchIdle } from './idle.ts';
 import { benchInstances } from './instances.ts';
 import { benchItems } from './items.ts';
+import { benchLayers } from './layers.ts';
 import { benchLogIns } from './log-ins.ts';
 import { benchLogs } from './logs.ts';
 import { benchLongPlay } from './long-play.ts';
@@ -196,6 +197,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       words: 'a number of rows',
       run: asNode(benchRanks),
     },
+    layers: { measures: 'memory and time for each of a million edited tiles', rounds: 1, run: asNode(benchLayers) },
     steps: { measures: 'what the step budget adds to a command', rounds: 5, run: asNode(benchSteps) },
     requests: {
       measures: 'the latency of a request beside plain commands',

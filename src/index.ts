@@ -41,6 +41,11 @@ export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './author
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
 export type { Bag } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
+export { layer } from './authoring/layers/layer.ts';
+export type { Layer, LayerOptions, TileAddress, Tiles, TilesToRead } from './authoring/layers/layer-api.ts';
+export { noise } from './authoring/layers/noise.ts';
+export type { TileToGenerate } from './world/layers/generated-tiles.ts';
+export type { BlankMap } from './authoring/maps/blank-map.ts';
 export type { GameMap, MapObject, Maps } from './authoring/maps/maps-api.ts';
 export { type Tilemaps, tilemaps, type TilemapsOptions } from './authoring/maps/tilemaps.ts';
 export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirror.ts';

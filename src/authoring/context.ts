@@ -3,6 +3,7 @@ import type { Shown } from '../wire/columns.ts';
 import type { Surroundings } from '../world/feature.ts';
 import type { Capability } from './capability.ts';
 import type { ChangingCopy, Crdt } from './crdt.ts';
+import type { Layer, Tiles, TilesToRead } from './layers/layer-api.ts';
 import type { Positions } from './positions.ts';
 import type { Event, Push, ToldValue } from './push.ts';
 import type { Ask } from './request-types.ts';
@@ -28,7 +29,7 @@ export interface Other<K = string, P = unknown> {
   readonly guarantee: K;
   readonly parts: P;
 }
-export type Part = Table | Push | Event | Capability<unknown, string> | Crdt | Other | Positions | Removed;
+export type Part = Table | Layer | Push | Event | Capability<unknown, string> | Crdt | Other | Positions | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
 
@@ -74,7 +75,7 @@ export type ToldIn<P, Kind extends 'push' | 'event'> = {
   [Name in keyof P as P[Name] extends { readonly kind: Kind } ? Name : never]: ToldValue<P[Name]>;
 };
 
-type TablesOf<P> = { readonly [Name in PartsThatAre<P, 'table'>]: Read<P[Name]> };
+type TablesOf<P> = { readonly [Name in PartsThatAre<P, 'table' | 'layer'>]: Read<P[Name]> };
 type Written<K, P> =
   P extends Table<infer Row, infer Key, infer Free, infer Found, infer Marks>
     ? K extends Merging
@@ -85,8 +86,10 @@ type Written<K, P> =
       : P extends Crdt<infer View>
         ? View
         : P extends Other<string, infer Parts>
-          ? { readonly [Name in PartsThatAre<Parts, 'table'>]: Written<K, Parts[Name]> }
-          : never;
+          ? { readonly [Name in PartsThatAre<Parts, 'table' | 'layer'>]: Written<K, Parts[Name]> }
+          : P extends Layer<infer Tile>
+            ? Tiles<Tile>
+            : never;
 /** The members of a capability that only read. */
 type Reader =
   | 'get'
@@ -113,9 +116,11 @@ type Read<P> =
         ? View
         : P extends Other<string, infer Parts>
           ? TablesOf<Parts>
-          : never;
+          : P extends Layer<infer Tile>
+            ? TilesToRead<Tile>
+            : never;
 
-type InContext = 'table' | 'capability' | 'crdt' | 'feature';
+type InContext = 'table' | 'layer' | 'capability' | 'crdt' | 'feature';
 /** The parts of a feature that a query can read. */
 export type ReadParts<P> = { readonly [Name in PartsThatAre<P, InContext>]: Read<P[Name]> };
 interface Changing<P> {

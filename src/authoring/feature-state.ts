@@ -40,6 +40,8 @@ import { Call } from './entry.ts';
 import { giveBack, lockedAmount } from './held-record.ts';
 import { type HiddenTables, NAME_MAX } from './hidden-names.ts';
 import { holdings } from './holdings.ts';
+import { joinLayer } from './layers/rule-layers.ts';
+import { storedParts } from './layers/world-layers.ts';
 import { joinMaps, objectPlaces, withPlotIndexes } from './maps/world-maps.ts';
 import type { Copies } from './mirrors/copies.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
@@ -112,7 +114,7 @@ export class TablePlans {
     const { formerly = name } = plan;
     const former = (part: string, before?: string): Pick<Plan<Fields>, 'wasNamed'> =>
       before === undefined && formerly === name ? {} : { wasNamed: `${formerly}.${before ?? part}` };
-    this.#of = Object.entries(plan.parts).flatMap(([part, each]) =>
+    this.#of = Object.entries(storedParts(plan.parts)).flatMap(([part, each]) =>
       each.kind === 'table'
         ? [
             {
@@ -218,6 +220,7 @@ export class TablePlans {
     }
     this.#addNeeded({ parts: parts as Context, reading: reading as Context, call, held }, needed, watched);
     call.zoned = this.zoning?.rulesOf(tables, [parts, reading, beside] as readonly Context[], needed);
+    this.#addLayers(tables, [parts, reading, beside] as readonly Context[], { needed, call, watched });
     const all = [held ?? [], tables.map(({ stored }) => stored), own].flat() as unknown as readonly Stored[];
     const visitors = needed.get(REGION_VISITS) as Visitors | undefined;
     if (visitors !== undefined) watched.set(REGION_VISITS, { undoLog: visitors.undoLog, readsTables: true });
@@ -270,6 +273,20 @@ export class TablePlans {
         if (other.lent !== undefined) call.borrowsFrom(other.call);
         watched.set(part, { undoLog: other.undoLog, readsTables: true });
       }
+    }
+  }
+
+  /** Rules get a layer's tiles in place of its table. */
+  #addLayers(
+    tables: readonly OwnTable[],
+    contexts: readonly Context[],
+    { needed, call, watched }: { needed: NeededStates; call: Call; watched: Map<string, WatchedPart> },
+  ): void {
+    for (const { part, stored } of tables.filter((each) => this.#plan.parts[each.part]?.kind === 'layer')) {
+      const [written, read] = joinLayer(this.#plan, needed, stored, call);
+      for (const [at, context] of contexts.entries()) Object.assign(context, { [part]: at === 0 ? written : read });
+      // A tile also depends on whether its map is open.
+      watched.set(PLOTS, { undoLog: (needed.get(PLOTS) as TablesState | undefined)?.undoLog, readsTables: true });
     }
   }
 
@@ -451,7 +468,9 @@ function tablePlan(name: string, { columns, found, compound, owner }: Table): Pl
  * The archive has neither raw bytes, nor places and the times of rules that look around: each step of a creature would be a line of the
  * audit log, which nobody removes.
  */
-function toldOf(part: string, { columns }: Table, { due }: FeaturePlan): Pick<Plan<Fields>, 'told'> {
+function toldOf(part: string, { columns }: Table, { due, parts }: FeaturePlan): Pick<Plan<Fields>, 'told'> {
+  // A layer's row holds hundreds of tiles.
+  if (parts[part]?.kind === 'layer') return { told: [] };
   const looking = due.flatMap(({ at, sees }) => (sees === undefined ? [] : [at]));
   const isArchived = ({ traits, schema: { form } }: AnyColumn['~column']): boolean =>
     !traits.includes('place') && form !== undefined;

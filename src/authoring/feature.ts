@@ -403,7 +403,7 @@ export type ContextOf<F> = F extends { readonly guarantee: infer K; readonly par
   ? CommandContext<K, P>
   : never;
 
-const KINDS = ['table', 'push', 'event', 'capability', 'crdt', 'feature', 'positions', 'removed'];
+const KINDS = ['table', 'layer', 'push', 'event', 'capability', 'crdt', 'feature', 'positions', 'removed'];
 /** A dot stands between the names of a feature, a table and a column; tables that no author sees begin with a dollar. */
 const NAME = /^[^.$][^.]*$/;
 

@@ -2,6 +2,7 @@
 import type { Capability } from './capability.ts';
 import type { Guarantee, Merging, Other } from './context.ts';
 import type { Crdt } from './crdt.ts';
+import type { Layer } from './layers/layer-api.ts';
 import type { Positions } from './positions.ts';
 import type { Event } from './push.ts';
 import type { Table } from './table.ts';
@@ -36,7 +37,9 @@ type ShownFault<K extends Guarantee, Part> = K extends 'regional'
     ? Marks extends `seen:${infer Column}`
       ? `players see "${Column}" where they stand, in a region: make the feature regional`
       : never
-    : never;
+    : Part extends Layer
+      ? 'a layer lies in a region: make the feature regional'
+      : never;
 type MergingFault<K extends Merging, Part> = Part extends Other
   ? `a ${K} feature reads its own tables alone`
   : Part extends Event

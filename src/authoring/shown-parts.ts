@@ -90,7 +90,7 @@ export function mustHaveOneKey(parts: Parts, at: string): void {
 /** Returns what a feature's rules can ask about places. */
 export function reachOf({ parts, commands, guarantee, apiLevel }: FeaturePlan): Reach {
   if (Object.values(parts).some((part) => part.kind === 'table' && columnsOf(part, 'place').length > 0)) return 'all';
-  if (atlasesIn(parts).length > 0) return 'all';
+  if (atlasesIn(parts).length > 0 || Object.values(parts).some(({ kind }) => kind === 'layer')) return 'all';
   if (guarantee !== 'regional' || !supports({ apiLevel }, 'nearness')) return 'none';
   if (declaresPositions(parts) || Object.values(commands).some(asksForPlayers)) return 'caller';
   if (supports({ apiLevel }, 'positions')) return 'undeclared';

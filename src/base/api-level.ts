@@ -74,6 +74,8 @@ export const FIRST_LEVELS = {
   'strict-absent-goods': 3,
   /** A finding throws in `dev` and in tests. A divided log rejects a rule whose true answer it can't know. */
   findings: 3,
+  /** Features may have tile layers. */
+  layers: 3,
   /** A feature can't release the locks of another feature. */
   'own-locks': 3,
   /** Tables and event handlers may name an owner. */

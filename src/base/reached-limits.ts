@@ -9,6 +9,7 @@ export type Limit =
   | 'near-players'
   | 'edge-sight'
   | 'path-search'
+  | 'failed-tiles'
   | 'walk-length'
   | 'refusal-detail'
   | 'event-names'

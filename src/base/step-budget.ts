@@ -11,7 +11,7 @@ export const STEPS_MAX = 20_000_000;
 /** A rule gets this many steps while it keeps running out of them. */
 export const REDUCED_STEPS_MAX = 100_000;
 /** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
-export const STEPS_OF = { read: 10, write: 20, message: 50, path: 1_000 } as const;
+export const STEPS_OF = { read: 10, write: 20, message: 50, path: 1_000, tileRead: 50, tileWrite: 1_000 } as const;
 /** It's the largest number that engines store without an allocation. */
 const UNLIMITED: number = 2 ** 30 - 1;
 
@@ -65,6 +65,11 @@ export function countWaitingStep(): boolean {
 /** Adds BlueMarble's own work to the running rule. It never throws: the rule's next step does. */
 export function addSteps(steps: number): void {
   if (stepsLeft >= 0) stepsLeft -= steps;
+}
+
+/** Returns how many steps the running rule has taken. */
+export function stepsTaken(): number {
+  return (runningLimit ?? UNLIMITED) - stepsLeft;
 }
 
 /** Sets the limits of the following rules, and returns the previous ones. */

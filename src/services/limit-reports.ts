@@ -16,6 +16,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'edge-sight': 'Rules find no player more than 1,000 m beyond the edge of a zone. Lower their sees to 1000',
   'path-search':
     'maps.walk gave up after 2,048 tiles and returned undefined, though a path may exist. Walk to a nearer place first',
+  'failed-tiles':
+    "The layer's generate failed for some tiles, so players can't use them. A rule that reads one gets the error. Publish a fix",
   'walk-length': 'A walk ends after one minute or 500 m, before its target. Walk again at way.until',
   'refusal-detail': 'The detail of a refusal was cut to 512 characters. Shorten it',
   'event-names': "An event had no room for the names of its columns. Make it smaller, or don't change its columns",
@@ -83,8 +85,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     "Staff have looked at players' data 100,000 times, so the oldest record was deleted early. Check which key reads so much",
 };
 
-/** These cost stored records or safety. Ordinary play reaches the others, so they don't count against a world's health. */
-const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks']);
+/** These cost records, safety or land. Ordinary play reaches the others, so they don't count against a world's health. */
+const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks', 'failed-tiles']);
 
 /** These histories stay full in a healthy world, so a node logs each only once after its start. */
 const HISTORIES: ReadonlySet<Limit> = new Set(['chat-history', 'ended-sagas', 'appointments', 'staff-calls']);

@@ -1,7 +1,17 @@
 // Checks that a map can be played on, and prepares it for its plots. A refusal names the file and the object.
 import { InvalidInputError } from '../../base/errors.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
-import { GROUND, gridOf, type MapData, objectLabel, type Point, type TileGrid, WATER } from '../../base/tile-grid.ts';
+import {
+  drawnAt,
+  GROUND,
+  isBlank,
+  gridOf,
+  type MapData,
+  objectLabel,
+  type Point,
+  type TileGrid,
+  WATER,
+} from '../../base/tile-grid.ts';
 import { type Blueprint, OBJECT_IDS } from '../../world/maps/atlas.ts';
 import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
 
@@ -49,14 +59,14 @@ export function digestOf(value: unknown): string {
   return [high, low].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
 }
 
-function checkObjects({ file, objects }: MapData, { width, tiles }: TileGrid): void {
+export function checkObjects({ file, objects }: MapData, grid: TileGrid): void {
   for (const object of objects) {
     const subject = `${file}, ${objectLabel(object)}`;
     if (object.id >= OBJECT_IDS)
       throw new InvalidInputError(`${subject}: its ID is too high. Give it one below ${OBJECT_IDS}.`);
     const x = Math.floor(object.x);
     const y = Math.floor(object.y);
-    const tile = tiles[y * width + x];
+    const tile = drawnAt(grid, y * grid.width + x);
     if (tile === GROUND || !ON_GROUND.includes(object.type)) continue;
     throw new InvalidInputError(
       `${subject}: it lies in ${tile === WATER ? 'water' : 'a wall'}, on tile ${x}, ${y}. Move it onto ground.`,
@@ -65,7 +75,8 @@ function checkObjects({ file, objects }: MapData, { width, tiles }: TileGrid): v
 }
 
 /** It's the middle of a tile, so that rounding never puts a player into the wall beside it. */
-function spawnOf({ file, objects }: MapData, { width, tiles }: TileGrid, use: MapUse): Point {
+export function spawnOf({ file, objects }: MapData, grid: TileGrid, use: MapUse): Point {
+  const { width, tiles } = grid;
   const spawn = objects.find(({ type }) => type === 'spawn');
   if (spawn !== undefined) return { x: Math.floor(spawn.x) + 0.5, y: Math.floor(spawn.y) + 0.5 };
   if (use.isStart || use.isInstanced) {
@@ -74,7 +85,7 @@ function spawnOf({ file, objects }: MapData, { width, tiles }: TileGrid, use: Ma
       `${file} has no spawn point, but "${use.name}" is ${role}: add an object of type spawn`,
     );
   }
-  const first = tiles.indexOf(GROUND);
+  const first = isBlank(grid) ? 0 : tiles.indexOf(GROUND);
   if (first < 0) throw new InvalidInputError(`${file} has no ground on which a player could stand: remove some walls`);
   return { x: (first % width) + 0.5, y: Math.floor(first / width) + 0.5 };
 }

@@ -30,10 +30,17 @@ export function mapDataOf(given: MapData | PlainGrid, name: string): MapData {
   if (!isFields(map) || !Array.isArray(map['rows'])) throw new InvalidInputError(whyNoMap(map, name));
   const file = map['kind'] === 'map' && typeof map['file'] === 'string' ? map['file'] : `The map "${name}"`;
   const rows = checkedRows(map['rows'], file);
-  const listed = map['objects'] ?? [];
+  const objects = checkedObjects(map['objects'] ?? [], file, { width: rows[0]?.length ?? 0, height: rows.length });
+  return { kind: 'map', file, rows, objects };
+}
+
+export function checkedObjects(
+  listed: unknown,
+  file: string,
+  { width, height }: { readonly width: number; readonly height: number },
+): readonly MapObjectData[] {
   if (!Array.isArray(listed)) throw new InvalidInputError(`${file}: objects must be a list, not ${quoted(listed)}.`);
   const objects = Array.from(listed, (object: unknown, index) => checkedObject(object, index + 1, file));
-  const [width, height] = [rows[0]?.length ?? 0, rows.length];
   const ids = new Set<number>();
   for (const object of objects) {
     const { id, x, y } = object;
@@ -45,7 +52,7 @@ export function mapDataOf(given: MapData | PlainGrid, name: string): MapData {
       `${subject}: its middle is at x ${x}, y ${y}, outside the ${width} by ${height} tiles. Move it onto the map.`,
     );
   }
-  return { kind: 'map', file, rows, objects };
+  return objects;
 }
 
 function whyNoMap(given: unknown, name: string): string {

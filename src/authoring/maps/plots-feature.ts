@@ -9,6 +9,7 @@ import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
 import { command, type EntryContext, type Feature } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { describeLayer } from '../../world/layers/region-layers.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
 import type { LaidMap } from '../../world/maps/laid-map.ts';
 import type { PlotsFeature } from '../../world/maps/maps-change.ts';
@@ -52,6 +53,7 @@ export function plotsFeature(maps: WorldMaps, hearers: readonly OpenedRules[]): 
     ...savedPlots((needed) => new Plots(maps, needed.get(REGION_VISITS) as Visitors, new ZonedRules(PLOTS))),
     name: PLOTS,
     atlas: maps.atlas,
+    layers: maps.layers?.map(describeLayer) ?? [],
     promise: 'regional',
     version: 1,
     needs: [REGION_VISITS],

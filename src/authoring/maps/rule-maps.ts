@@ -5,12 +5,13 @@ import type { Place } from '../../wire/calls/calls.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
-import { plotAt } from '../../world/maps/plot-grid.ts';
+import { isLargePlot, plotAt } from '../../world/maps/plot-grid.ts';
 import { holdsMaps, type Plots } from '../../world/maps/plots.ts';
 import { canSeeOn, walkOn } from '../../world/maps/walks.ts';
 import { isRevised } from '../../world/revision.ts';
 import { zoneHooksOf } from '../../world/zones/zone-guard.ts';
 import type { Call, Entry } from '../entry.ts';
+import { mustBeUncovered, needCover } from '../layers/rule-layers.ts';
 import { ground } from '../zones/rule-ground.ts';
 import { gameMapOf, objectsOf } from './game-map.ts';
 import type { Maps } from './maps-api.ts';
@@ -46,6 +47,8 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
     },
     distance(from, to) {
       if (!from || !to || plotAt(from) < 0 || plotAt(from) !== plotAt(to)) return Infinity;
+      // Earlier releases had no large plots, and their entries must replay alike.
+      if (isLargePlot(plotAt(from)) && register.at(from) === undefined) return Infinity;
       const start = placeNow(from);
       const end = placeNow(to);
       const north = end.lat - start.lat;
@@ -58,10 +61,11 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
 /** Returns the methods for the rules that `call` runs. */
 export function mapsApi(plots: Plots, call: Call): Maps {
   const { register, instances, stays } = plots;
-  // Doors are rows, which only the zone of their map has.
+  // Doors and edited tiles are rows, which only the zone of their map has.
   const needDoors = (from: Spot | null | undefined, to: Spot | null | undefined): void => {
     if (plots.maps.doorColumns.length > 0 && from && to && plotAt(from) === plotAt(to))
       ground.usesMap("a map's doors", from);
+    else if (register.layers.all.length > 0 && from && to && plotAt(from) === plotAt(to)) needCover(register.at(from));
   };
   return {
     ...readMaps(plots, (place) => placeAt(place, call.nowMs)),
@@ -101,7 +105,12 @@ export function mapsApi(plots: Plots, call: Call): Maps {
   };
 }
 
-function openInstance(plots: Plots, call: Call, name: string, { lastsMs, partOf }: Parameters<Maps['open']>[1] = {}): ReturnType<Maps['open']> {
+function openInstance(
+  plots: Plots,
+  call: Call,
+  name: string,
+  { lastsMs, partOf }: Parameters<Maps['open']>[1] = {},
+): ReturnType<Maps['open']> {
   const { register, instances } = plots;
   beginChange(plots, call, 'maps.open');
   const blueprint = plots.maps.atlas.blueprints.get(name);
@@ -134,8 +143,11 @@ export function moveOnMaps(plots: Plots, call: Call): (player: number, to: Spot)
       );
     }
     if (isDoorInWay(plots, call, map, place))
-      throw new InvalidInputError(`move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`);
+      throw new InvalidInputError(
+        `move() can't put a player into a closed door of "${map.name}": check maps.isFree(place) first`,
+      );
     const left = stays.of(playerOf(plots, player, 'move')).map;
+    if (left === map) mustBeUncovered(map, place);
     stays.move(player, { map, place }, call.movesFrom(player));
     if (left === map) return;
     instances.review(left.id, call.nowMs);

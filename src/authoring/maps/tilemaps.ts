@@ -4,11 +4,12 @@ import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import { type Atlas, type Blueprint, MAPS_MAX, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
-import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
+import { LARGE_MAPS_MAX, MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
 import type { Plots } from '../../world/maps/plots.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Capability } from '../capability.ts';
 import type { Call } from '../entry.ts';
+import { blankBlueprintOf, type BlankMap, isBlankMap } from './blank-map.ts';
 import { blueprintOf } from './blueprint.ts';
 import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
@@ -56,7 +57,7 @@ export interface Tilemaps<Name extends string = string, Instanced extends string
  * the result among the parts of each regional feature that uses maps.
  */
 export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
-  maps: Readonly<Record<Name, MapData | PlainGrid>>,
+  maps: Readonly<Record<Name, MapData | PlainGrid | BlankMap>>,
   options: TilemapsOptions<NoInfer<Name>, Instanced>,
 ): Tilemaps<Name, Instanced> {
   const names = Object.keys(Object(maps) as object).sort();
@@ -72,7 +73,9 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift };
-    return [name, blueprintOf(mapDataOf(maps[name as Name], name), use)] as const;
+    const given = maps[name as Name];
+    if (isBlankMap(given)) return [name, blankBlueprintOf(given, use)] as const;
+    return [name, blueprintOf(mapDataOf(given, name), use)] as const;
   });
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
   return {
@@ -145,7 +148,11 @@ function checkedShifts(names: readonly string[], shifted: unknown, metresPerTile
 }
 
 /** Any two maps can be neighbours. Their shifts must not narrow the gap that keeps players from seeing across. */
-function mustStayApart(blueprints: readonly Blueprint[], metresPerTile: number): void {
+function mustStayApart(all: readonly Blueprint[], metresPerTile: number): void {
+  // A large plot has room for any shift.
+  const blueprints = all.filter(({ isLarge }) => isLarge !== true);
+  if (all.length - blueprints.length > LARGE_MAPS_MAX)
+    refuse(`got more than ${LARGE_MAPS_MAX} maps of over ${MAP_METRES_MAX} metres: make some smaller`);
   for (const [axis, side] of [
     ['x', 'width'],
     ['y', 'height'],

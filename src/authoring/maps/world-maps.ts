@@ -14,6 +14,7 @@ import type { Fields, Plan } from '../../world/tables/plan.ts';
 import type { UndoLog } from '../../world/tables/undo-log.ts';
 import type { Parts } from '../context.ts';
 import type { Call } from '../entry.ts';
+import { layersOf } from '../layers/world-layers.ts';
 import type { FeaturePlan, SomeFeature } from '../plan.ts';
 import type { Sight } from '../sight.ts';
 import type { Table } from '../table.ts';
@@ -28,12 +29,13 @@ export function worldMapsOf(features: Readonly<Record<string, SomeFeature>>): Wo
   if (other !== undefined)
     throw new InvalidInputError('a world has one set of maps: call tilemaps() once, and give each feature its result');
   for (const [name, feature] of entries) refuseMisuse(name, feature, atlas !== undefined);
+  const layers = layersOf(features, atlas);
   if (atlas === undefined) return undefined;
   const hearers = entries.filter(([, feature]) => feature['~plan'].opened !== undefined).map(([name]) => name);
   const editions = [...atlas.blueprints.values()].map(({ name, isInstanced, edition }) => [name, isInstanced, edition]);
   const doorColumns = entries.flatMap(([name, { parts }]) => doorColumnsIn(name, parts));
   const apiLevel = Math.max(...entries.map(([, feature]) => feature['~plan'].apiLevel));
-  return { atlas, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
+  return { atlas, layers, doorColumns, apiLevel, digest: digestOf([editions, atlas.start, hearers]) };
 }
 
 export function atlasesIn(parts: Parts): readonly Atlas[] {

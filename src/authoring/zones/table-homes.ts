@@ -6,6 +6,7 @@
 // The faults say "slot" for a partition. Logs reply with these sentences, so their wording must stay.
 import type { Trait } from '../../wire/columns.ts';
 import type { Home } from '../../world/zones/table-zoning.ts';
+import { storedParts } from '../layers/world-layers.ts';
 import type { FeaturePlan, SavedTable } from '../plan.ts';
 import type { Table } from '../table.ts';
 
@@ -19,7 +20,9 @@ const APART = 'give it a place or a player, or move it to a linearizable feature
 
 export function tableHomes(feature: string, plan: FeaturePlan): TableHomes {
   const tables = new Map(
-    Object.entries(plan.parts).flatMap(([part, each]) => (each.kind === 'table' ? [[part, each] as const] : [])),
+    Object.entries(storedParts(plan.parts)).flatMap(([part, each]) =>
+      each.kind === 'table' ? [[part, each] as const] : [],
+    ),
   );
   const homes = new Map<string, Home>();
   const faults: string[] = [];

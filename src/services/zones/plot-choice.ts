@@ -5,7 +5,7 @@
 // Invariant: no chosen tile is smaller than a plot, because a map has no edges.
 import { isInside, quartersOf, tileAround, tileAt, tileName, type ZoneTile } from '../../base/zone-tiles.ts';
 import type { Atlas } from '../../world/maps/atlas.ts';
-import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
+import { FIRST_INSTANCE_PLOT, originOf, PLOT_COUNT, PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { type Ground, shareOf } from '../changes/tile-choice.ts';
 
@@ -29,7 +29,7 @@ export function choosePlots(
   name: string | null,
 ): readonly ZoneTile[] {
   const maps = [...world.open].filter(({ isInstance }) => !isInstance);
-  const plotOf = ({ tiles }: OpenMap): ZoneTile => tileAt(tiles.plot.origin, PLOT_SHIFT);
+  const plotOf = ({ tiles }: OpenMap): ZoneTile => tileAt(tiles.plot.origin, plotShiftAt(tiles.plot.origin));
   const isOwn = (tile: ZoneTile): boolean => shareOf(tile, ground) === 'all';
   if (name !== null && world.atlas.blueprints.get(name)?.isInstanced !== true)
     return maps

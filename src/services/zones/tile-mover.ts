@@ -21,7 +21,7 @@ import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { type ServiceCall, serviceCommand, serviceQuery, serviceValue } from '../../wire/calls/command.ts';
 import { emptyZone, learnOwners, PLAYERS_PER_CALL_MAX, sealTile, ZONES, zoneStanding } from '../../wire/zones/zones.ts';
 import { joinRules, RULES_JOIN } from '../../world/joined-features.ts';
-import { PLOT_SHIFT } from '../../world/maps/plot-grid.ts';
+import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
@@ -164,7 +164,7 @@ export class TileMover implements TaskSource {
     const isWhole = shareOf(move, { owners, log: plan.number }) === 'all';
     const waiting = isWhole ? await this.#seal(turn, { shift, x, y }, to) : TOO_LARGE;
     if (waiting !== TOO_LARGE) return waiting;
-    if (shift <= this.#shiftMin) return tooManyRows(move);
+    if (!this.#canDivide(move)) return tooManyRows(move);
     return this.#change((now) => withMoveDivided(now, move, quartersOf(move)));
   }
 
@@ -214,7 +214,7 @@ export class TileMover implements TaskSource {
     for (;;) {
       const waiting = await this.#seal(turn, tile, region);
       if (waiting !== TOO_LARGE) return waiting;
-      const quarter: ZoneTile | undefined = tile.shift > this.#shiftMin ? quartersOf(tile)[0] : undefined;
+      const quarter: ZoneTile | undefined = this.#canDivide(tile) ? quartersOf(tile)[0] : undefined;
       if (quarter === undefined) return tooManyRows(tile);
       tile = quarter;
     }
@@ -251,6 +251,11 @@ export class TileMover implements TaskSource {
     const places = this.#o.playersIn(plan.number)?.map(({ place }) => place);
     const sightMetres = plan.sightMetres ?? DEFAULT_SIGHT_METRES;
     return places && { log: plan.number, owners, sightMetres, shiftMin: this.#shiftMin, places };
+  }
+
+  #canDivide({ shift, x, y }: ZoneTile): boolean {
+    const min = this.#shiftMin;
+    return shift > (min === PLOT_SHIFT ? plotShiftAt({ lat: y * 2 ** shift, lon: x * 2 ** shift }) : min);
   }
 
   get #shiftMin(): number {

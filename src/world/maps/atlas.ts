@@ -11,6 +11,8 @@ export const OBJECT_IDS: number = 2 ** 20;
 export interface Blueprint {
   readonly name: string;
   readonly isInstanced: boolean;
+  /** A map that is too wide for an ordinary plot lies on a large one. */
+  readonly isLarge?: boolean;
   readonly grid: TileGrid;
   readonly objects: readonly MapObjectData[];
   /** The `spawn` object. On a map without one, it's the first tile of ground. */

@@ -2,7 +2,7 @@
 //
 // `map-edits.ts` asks. Landmarks vote on how far the drawing has moved: the corners of walls and water, and the objects.
 // Invariant: swapping the versions gives the same kind of edit, so a studio can take an accepted edit back.
-import { type MapObjectData, type Point, type TileGrid, WALL } from '../../base/tile-grid.ts';
+import { isBlank, type MapObjectData, type Point, type TileGrid, WALL } from '../../base/tile-grid.ts';
 import type { Blueprint } from './atlas.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
@@ -38,6 +38,9 @@ export function editKindOf(before: Blueprint, after: Blueprint): EditKind {
   const isResized = before.grid.width !== after.grid.width || before.grid.height !== after.grid.height;
   const moves = objectMoves(before, after);
   const staysPut = !isResized && isSame(expected, { x: 0, y: 0 });
+  // A blank map has no landmarks. Its layers count from the top left corner, so it grows at the other edges.
+  if (isBlank(before.grid) || isBlank(after.grid))
+    return { kind: staysPut || isBlank(before.grid) === isBlank(after.grid) ? 'in-place' : 'unclear' };
   if (staysPut && isMajority(moves, expected)) return { kind: 'in-place' };
   const [one, other] = [withCorners(before, isResized), withCorners(after, isResized)];
   // Landmarks come from the plainer version, because the other has those of the added areas too.

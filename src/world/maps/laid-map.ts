@@ -2,8 +2,11 @@
 //
 // `plot-register.ts` makes one for each plot in use. It holds no state of the log, so a rollback leaves it right.
 import type { LatLon } from '../../base/earth.ts';
-import { type ClosedTiles, NO_DOORS, TileMap } from '../../base/tile-map.ts';
+import { drawnAt, GROUND } from '../../base/tile-grid.ts';
+import type { TileCover } from '../../base/tile-layers.ts';
+import { type ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { coveredTiles } from '../../wire/space/map-calls.ts';
+import type { LaidLayers, RegionLayers } from '../layers/region-layers.ts';
 import type { Atlas, Blueprint } from './atlas.ts';
 import { Gates } from './gates.ts';
 import type { Door, PlacedRows } from './placed-rows.ts';
@@ -11,10 +14,10 @@ import { originOf } from './plot-grid.ts';
 import type { OpenMap } from './terrain.ts';
 
 /** A shifted grid moves the other way on its plot. So each spot of the drawing keeps its place, and no row changes. */
-export function tilesOn(plot: number, { grid, shift }: Blueprint, { unitsPerTile }: Atlas): TileMap {
+export function tilesOn(plot: number, { grid, shift }: Blueprint, { unitsPerTile }: Atlas, cover?: TileCover): TileMap {
   const { lat, lon } = originOf(plot);
   const origin = { lat: lat + shift.y * unitsPerTile, lon: lon - shift.x * unitsPerTile };
-  return new TileMap(grid, { origin, unitsPerTile });
+  return new TileMap(grid, { origin, unitsPerTile }, cover);
 }
 
 export class LaidMap implements OpenMap {
@@ -25,6 +28,7 @@ export class LaidMap implements OpenMap {
   readonly isInstance: boolean;
   readonly hash: string;
   readonly metresPerTile: number;
+  readonly layers: LaidLayers | undefined;
   readonly tiles: TileMap;
   readonly closed: ClosedTiles;
   /** It has only the tiles on which closed doors' rows stand. */
@@ -35,7 +39,12 @@ export class LaidMap implements OpenMap {
   #doors: ReadonlySet<number> = new Set();
   #doorCommits = -1;
 
-  constructor({ id, plot }: Pick<LaidMap, 'id' | 'plot'>, blueprint: Blueprint, atlas: Atlas, rows: PlacedRows) {
+  constructor(
+    { id, plot }: Pick<LaidMap, 'id' | 'plot'>,
+    blueprint: Blueprint,
+    atlas: Atlas,
+    { placed: rows, layers }: { readonly placed: PlacedRows; readonly layers: RegionLayers },
+  ) {
     const { width } = blueprint.grid;
     const { x, y } = blueprint.shift;
     this.id = id;
@@ -45,7 +54,8 @@ export class LaidMap implements OpenMap {
     this.isInstance = blueprint.isInstanced;
     this.hash = blueprint.hash;
     this.metresPerTile = atlas.metresPerTile;
-    this.tiles = tilesOn(plot, blueprint, atlas);
+    this.layers = layers.over({ id, plot, blueprint });
+    this.tiles = tilesOn(plot, blueprint, atlas, this.layers?.canBlock === true ? this.layers : undefined);
     this.closedByRows = {
       has: (tile) => tile >= 0 && rows.isClosed(plot, (tile % width) - x, Math.floor(tile / width) - y),
     };
@@ -67,8 +77,8 @@ export class LaidMap implements OpenMap {
     return this.#doors;
   }
 
-  /** Whether the place is on this map, and neither in a wall nor in water. Doors don't count. */
+  /** Whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */
   isGround(place: LatLon): boolean {
-    return this.tiles.isFree(this.tiles.tileAt(place), NO_DOORS);
+    return drawnAt(this.tiles.grid, this.tiles.tileAt(place)) === GROUND;
   }
 }

@@ -2,7 +2,7 @@
 //
 // `group-machine.ts` asks in the entry that changes the rules, so `publish`, `dev` and `up` refuse the same files.
 // `maps-change.ts` has checked the names of the maps by then. A studio can accept each edit under `acceptedEdits`.
-import { objectLabel } from '../../base/tile-grid.ts';
+import { objectLabel, type Point } from '../../base/tile-grid.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
 import { type RunningFeatures, RulesRefused } from '../running-features.ts';
 import { type Atlas, type Blueprint, blueprintFor } from './atlas.ts';
@@ -23,7 +23,7 @@ export function checkMapEdits(before: RunningFeatures, next: RunningFeatures, ru
   for (const was of former.blueprints.values()) {
     const is = blueprintFor(atlas, was.name);
     if (is === undefined || is.edition === was.edition || accepted.includes(editName(was, is))) continue;
-    const fault = drawingFault(was, is) ?? edgeFault(was, is, plots);
+    const fault = drawingFault(was, is) ?? edgeFault(was, is, plots) ?? layerFault(was, is, plots);
     if (fault !== undefined)
       throw new RulesRefused(`${fault}. To take the edit as it is, add acceptedEdits: ['${editName(was, is)}']`);
   }
@@ -69,6 +69,23 @@ export function losesTiles(was: Blueprint, is: Blueprint): boolean {
   const [left, top] = [is.shift.x - was.shift.x, is.shift.y - was.shift.y];
   const [right, bottom] = [is.grid.width - was.grid.width - left, is.grid.height - was.grid.height - top];
   return Math.min(left, top, right, bottom) < 0;
+}
+
+function layerFault(was: Blueprint, is: Blueprint, { register }: Plots): string | undefined {
+  if (!losesTiles(was, is)) return undefined;
+  const isCut = (map: number, tile: Point): boolean =>
+    !hasTile(is, tile) && hasTile(was, tile) && register.open(map)?.blueprint === is;
+  for (const { name, edits } of register.layers.all) {
+    const cut = edits?.find(isCut);
+    if (cut !== undefined)
+      return `the map "${is.name}" loses tile ${cut.x + was.shift.x}, ${cut.y + was.shift.y}, where ${name} has an edit. Reset such tiles first`;
+  }
+  return undefined;
+}
+
+/** `x` and `y` count from the plot's origin. */
+function hasTile({ grid, shift }: Blueprint, { x, y }: Point): boolean {
+  return x + shift.x >= 0 && y + shift.y >= 0 && x + shift.x < grid.width && y + shift.y < grid.height;
 }
 
 function edgeFault(was: Blueprint, is: Blueprint, { register, maps }: Plots): string | undefined {

@@ -4,8 +4,10 @@
 // 1. A change deletes a map's rows only if the code lists the map under `removed`.
 // 2. A change keeps the size of tiles. `map-edits.ts` checks the drawings.
 import { InvalidInputError } from '../../base/errors.ts';
+import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { Feature } from '../feature.ts';
 import { type Atlas, blueprintFor } from './atlas.ts';
+import { MAP_METRES_MAX } from './plot-grid.ts';
 import type { PlotRegister } from './plot-register.ts';
 import { PLOTS } from './terrain.ts';
 
@@ -15,6 +17,7 @@ const NAMED_MAX = 3;
 /** The feature `$plots` shows its maps, because it has no state to ask while it's disabled. */
 export interface PlotsFeature<State = unknown> extends Feature<State> {
   readonly atlas: Atlas;
+  readonly layers: readonly LayerDescription[];
 }
 
 /** The check reads these parts of `Plots`. */
@@ -56,6 +59,12 @@ function mapFault(name: string, isInstanced: boolean, before: Atlas, after: Atla
     return (
       `the map "${name}" can't ${isInstanced ? 'stop being' : 'become'} instanced, because its rows would be deleted. ` +
       `To delete them, give the map a new name, and add removed: ['${name}'] to the options of tilemaps()`
+    );
+  }
+  if ((heir.isLarge === true) !== ((blueprintFor(before, name) ?? heir).isLarge === true)) {
+    return (
+      `the map "${name}" can't grow or shrink past ${MAP_METRES_MAX} metres, because its stored places would move. ` +
+      'Add a map with a new name'
     );
   }
   if (heir.name === name || !before.blueprints.has(heir.name) || before.renamed.get(name) === heir.name)

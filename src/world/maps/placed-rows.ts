@@ -3,7 +3,7 @@
 // In a world with maps, each table with a place has the indexes of `plotIndexes`. A table keeps its indexes through
 // writes, rollbacks, restores and publishes. So the closed tiles are never stored, and can't differ from the rows.
 import type { LatLon } from '../../base/earth.ts';
-import { SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { OBJECT_IDS } from './atlas.ts';
@@ -16,8 +16,8 @@ const ON_PLOT = '$plot';
 const CLOSES = '$closes';
 const NAMES_PLOT = '$names';
 
-/** A shifted map reaches up to one side's length beyond an unshifted one, in each direction. */
-const REACH = 3 * SIDE_TILES_MAX;
+/** A shifted map reaches up to `SIDE_TILES_MAX` beyond an unshifted one, in each direction. */
+const REACH = BLANK_SIDE_TILES_MAX + 2 * SIDE_TILES_MAX;
 
 interface MapOnPlot {
   readonly id: number;
@@ -103,7 +103,7 @@ function tileKeysAt(place: LatLon, unitsPerTile: number): readonly number[] {
   const origin = originOf(plot);
   const x = Math.floor((place.lon - origin.lon) / unitsPerTile);
   const y = Math.floor((origin.lat - place.lat) / unitsPerTile);
-  return Math.min(x, y) < -SIDE_TILES_MAX || Math.max(x, y) >= 2 * SIDE_TILES_MAX ? [] : [tileKey(plot, x, y)];
+  return Math.min(x, y) < -SIDE_TILES_MAX || Math.max(x, y) >= REACH - SIDE_TILES_MAX ? [] : [tileKey(plot, x, y)];
 }
 
 function tileKey(plot: number, x: number, y: number): number {

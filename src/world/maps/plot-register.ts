@@ -7,6 +7,7 @@ import { noteLimit } from '../../base/reached-limits.ts';
 import type { LatLon } from '../../base/earth.ts';
 import { invariant } from '../../base/errors.ts';
 import { boolean, integer, list, nullable, text } from '../../wire/schema.ts';
+import { type LayerCode, RegionLayers } from '../layers/region-layers.ts';
 import { createTable } from '../tables/of-tables.ts';
 import type { RowOf } from '../tables/plan.ts';
 import type { Table } from '../tables/table.ts';
@@ -60,12 +61,14 @@ export interface MapsCode {
   readonly atlas: Atlas;
   /** Changes with the maps, their options, and the features that have `opened`. */
   readonly digest: string;
+  readonly layers?: readonly LayerCode[];
 }
 
 export class PlotRegister {
   readonly rows: Table<PlotRow, number>;
   readonly totals: Table<Totals, number>;
   readonly placed: PlacedRows = new PlacedRows();
+  readonly layers: RegionLayers;
   readonly #code: MapsCode;
   /** By plot. */
   readonly #laid = new Map<number, LaidMap>();
@@ -73,6 +76,7 @@ export class PlotRegister {
   constructor(code: MapsCode, undoLog: UndoLog) {
     const hidden = { told: [], isFrozen: false } as const;
     this.#code = code;
+    this.layers = new RegionLayers(code.layers ?? []);
     this.totals = createTable({ ...hidden, name: `${PLOTS}.totals`, columns: totalColumns, key: 'key' }, undoLog);
     this.rows = createTable(
       {
@@ -240,11 +244,12 @@ export class PlotRegister {
   #coming(): readonly PlotRow[] {
     if (this.isSettled) return [];
     const rows: PlotRow[] = [];
-    let plot = 0;
+    const next = { usual: 0, large: PLOT_COUNT };
     for (const blueprint of this.#code.atlas.blueprints.values()) {
       if (blueprint.isInstanced || this.#listed(blueprint.name) !== undefined) continue;
-      while (this.rows.count('plot', plot) > 0) plot += 1;
-      rows.push(newRow(blueprint, this.#totals.lastId + rows.length + 1, plot++));
+      const size = blueprint.isLarge === true ? 'large' : 'usual';
+      while (this.rows.count('plot', next[size]) > 0) next[size] += 1;
+      rows.push(newRow(blueprint, this.#totals.lastId + rows.length + 1, next[size]++));
     }
     return rows;
   }
@@ -260,7 +265,7 @@ export class PlotRegister {
     const known = this.#laid.get(row.plot);
     // After a rollback, another instance may have the same ID and plot.
     if (known?.id === row.id && known.blueprint === blueprint) return known;
-    const laid = new LaidMap(row, blueprint, this.#code.atlas, this.placed);
+    const laid = new LaidMap(row, blueprint, this.#code.atlas, this);
     this.#laid.set(row.plot, laid);
     return laid;
   }

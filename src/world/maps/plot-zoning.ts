@@ -30,7 +30,8 @@ const copying: Copying<Plots> = {
     const rows = moving.map(({ id, edition, told }) => ({ id, edition, told }));
     if (rows.length > 0) copies.tell({ kind: 'told', rows });
   },
-  opens({ register: { rows } }, tile) {
+  opens({ register: { rows, layers } }, tile) {
+    layers.written.noteAll();
     for (const { id, isInstance, isClosing } of [...rows].filter(({ plot }) => isPlotIn(plot, tile))) {
       const dueAtMs = isInstance || isClosing ? 0 : null;
       rows.update(id, { opensAtMs: isClosing ? null : 0, emptySinceMs: null, dueAtMs });

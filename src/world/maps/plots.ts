@@ -4,6 +4,7 @@
 // has players and instances.
 import type { LatLon } from '../../base/earth.ts';
 import type { TileGrid } from '../../base/tile-grid.ts';
+import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Feature, Surroundings } from '../feature.ts';
 import type { Visitors } from '../region-visits.ts';
@@ -13,10 +14,11 @@ import type { ZoneGuard } from '../zones/zoning.ts';
 import { Floors } from './floors.ts';
 import { Instances } from './instances.ts';
 import type { LaidMap } from './laid-map.ts';
+import type { PlotsFeature } from './maps-change.ts';
 import { PlotCopies } from './plot-copies.ts';
 import { type MapsCode, PlotRegister } from './plot-register.ts';
 import { type LaidStay, Stays } from './stays.ts';
-import { MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
+import { type ChunkChanges, MAPS_ORIGIN, PLOTS, type Terrain } from './terrain.ts';
 
 /** Each call of `world()` makes one, and gives it to `$plots` and to all regional features. */
 export interface WorldMaps extends MapsCode {
@@ -52,6 +54,11 @@ export class Plots implements Terrain {
     return this.maps.doorColumns;
   }
 
+  get chunkChanges(): ChunkChanges | undefined {
+    const { all, written } = this.register.layers;
+    return all.length === 0 ? undefined : written;
+  }
+
   stayOf(player: number): LaidStay {
     return this.stays.of(player);
   }
@@ -76,6 +83,11 @@ export function terrainOf(stateOf: (feature: string) => unknown): Terrain | unde
 
 export function hasMaps(features: readonly Pick<Feature, 'name'>[]): boolean {
   return features.some(({ name }) => name === PLOTS);
+}
+
+/** Lists a world's layers, each with its `seen` columns. */
+export function layersIn(features: readonly Pick<Feature, 'name'>[]): readonly LayerDescription[] {
+  return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.layers ?? [];
 }
 
 /** Whether this log is the region with the maps. A log without a topology is. */

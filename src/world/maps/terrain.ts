@@ -38,6 +38,8 @@ export interface MapLayers {
   readonly described: readonly LayerDescription[];
   /** Builds a chunk. `x` and `y` count chunks from the map's top left corner. If a generator fails, its tiles stop all. */
   chunkAt(x: number, y: number): LayerChunk;
+  /** Returns the code of one tile in each described layer. */
+  codesAt(x: number, y: number): readonly number[];
 }
 
 /** Names a chunk by the ID of its map, and by the `x` and `y` of `chunkAt`. */
@@ -58,7 +60,7 @@ export interface ChunkChanges {
 /** Where the log has a player. */
 export interface Stay {
   readonly map: OpenMap;
-  /** The place of the last `move`, or the last one that a primary has saved since. It's never in a wall. */
+  /** The place of the last `move`, or the last one that a primary has saved since. It's never in a drawn wall. */
   readonly place: LatLon;
   /** In metres per second. */
   readonly speed: number;

@@ -6,6 +6,7 @@
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { TileMap } from '../../base/tile-map.ts';
 import { firstLeg } from '../../base/tile-path.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
@@ -48,7 +49,7 @@ export function walkOn(
   return legEnd && beforeWalls(ground, straightWalk(standing, legEnd, speed, nowMs));
 }
 
-/** Returns whether no wall and no closed door lies between two places. A closed door can itself be seen. */
+/** Returns whether no wall and no closed door lies between two places. A door or a layer's tile can itself be seen. */
 export function canSeeOn(
   grounds: Grounds,
   from: Spot | null | undefined,
@@ -59,7 +60,10 @@ export function canSeeOn(
   if (line === undefined) return false;
   const { tiles, closed } = line.ground;
   const last = tiles.tileAt(line.end);
-  return tiles.canSee(line.start, line.end, { has: (tile) => tile !== last && closed.has(tile) });
+  const { grid, plot, cover } = tiles;
+  const before =
+    cover && new TileMap(grid, plot, { stopsAt: (x, y) => (y * grid.width + x === last ? 0 : cover.stopsAt(x, y)) });
+  return (before ?? tiles).canSee(line.start, line.end, { has: (tile) => tile !== last && closed.has(tile) });
 }
 
 /** Returns where both places are now, if they lie on the same map. */

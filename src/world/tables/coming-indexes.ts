@@ -226,7 +226,8 @@ class Misfits implements Coming {
     let first: number | undefined;
     for (const slot of this.#slots) if (first === undefined || turnOf(slot) < turnOf(first)) first = slot;
     if (first === undefined) return undefined;
-    const value = shown(valueOf(this.#column, at(first) ?? {}));
+    const stored = valueOf(this.#column, at(first) ?? {});
+    const value = shown((this.#column.schema as PackedSchema).misfitIn?.(stored) ?? stored);
     const rows = this.#slots.size === 1 ? '1 row has a value' : `${this.#slots.size} rows have values`;
     return `${rows} that ${path} doesn't take any more, such as ${value}. Let the column take them, or change those rows first`;
   }
@@ -244,6 +245,11 @@ class Misfits implements Coming {
       return false;
     }
   }
+}
+
+/** A schema that packs many values into one can name the value that doesn't fit. */
+export interface PackedSchema {
+  misfitIn?(packed: unknown): unknown;
 }
 
 /** The least few, numbers first: the same on every copy, whatever the order in which they came. */
