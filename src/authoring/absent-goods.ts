@@ -10,6 +10,7 @@ import type { Ledger } from '../world/ledger/ledger.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
 import { ownerIn } from './item-owners.ts';
+import type { Bag } from '../wire/economy/bags.ts';
 
 /** The ledger gives these refusals for goods that it can't see. */
 const MISSING: readonly string[] = ['not-enough-gold', 'not-yours', 'not-enough-items'];
@@ -29,9 +30,9 @@ export class AbsentGoods {
   }
 
   /** Returns the owner that a method's further arguments name. The rule reads their goods if an item isn't here. */
-  ownerOf(method: string, items: readonly number[], further: readonly unknown[]): number | undefined {
+  ownerOf(method: string, items: readonly number[], further: readonly unknown[]): number | Bag | undefined {
     const owner = ownerIn(further, this.#call);
-    if (owner === undefined || !this.#isAbsent(owner)) return owner;
+    if (typeof owner !== 'number' || !this.#isAbsent(owner)) return owner;
     if (items.some((id) => this.#ledger.rows.item(id) === undefined)) this.noteRead(method, owner);
     return owner;
   }

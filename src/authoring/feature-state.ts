@@ -86,6 +86,8 @@ export interface FeatureState extends TablesState, Waiting {
   readonly hidden: HiddenTables | undefined;
   /** This table records the goods that the feature has set aside, if it keeps one. */
   readonly held: HeldTable | undefined;
+  /** It's absent unless the feature uses `holdings` in the economy. */
+  readonly ledger: Ledger | undefined;
   /** The players in the region, if the feature is regional and hears of them. */
   readonly visitors: Visitors | undefined;
 }
@@ -243,6 +245,7 @@ export class TablePlans {
       last,
       hidden,
       held,
+      ledger: needed.get(holdings.of) as Ledger | undefined,
       visitors,
       waitsFor: this.#waiting(needed),
     };

@@ -18,8 +18,8 @@ import { type Bag, bagColumn } from '../wire/economy/bags.ts';
 export type { HeldItem, Holdings, Stake } from './ledger-holdings.ts';
 
 /** The part that `holdings.with()` returns. `P` is the type of an item's properties, and `Slot` names the slots. */
-export interface HoldingsWith<P, Slot extends string>
-  extends Capability<ItemHoldings<P, Slot>, 'linearizable'>, Catalogued<P>, Mirrorable<MirroredGoods<P, Slot>> {
+export interface HoldingsWith<P, Slot extends string, Kept extends string = never>
+  extends Capability<ItemHoldings<P, Slot, Kept>, 'linearizable'>, Catalogued<P>, Mirrorable<MirroredGoods<P, Slot>> {
   /** The kinds, properties and currencies, and the size of a bag. */
   readonly catalogue: Catalogue;
   /** Returns a column that gives each row its own bag with this many places. It needs API level 3. */
@@ -34,9 +34,9 @@ export interface HoldingsPart extends Capability<Holdings, 'linearizable'> {
    * Returns a part like `holdings` that also has stacks, item properties, equipment and currencies. A world has one
    * catalogue, so call this once and use the result in every feature.
    */
-  with<const Row extends KindRow, P extends Columns = Record<never, never>>(
-    options: CatalogueOptions<Row, P>,
-  ): HoldingsWith<Shown<ObjectOf<P>>, SlotIn<Row>>;
+  with<const Row extends KindRow, P extends Columns = Record<never, never>, Bound extends string = never>(
+    options: CatalogueOptions<Row, P, Bound>,
+  ): HoldingsWith<Shown<ObjectOf<P>>, SlotIn<Row>, [Bound] extends [never] ? never : 'untradeable'>;
 }
 
 /**
@@ -145,9 +145,9 @@ function ownerAtHome(
   { others, rows }: Ledger,
   items: readonly number[],
   further: readonly unknown[],
-): number | undefined {
+): number | Bag | undefined {
   const owner = ownerIn(further);
-  if (owner === undefined || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id))) return owner;
+  if (typeof owner !== 'number' || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id))) return owner;
   throw notInQuery('kindsOf', owner);
 }
 

@@ -18,6 +18,7 @@ import type { Restriction } from '../wire/economy/restriction-calls.ts';
 import {
   allOf,
   droppedRefusal,
+  endOffers,
   holderIn,
   moveGoods,
   type MoveOptions,
@@ -77,11 +78,12 @@ type Unchanged = Pick<Holdings, 'has' | 'restriction' | 'pay' | 'useUp' | 'spend
 
 /**
  * The methods by which a rule reads and changes players' goods in a world with a catalogue. They refuse as those of
- * `Holdings` do. Queries can use only `of`, `has`, `kindsOf`, `kind`, `item` and `equipped`.
+ * `Holdings` do. Queries can use only `of`, `has`, `kindsOf`, `kind`, `item` and `equipped`. `Kept` is the refusal
+ * for untradeable goods, if the catalogue has any.
  */
-export interface ItemHoldings<P = Props, Slot extends string = string> extends Unchanged {
+export interface ItemHoldings<P = Props, Slot extends string = string, Kept extends string = never> extends Unchanged {
   /** Has the methods that can refuse. If one of these refuses, the rule may go on. It needs API level 3. */
-  readonly try: Pick<ItemHoldings<P, Slot>, (typeof REFUSING)[number]>;
+  readonly try: Pick<ItemHoldings<P, Slot, Kept>, (typeof REFUSING)[number]>;
   /**
    * Moves goods between players and bags: all of them, or none. `'all'` includes equipment, and leaves a player the goods
    * that are set aside or untradeable. It needs API level 3.
@@ -97,7 +99,7 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
     player: Owner,
   ): { readonly gold: number; readonly items: readonly OwnedItem<P, Slot>[]; readonly stacks: StackCounts } | undefined;
   /** Returns each of these item IDs with its kind and properties. Name their `owner`, unless they are set aside. */
-  kindsOf(items: readonly number[], owner?: number): readonly ItemWithProps<P>[];
+  kindsOf(items: readonly number[], owner?: Owner): readonly ItemWithProps<P>[];
   /** Returns whether a kind has numbered items or stacks, or `undefined` if the catalogue lacks it. */
   kind(name: string): 'item' | 'stack' | undefined;
   /** Returns an item of a player or a bag, or `undefined` if it isn't theirs. */
@@ -115,19 +117,21 @@ export interface ItemHoldings<P = Props, Slot extends string = string> extends U
   /** Creates one numbered item and returns its ID. Throws if `give` would refuse, so call `room` first. */
   make(player: Owner, kind: string, props?: Partial<P>): number;
   /** Takes goods from a player or a bag, and removes them from the world. It takes equipped items too. */
-  take<const S extends ItemStake | 'all'>(player: Owner, stake: S): Short<S> | undefined;
+  take<const S extends ItemStake | 'all'>(player: Owner, stake: S, options?: MoveOptions): Short<S> | undefined;
   /** Puts an item into the slot of its kind. The item that was there goes back to the bag. */
   equip(player: number, item: number): 'not-open' | 'not-yours' | 'item-locked' | 'not-equippable' | undefined;
   /** Puts an equipped item back into the bag. */
   unequip(player: number, item: number): 'not-open' | 'not-yours' | 'not-equipped' | 'bag-full' | undefined;
   /** Changes some properties of an item, if it belongs to `owner`. Throws for a value that the property doesn't allow. */
-  setProps(item: number, changes: Partial<P>, owner?: number): 'no-such-item' | 'item-locked' | undefined;
+  setProps(item: number, changes: Partial<P>, owner?: Owner): 'no-such-item' | 'item-locked' | undefined;
+  /** Returns whether a player may pass these goods on. Ask it after `hold`, before you offer them. It needs API level 3. */
+  isTradeable(stake: ItemStake): boolean;
   /** Sets goods aside. The player still owns them, but can't spend them. */
   hold<const S extends ItemStake>(player: number, stake: S): Short<S> | If<S, 'items', 'item-equipped'> | undefined;
   /** Makes goods that were set aside spendable again. Throws unless this feature may free them. */
   free(player: number, stake: ItemStake): void;
   /** Gives goods that were set aside to another player. Throws unless this feature may free them. */
-  pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | undefined;
+  pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | If<S, 'items' | 'stacks', Kept> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
   room(player: Owner, more: MoreGoods): 'not-open' | BagRefusal | undefined;
   /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */
@@ -141,7 +145,7 @@ type Reading = Pick<ItemHoldings, 'of' | 'has' | 'kindsOf' | 'kind' | 'item' | '
 export function readItems(ledger: ItemLedger): Reading {
   const { rows } = ledger;
   const item: Reading['item'] = (player, id) => {
-    const row = isBag(player) ? ledger.itemInBag(bagNumber(player), id) : ledger.itemOf(player, id);
+    const row = ledger.itemOf(player, id);
     if (row === undefined) return undefined;
     const slot = ledger.equipment.slotOf(id) ?? null;
     return { id, kind: row.kind, props: ledger.propsOf(id), slot, locked: row.lockedIn !== 0 };
@@ -258,12 +262,14 @@ function creating(tools: Tools) {
       else for (let made = 0; made < count; made++) make(player, kind, props ?? {});
       return undefined;
     },
-    take(owner: Owner, given: ItemStake | 'all') {
+    take(owner: Owner, given: ItemStake | 'all', options?: MoveOptions) {
       if (given === 'all') mustBeMovable(tools, "a stake of 'all'");
       const [holder, named] = [holderIn(tools, owner), given === 'all' ? undefined : fullStake(given)];
       if (holder === undefined) return call.refuse('holdings.take', 'not-open');
+      const takeBack = endOffers(tools, owner, options);
       const [{ player }, stake] = [holder, named ?? allOf(ledger, holder, true)];
       const refusal = ledger.takeRefusal(holder, stake);
+      if (refusal !== undefined) takeBack?.();
       if (refusal !== undefined) return absent.refuse('holdings.take', refusal, player, stake.gold);
       if (stake.gold + stake.items.length + stake.stacks.length > 0) call.takesFrom(player, 'otherwise');
       ledger.move(holder.gold, ledger.mint, stake.gold);
@@ -316,6 +322,10 @@ function settingAside(tools: Tools) {
   };
   return {
     free,
+    isTradeable(given: ItemStake): boolean {
+      mustHaveLevel(call, 'holdings.isTradeable()');
+      return ledger.catalogue.data.untradeable === undefined || ledger.tradeRefusal(fullStake(given)) === undefined;
+    },
     hold(player: number, given: ItemStake): GiveRefusal | 'not-open' | undefined {
       const [holder, stake] = [ledger.holder(player), fullStake(given)];
       const refusal = holder === undefined ? 'not-open' : ledger.giveRefusal(holder, stake);
@@ -329,7 +339,9 @@ function settingAside(tools: Tools) {
     pass(from: number, to: number, given: ItemStake) {
       if (from === to) return void free(from, given);
       const [taker, stake] = [ledger.holder(to), lockedStake(tools, from, given)];
-      const refusal = taker && ledger.bagRefusal(taker, { ...stake, items: stake.items.length });
+      // Stock features ask when they set goods aside, so older letters and lots still end as promised.
+      const kept = call.author && ledger.tradeRefusal(stake);
+      const refusal = kept ?? (taker && ledger.bagRefusal(taker, { ...stake, items: stake.items.length }));
       const refused = refusal === undefined ? plain.pass(from, to, stake) : call.refuse('holdings.pass', refusal);
       if (refused !== undefined) return refused;
       if (stake.stacks.length > 0) call.takesFrom(from, 'otherwise');

@@ -4,6 +4,7 @@
 import type { HeldItem, Ledger } from '../world/ledger/ledger.ts';
 import { isRevised } from '../world/revision.ts';
 import type { CallUnderWay } from './capability.ts';
+import { type Bag, isBag } from '../wire/economy/bags.ts';
 
 /** No item has this ID. */
 const NO_ITEM = 0;
@@ -12,13 +13,14 @@ const NO_ITEM = 0;
  * Returns the owner among a method's further arguments. `lists.map(kindsOf)` passes two of them, and means no owner.
  * Release 0.2.0 ignores an owner, so a log does too until its revision.
  */
-export function ownerIn(further: readonly unknown[], call?: CallUnderWay): number | undefined {
+export function ownerIn(further: readonly unknown[], call?: CallUnderWay): number | Bag | undefined {
+  if (further.length === 1 && isBag(further[0])) return further[0];
   if (further.length !== 1 || typeof further[0] !== 'number') return undefined;
   return call === undefined || isRevised(call.here) ? further[0] : undefined;
 }
 
 /** Returns the item of `setProps`, unless it's destroyed or belongs to another player than `owner`. */
-export function namedItem(ledger: Ledger, id: number, owner: number | undefined): HeldItem | undefined {
+export function namedItem(ledger: Ledger, id: number, owner: number | Bag | undefined): HeldItem | undefined {
   // `itemOf` tells the log that the rule needs the owner's goods.
   if (owner !== undefined) return ledger.itemOf(owner, id);
   ledger.checkWithoutOwner(id, 'calls setProps() for an item without its owner');
@@ -29,7 +31,7 @@ export function namedItem(ledger: Ledger, id: number, owner: number | undefined)
 export function kindsBy<Item extends { readonly id: number }>(
   ledger: Ledger,
   items: readonly number[],
-  owner: number | undefined,
+  owner: number | Bag | undefined,
   describe: (ids: readonly number[]) => readonly Item[],
 ): readonly Item[] {
   if (owner === undefined) {

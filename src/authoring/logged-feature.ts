@@ -36,11 +36,13 @@ import { homeHooksOf } from '../world/homes/home-hooks.ts';
 import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
 import { BAG_COUNT } from './bags/row-bags.ts';
+import { bagNumber } from '../wire/economy/bags.ts';
 
 const NONE: readonly Fact[] = [];
 
 const bagCounts: NonNullable<Feature<FeatureState>['bags']> = {
   lastCount: ({ hidden }) => hidden?.reached.get(BAG_COUNT)?.count ?? 0,
+  isEmpty: ({ ledger }, bag) => ledger?.isFilled(bagNumber(bag)) === false,
   countFrom({ hidden, undoLog }, count) {
     hidden?.reached.put({ name: BAG_COUNT, count, key: 'null' });
     undoLog.commit();

@@ -1,12 +1,14 @@
 // Checks the options of `holdings.with()`, and turns them into a catalogue.
 //
 // `holdings.ts` calls it while a world file loads. Each error says what to write.
+import { FIRST_LEVELS, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import { HELD_ITEMS_MAX } from '../wire/calls/calls.ts';
 import type { AnyColumn, Columns } from '../wire/columns.ts';
 import { STACK_KINDS_MAX, STACK_MAX } from '../wire/economy/goods.ts';
 import {
   type Catalogue,
+  CatalogueIndex,
   type ItemKind,
   type ItemProp,
   PROPS_BYTES_MAX,
@@ -27,7 +29,7 @@ export interface KindRow {
 }
 
 /** The options of `holdings.with()`. */
-export interface CatalogueOptions<Row extends KindRow = KindRow, P extends Columns = Columns> {
+export interface CatalogueOptions<Row extends KindRow = KindRow, P extends Columns = Columns, Bound extends string = string> {
   /** Every kind of item: a list, or a `dataTable`. */
   readonly kinds: readonly Row[] | { all(): readonly Row[] };
   /** The properties of numbered items. Add new ones at the end. */
@@ -36,6 +38,8 @@ export interface CatalogueOptions<Row extends KindRow = KindRow, P extends Colum
   readonly currencies?: readonly string[];
   /** The number of places in a player's bag, up to 1,000. That is also the default. */
   readonly bag?: number;
+  /** The kinds and currencies that a player can't trade, mail, auction or put into a row's bag. */
+  readonly untradeable?: readonly Bound[];
 }
 
 /** Every checkpoint of the ledger has a copy of the catalogue. */
@@ -46,7 +50,7 @@ const SLOTS_MAX = 16;
 const WORDS_MAX = 256;
 /** UTF-8 needs at most this many bytes for one unit of a text. */
 const UNIT_BYTES = 3;
-const OPTIONS = ['kinds', 'props', 'currencies', 'bag'];
+const OPTIONS = ['kinds', 'props', 'currencies', 'bag', 'untradeable'];
 
 /** Throws `InvalidInputError`. */
 export function readCatalogue(options: CatalogueOptions): Catalogue {
@@ -63,7 +67,16 @@ export function readCatalogue(options: CatalogueOptions): Catalogue {
   const catalogue = { kinds, currencies: currencies.map(readCurrency), props: readProps(props), bag };
   refuseDoubles(catalogue);
   refuseTooMany(catalogue);
-  return catalogue;
+  return 'untradeable' in options ? withUntradeable(catalogue, options.untradeable ?? []) : catalogue;
+}
+
+function withUntradeable(catalogue: Catalogue, names: readonly string[]): Catalogue {
+  needApiLevel(FIRST_LEVELS.bags, 'the option untradeable');
+  if (!Array.isArray(names)) throw fault("needs a list of untradeable kinds: write untradeable: ['gems']");
+  const known = new CatalogueIndex(catalogue);
+  for (const name of names)
+    if (!known.has(name)) throw fault(`can't make "${name}" untradeable: name one of its kinds or currencies`);
+  return { ...catalogue, untradeable: [...names] };
 }
 
 function readKind(row: KindRow | undefined): ItemKind {

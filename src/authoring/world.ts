@@ -26,6 +26,7 @@ import { refuseHearing, visitFeatures } from './visits.ts';
 import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } from './world-options.ts';
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
+import { bagStaff } from './bags/bag-staff.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -77,6 +78,7 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const whole = { features, names, requests, maps };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
+  if (all.some(({ bags }) => bags !== undefined)) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
   return [...setup, ...added, ...copies, ...all, ...senders, ...further];

@@ -135,7 +135,7 @@ export function auditCommand(program: Command): void {
       'Lists every change to the gold and items of a player, or to the owner of an item, with the command that made it.',
     )
     .usage('[options] <kind> <id>')
-    .addArgument(new Argument('<kind>', 'what to look up').choices(['player', 'item']))
+    .addArgument(new Argument('<kind>', 'what to look up').choices(['player', 'item', 'bag']))
     .argument('<id>', 'its number; for a player any name, while the world runs')
     .helpCommand(false)
     .addHelpText(
@@ -150,7 +150,7 @@ Examples:
   bluemarble audit staff --json
 ${EXIT_HELP}`,
     )
-    .action((kind: 'player' | 'item', of: string, options: AskOptions) => audit({ kind, of }, options));
+    .action((kind: 'player' | 'item' | 'bag', of: string, options: AskOptions) => audit({ kind, of }, options));
   withJson(withData(command.command('staff')), 'print one line of JSON')
     .description('Lists every call that staff made, with its reason.')
     .addHelpText('after', `\nExample:\n  bluemarble audit staff --json\n${EXIT_HELP}`)

@@ -138,6 +138,7 @@ function callsOf(goods: CarriedGoods) {
           if (lots.count >= LOTS_MAX) return reject('house-full');
           const refused = holdings.hold(player, { items, stacks });
           if (refused) return reject(refused);
+          if (goods.hasCatalogue && !holdings.isTradeable({ items, stacks })) return reject('untradeable');
           const kinds = holdings.kindsOf(items).map(({ id, kind }) => ({ id, kind }));
           return show(holdings, lots.insert({ seller: player, items: kinds, stacks, gold, endsAtMs: now + forMs }));
         },
@@ -257,6 +258,15 @@ function auctionsOf(goods: CarriedGoods): StockFeature<Calls> {
       locks(state, player) {
         const lots = tableNamed<KeptLot>(state, 'auctions');
         return [...lots.by('seller', player).map(waresOf), ...lots.by('bidder', player).map(bidOf)];
+      },
+      withdraw({ parts }, { player, isAll, tell }) {
+        const { lots } = parts as Pick<ContextOf<ReturnType<typeof houseOf>>, 'lots'>;
+        const unbid = isAll ? lots.by('seller', player).filter(({ bidder }) => bidder === 0) : [];
+        for (const { lot } of unbid) {
+          lots.delete(lot);
+          tell(player, 'auctions.ended', { lot, winner: 0, gold: 0 });
+        }
+        return unbid.map(waresOf);
       },
       personal: { tables: { auctions: { marks: { seller: PLAYER_MARK, bidder: PLAYER_MARK } } } },
     },

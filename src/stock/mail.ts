@@ -108,6 +108,7 @@ function callsOf(goods: CarriedGoods) {
             return reject('letterbox-full');
           const refused = holdings.hold(player, { gold, items, stacks });
           if (refused) return reject(refused);
+          if (goods.hasCatalogue && !holdings.isTradeable({ items, stacks })) return reject('untradeable');
           const sent = letters.insert({ from: player, to, text, gold, items, stacks, endsAtMs: now + LETTER_MS });
           tell(to, 'received', withKinds(holdings, sent));
           return sent;
@@ -175,14 +176,28 @@ function mailOf(goods: CarriedGoods): StockFeature<Calls> {
     stockTraits: {
       heldGoods: goodsInRows({
         table: 'mail',
-        holds: (sent: Sent) => sent.gold > 0 || sent.items.length > 0 || hasStacks(sent),
+        holds: hasGoods,
         goods: ['gold or items in 1 letter', 'gold or items in # letters'],
         advice: 'Run `bluemarble close mail.send --why closing`, and wait until the letters are taken or have expired',
       }),
       locks: (state, player) => tableNamed<Sent>(state, 'mail').by('from', player).map(lockOf),
+      withdraw(state, { player, isAll, tell }) {
+        const letters = tableNamed<Sent>(state, 'mail');
+        // A letter from the studio has the player as both sender and recipient.
+        const own = isAll ? letters.by('from', player).filter((sent) => sent.to !== player && hasGoods(sent)) : [];
+        for (const { letter } of own) {
+          letters.delete(letter);
+          tell(player, 'mail.returned', { letter });
+        }
+        return own.map(lockOf);
+      },
       personal: { tables: { mail: { marks: { from: PLAYER_MARK, to: PLAYER_MARK, text: TEXT_MARK } } } },
     },
   };
+}
+
+function hasGoods(sent: Sent): boolean {
+  return sent.gold > 0 || sent.items.length > 0 || hasStacks(sent);
 }
 
 function lockOf({ letter: number, gold, items, stacks }: Sent): Lock {

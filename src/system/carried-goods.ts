@@ -22,7 +22,7 @@ export interface CarriedGoods {
   /** Spread this beside an item's `id` and `kind`. */
   readonly props: { readonly props: Column<Props> };
   /** A call that takes a player's goods gains these refusals. */
-  readonly giveRefusals: readonly ('unknown-kind' | 'not-enough-items' | 'item-equipped')[];
+  readonly giveRefusals: readonly ('unknown-kind' | 'not-enough-items' | 'item-equipped' | 'untradeable')[];
   /** A call that hands goods to a player gains these refusals. */
   readonly bagRefusals: readonly 'bag-full'[];
   /** A call that names goods to create later gains these refusals. */
@@ -51,7 +51,7 @@ export function catalogueGoods(catalogue?: Catalogue): CarriedGoods {
     holdings: itemHoldings,
     stacks: { stacks: stacksColumn.default([]) },
     props: { props: column(propsSchema(catalogue)) },
-    giveRefusals: ['unknown-kind', 'not-enough-items', 'item-equipped'],
+    giveRefusals: ['unknown-kind', 'not-enough-items', 'item-equipped', 'untradeable'],
     bagRefusals: ['bag-full'],
     kindRefusals: ['unknown-kind', 'too-many-items'],
     mintRefusals: ['unknown-kind', 'bag-full'],

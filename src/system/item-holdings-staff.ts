@@ -12,6 +12,7 @@ import type { Feature } from '../world/feature.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import { KIND_MAX } from '../world/ledger/ledger.ts';
 import { GIVEN_MAX, holdingsStaff } from './holdings-staff.ts';
+import { isBagNumber } from '../wire/economy/bags.ts';
 
 const asked = { player: t.player, gold: t.int(0, GOLD_MAX).default(0), stacks: stacksColumn.default([]) };
 const given = {
@@ -79,9 +80,9 @@ export function itemHoldingsStaff(catalogue?: Catalogue): Feature {
         refuses: takeRefusals,
         spends: ({ player, gold, items, stacks }) => ({ player, gold, items, stacks }),
       },
-      ({ ledger, tell }, { player, gold, items, stacks }) => {
+      ({ ledger, tell, here }, { player, gold, items, stacks }) => {
         if (gold + items.length + stacks.length === 0) return reject('nothing-given');
-        const holder = ledger.holder(player);
+        const holder = ledger.holderForStaff(player, here);
         if (holder === undefined) return reject('not-open');
         const refused = ledger.takeRefusal(holder, { gold, items, stacks });
         if (refused) return reject(refused);
@@ -89,7 +90,7 @@ export function itemHoldingsStaff(catalogue?: Catalogue): Feature {
         ledger.move(holder.gold, ledger.mint, gold);
         ledger.stacks.burn(player, stacks);
         for (const id of items) ledger.burn(id);
-        tell(player, 'taken', taken);
+        if (!isBagNumber(player)) tell(player, 'taken', taken);
         return taken;
       },
     ),

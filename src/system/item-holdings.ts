@@ -13,6 +13,7 @@ import { ItemLedger } from '../world/ledger/item-ledger.ts';
 import { type Ledger, wireKind } from '../world/ledger/ledger.ts';
 import { applyOpen, holdings } from './holdings.ts';
 import { watchedHoldings } from './watched-holdings.ts';
+import { BAGS_PER_PAGE, filledBags, isBagNumber } from '../wire/economy/bags.ts';
 
 const VERSION = 4;
 
@@ -43,6 +44,9 @@ export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
       mine: { ...mine, isAtHome: true },
       of: query('operator', shapes.of, (ledger: ItemLedger, { player }) => readOf(ledger, player)),
       audit,
+      bags: query('operator', filledBags, (ledger: ItemLedger, { after }) =>
+        done(ledger.filledBags(after, BAGS_PER_PAGE).map((bag) => ({ bag, gold: ledger.bag(bag).gold.balance, used: ledger.placesOf(bag) }))),
+      ),
       ...watchedHoldings(shapes.mine.value, readOf),
     },
     create: () => new ItemLedger(),
@@ -52,6 +56,11 @@ export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
 }
 
 function readOf(ledger: ItemLedger, player: number): Decision<ItemsView, 'not-open'> {
+  if (isBagNumber(player)) {
+    // Only a bag's row knows its size.
+    const bag = { used: ledger.placesOf(player), size: 0 };
+    return done({ ...viewOf(ledger, player), gold: ledger.bag(player).gold.balance, bag });
+  }
   return ledger.rows.balance(player) === undefined ? rejected('not-open') : done(viewOf(ledger, player));
 }
 

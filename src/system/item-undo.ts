@@ -40,6 +40,7 @@ import {
   undoCalls,
   undoColumns,
 } from './undo.ts';
+import { isBagNumber } from '../wire/economy/bags.ts';
 
 /** One loss names at most this many kinds of stacks. */
 const KINDS_MAX = 1_000;
@@ -117,7 +118,7 @@ const commands = desk.commandsBy('operator', {
       const stacksRefunded = refundStacks(ledger, after);
       const { left, ...plain } = settle(shared(state), due, { ...after, propsTaken, stacksRefunded });
       const taken = { plan, ...plain, stacks: stacksTaken };
-      if (taken.gold + taken.items.length + taken.stacks.length > 0)
+      if (taken.gold + taken.items.length + taken.stacks.length > 0 && !isBagNumber(player))
         state.tell(player, 'taken', { ...taken, text: due.text });
       return { ...taken, left };
     },
@@ -156,7 +157,7 @@ const commands = desk.commandsBy('operator', {
       for (const { id, props } of propsTaken) ledger.setProps(id, JSON.parse(props) as Props, ledger.catalogue.stored);
       ledger.stacks.burn(player, refund);
       ledger.stacks.mint(player, stacksTaken);
-      state.tell(player, 'givenBack', back);
+      if (!isBagNumber(player)) state.tell(player, 'givenBack', back);
       return back;
     },
   ),

@@ -44,6 +44,7 @@ import { appealCommands, appealParts, appealQueries, decideAppeal, decision, own
 import { changesAfter, lastChange } from './sanctions.ts';
 import { type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
+import { isBagNumber } from '../wire/economy/bags.ts';
 
 const DAY_MS = 86_400_000;
 /** Only a lead can decide longer bans. */
@@ -268,7 +269,7 @@ const shown = {
 type SanctionRequest = Omit<Imposed, 'kind'> & { readonly player: number };
 
 type Impose = (state: Desk, said: SanctionRequest & Pick<Imposed, 'kind'>) => Row;
-type Imposer = Desk & Pick<ContextOf<typeof moderationDefinition>, 'accounts'>;
+type Imposer = Desk & Pick<ContextOf<typeof moderationDefinition>, 'accounts' | 'here'>;
 
 /** Imposes a sanction, but returns the current one unchanged if that ends later. */
 const imposeUnlessShorter: Impose = (state, said) => {
@@ -278,6 +279,7 @@ const imposeUnlessShorter: Impose = (state, said) => {
 };
 
 function imposeOnPlayer(state: Imposer, said: Parameters<Impose>[1], how: Impose) {
+  if (said.kind === 'hold' && isBagNumber(said.player) && isRevised(state.here)) return how(state, said);
   return state.accounts.of(said.player) === undefined ? reject('no-such-player') : how(state, said);
 }
 

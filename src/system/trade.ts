@@ -48,7 +48,7 @@ import { isIntact, stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';
 import { isRevised } from '../world/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
-import type { Guests } from '../world/stock-traits.ts';
+import type { Guests, Withdrawal } from '../world/stock-traits.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -222,7 +222,7 @@ export const trade: Feature<Trade> = vouched<Feature<Trade>>({
     personal: { rowsOf: offerRowsOf },
     locks: ({ offers }, player) => offers.by('from', player).map(lockOf),
     endOffers,
-    withdrawOffers,
+    withdraw: withdrawOffers,
   },
   promise: 'linearizable',
   version: 1,
@@ -313,12 +313,12 @@ function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: Entry
   return ended.length;
 }
 
-function withdrawOffers(state: Trade, player: number, { tell, here }: EntryContext): void {
-  for (const offer of [...state.offers.by('from', state.ledger.touched(player))]) {
-    returnStake(state, offer, here);
-    for (const side of [player, state.ledger.touched(offer.to)])
-      tellSettled(tell, side, { offer: offer.offer, result: 'withdrawn' });
-  }
+function withdrawOffers({ ledger, offers }: Trade, { player, tell }: Withdrawal): readonly Lock[] {
+  return [...offers.by('from', ledger.touched(player))].map((made) => {
+    offers.delete(made.offer);
+    for (const side of [player, ledger.touched(made.to)]) tellSettled(tell, side, { offer: made.offer, result: 'withdrawn' });
+    return lockOf(made);
+  });
 }
 
 function returnStake({ ledger, offers, terms }: Trade, offer: KeptOffer, here: Surroundings | undefined): void {

@@ -14,6 +14,7 @@ import type { UndoLog } from './tables/undo-log.ts';
 import type { StockTraits } from './stock-traits.ts';
 import type { Zoning } from './zones/zoning.ts';
 import type { RowTimers, SlotPart } from './homes/slot-part.ts';
+import type { Bag } from '../wire/economy/bags.ts';
 
 /** BlueMarble fills these in. Leave them out of your features. */
 export interface EngineHooks<State> {
@@ -85,7 +86,11 @@ export interface EngineHooks<State> {
   /** The record of the gold and items that a studio's feature has set aside. */
   readonly goods?: GoodsRecord<State>;
   /** A feature with bag columns shares their numbering with the other features of its log. */
-  readonly bags?: { lastCount(state: State): number; countFrom(state: State, count: number): void };
+  readonly bags?: {
+ lastCount(state: State): number;
+ countFrom(state: State, count: number): void;
+ /** Returns `false` if the log can't know. */
+ isEmpty(state: State, bag: Bag): boolean };
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
 }

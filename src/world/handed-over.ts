@@ -13,6 +13,7 @@ import { changedColumns } from './tables/changed-columns.ts';
 import { type MatchedTables, matchTables, type NamedTables } from './tables/matched-tables.ts';
 import type { LostValues } from './tables/renaming.ts';
 import type { Table } from './tables/table.ts';
+import { mustKeepBags } from './ledger/bag-changes.ts';
 
 /** A feature with its state, both of former rules. */
 export interface FormerState {
@@ -42,6 +43,7 @@ export function handedOver(
   const state = feature.create(needed);
   const matched = match({ feature, state }, handOver);
   if (matched.faults.length > 0) throw new InvalidInputError(matched.faults.join('. '));
+  mustKeepBags(former, matched);
   for (const { table, source, columns } of matched.pairs) table.takeOver(source, columns);
   mustKeepMaps(former.feature, state);
   const left = matched.left.filter(({ size }) => size > 0);

@@ -25,6 +25,7 @@ import { catalogueRefusal, recordCatalogue } from './ledger/catalogue-change.ts'
 import { SagaStates } from './sagas/saga-states.ts';
 import { DisabledFeature } from './disabled-feature.ts';
 import { callName } from './named-calls.ts';
+import { continueBags } from './ledger/bag-changes.ts';
 
 const NAME_MAX = 64;
 const CODE_MAX = 64;
@@ -150,6 +151,7 @@ export class RunningFeatures {
     });
     const disabled = to.filter(({ isAsleep }) => isAsleep).map((featureVersion) => this.#putToSleep(featureVersion));
     recordCatalogue(parts);
+    continueBags(this.all, parts);
     return new RunningFeatures(withEvents(parts, o.number, this.#events), disabled, false);
   }
 

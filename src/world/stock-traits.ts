@@ -9,6 +9,7 @@ import type { PersonalRules } from './personal/personal-rules.ts';
 import type { RegionTask } from './region-task.ts';
 import type { Value } from './tables/slots.ts';
 import type { Table } from './tables/table.ts';
+import type { PlayerId } from '../base/id.ts';
 
 export interface StockTraits<State = unknown> {
   /** Says where the feature keeps data of players, if the columns of its tables don't. */
@@ -31,8 +32,8 @@ export interface StockTraits<State = unknown> {
   locks?(state: State, player: number, item: number): readonly Lock[];
   /** Ends the offers of players who live in another shard, before a switch to homes. Returns how many it has ended. */
   endOffers?(state: State, whose: Guests, entry: never): number;
-  /** Withdraws the offers that a player has made, for a rule that moves their goods. */
-  withdrawOffers?(state: State, player: number, entry: never): void;
+  /** Ends the rows that a player could withdraw, for a rule that takes their goods. The caller frees the returned locks. */
+  withdraw?(state: State, asked: Withdrawal): readonly Lock[];
   /** Says what a restore of the region must keep, because another log has the other half. */
   readonly outlivesRestore?: OutlivesRestore;
   /** The primary of each region runs this task regularly. */
@@ -48,6 +49,13 @@ export interface StockTraits<State = unknown> {
   readonly inZones?: 'each' | 'none';
   /** Lists the staff roles that may make the feature's calls for operators. */
   readonly staffRights?: readonly StaffRight[];
+}
+
+export interface Withdrawal {
+  readonly player: PlayerId;
+  /** Without it, only trade offers end. */
+  readonly isAll: boolean;
+  readonly tell: (player: PlayerId, push: string, value: unknown) => void;
 }
 
 export interface Guests {

@@ -47,4 +47,14 @@ export const inItems: readonly PlantedFault[] = [
     what: 'undo forgets the stacks that it has refunded',
     changes: [{ file: 'system/item-undo.ts', from: `takenShareOf(row, whole) - paid`, to: `takenShareOf(row, whole)` }],
   },
+  {
+    name: 'filled-bag-loses-its-row',
+    what: 'a rule deletes a row whose bag holds goods',
+    changes: [{ file: 'authoring/bags/goods-moves.ts', from: `!ledger.isFilled(bagNumber(bag))`, to: `true` }],
+  },
+  {
+    name: 'put-replaces-a-bag',
+    what: 'a replaced row gets a new bag, and its goods stay in the former one',
+    changes: [{ file: 'authoring/bags/row-bags.ts', from: `former?.[name] ?? bagOf(`, to: `bagOf(` }],
+  },
 ];

@@ -9,6 +9,7 @@ import type { Restriction } from '../../wire/economy/restriction-calls.ts';
 import { hasOtherShards } from '../../world/ledger/catalogue-change.ts';
 import type { BagRefusal, GiveRefusal, ItemLedger } from '../../world/ledger/item-ledger.ts';
 import type { Holder, Stake } from '../../world/ledger/ledger.ts';
+import { stillLocked } from '../../world/ledger/locks.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
 import { nestedContextOf } from '../../world/nested-context.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
@@ -20,10 +21,13 @@ import type { Stacks } from '../../wire/economy/goods.ts';
 export type Owner = number | Bag;
 export type MoveRefusal = 'not-open' | 'untradeable' | Restriction | GiveRefusal | BagRefusal;
 
-/** The options of `goods.move`. */
+/** The options of `goods.move` and `goods.take`. */
 export interface MoveOptions {
-  /** First withdraws the offers that the giving player has made, so that their goods can move too. */
-  readonly endOffers?: boolean;
+  /**
+   * First withdraws the trade offers that the giving player has made, so that those goods count too. `'all'` also
+   * returns their unclaimed letters with goods, and cancels their lots without a bid.
+   */
+  readonly endOffers?: boolean | 'all';
 }
 
 interface Tools {
@@ -42,7 +46,7 @@ export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefin
   mustBeMovable(tools, 'holdings.move()');
   const [giver, taker] = [ledger.owner(asked.from), ledger.owner(asked.to)];
   if (giver === undefined || taker === undefined) return 'not-open';
-  const takeBack = asked.endOffers === true && !isBag(asked.from) ? endOffers(call, asked.from) : undefined;
+  const takeBack = endOffers(tools, asked.from, asked);
   const isAll = asked.stake === 'all';
   const stake = asked.stake === 'all' ? allOf(ledger, giver, isBag(asked.from)) : asked.stake;
   addSteps(STEPS_OF.write + stake.items.length + (stake.stacks?.length ?? 0));
@@ -97,11 +101,23 @@ function leavingRefusal({ ledger, call }: Tools, from: Owner, stake: Stake): Mov
   return restriction ?? (isBag(from) ? undefined : ledger.tradeRefusal(stake));
 }
 
-/** Returns the function that opens the offers again. */
-function endOffers(call: CallUnderWay, player: number): () => void {
-  const takeBack = nestedContextOf(call.entry).mark();
-  for (const { feature, state } of runningFeaturesOf(call))
-    traitsOf(feature).withdrawOffers?.(state, player, call.entry as never);
+/** Ends the offers that the options name. Returns the function that opens them again. */
+export function endOffers(tools: Tools, player: Owner, options: MoveOptions | undefined): (() => void) | undefined {
+  const isAll = options?.endOffers === 'all';
+  if (isBag(player) || !(isAll || options?.endOffers === true)) return undefined;
+  mustBeMovable(tools, 'the option endOffers');
+  const { ledger, call } = tools;
+  const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
+  if (isAll) ledger.guard?.needsHub("endOffers: 'all'");
+  const locks = runningFeaturesOf(call).flatMap(
+    ({ feature, state }) => traitsOf(feature).withdraw?.(state, { player: holder.player, isAll, tell: call.entry.tell }) ?? [],
+  );
+  for (const lock of locks) {
+    const { gold, items, stacks } = stillLocked(lock, player, call.here);
+    ledger.move(holder.goldLocked, holder.gold, gold);
+    for (const id of items) ledger.lock(id, 0);
+    ledger.stacks.unlock(player, stacks);
+  }
   return takeBack;
 }
 

@@ -3,8 +3,8 @@
 // `world()` asks for each feature.
 import { FIRST_LEVELS, supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Trait } from '../../wire/columns.ts';
 import type { FeaturePlan } from '../plan.ts';
+import type { Table } from '../table.ts';
 import { bagColumnsOf } from './row-bags.ts';
 
 /** Throws `InvalidInputError` with a sentence for the author. */
@@ -12,19 +12,21 @@ export function refuseBags(feature: string, plan: FeaturePlan): void {
   for (const [name, part] of Object.entries(plan.parts)) {
     if (part.kind !== 'table') continue;
     for (const column of bagColumnsOf(part.columns)) {
-      const fault = faultOf(plan, part.columns[column]?.['~column'].traits ?? []);
+      const fault = faultOf(plan, part, column);
       if (fault !== undefined) throw new InvalidInputError(`${feature}.${name}.${column} is a bag, ${fault}`);
     }
   }
 }
 
-function faultOf(plan: FeaturePlan, traits: readonly Trait[]): string | undefined {
+function faultOf(plan: FeaturePlan, { columns, owner }: Table, column: string): string | undefined {
+  const traits = columns[column]?.['~column'].traits ?? [];
   const { guarantee, parts, saved } = plan;
   if (guarantee !== 'linearizable' && guarantee !== 'regional')
     return `but its feature is ${guarantee}: make the feature linearizable or regional`;
   if (!supports(plan, 'bags'))
     return `which needs a newer API level: write { apiLevel: ${FIRST_LEVELS.bags} } in world()`;
   if (saved !== undefined) return 'but its feature has .savedAs: move the table to another feature';
+  if (owner !== undefined) return "whose goods stay in the economy's first shard: remove .ownedBy";
   if (traits.includes('key') || traits.includes('default')) return 'which the world fills: remove .key and .default';
   const hasGoods = Object.values(parts).some((part) => 'catalogue' in part);
   return hasGoods ? undefined : "so its feature needs the result of holdings.with(): add that to the feature's parts";

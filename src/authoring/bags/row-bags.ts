@@ -9,6 +9,7 @@ import type { Columns } from '../../wire/columns.ts';
 import { type Bag, BAG_SPAN, bagOf, FIRST_BAG } from '../../wire/economy/bags.ts';
 import type { Surroundings } from '../../world/feature.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
+import { lastBagCount } from '../../world/ledger/bag-changes.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -34,9 +35,7 @@ export function bagColumnsOf(columns: Columns): readonly string[] {
 
 /** Returns the next bag's count, which the feature must keep, and its number. */
 export function nextBag(here: Surroundings, nowMs: number): { readonly count: number; readonly number: number } {
-  let count = nowMs;
-  for (const { feature, state } of runningFeaturesOf({ here }))
-    count = Math.max(count, (feature.bags?.lastCount(state) ?? 0) + 1);
+  const count = Math.max(nowMs, lastBagCount(runningFeaturesOf({ here })) + 1);
   if (count >= BAG_SPAN) throw new InvalidInputError('this log has no numbers left for bags: check its clock');
   return { count, number: FIRST_BAG + here.number * BAG_SPAN + count };
 }

@@ -12,6 +12,7 @@ import { type StaffCall, StaffHistory } from './staff-history.ts';
 import { findWorld, isHere } from '../world-folder.ts';
 import { type LogSpan, ReadSpans } from '../../wire/staff/audit-spans.ts';
 import { canHold } from '../../wire/topology/node-kinds.ts';
+import { isBagNumber, ownerText } from '../../wire/economy/bags.ts';
 
 /** The largest expected skew between the clocks of two logs. */
 const CLOCKS_MS_MAX = 100;
@@ -216,7 +217,8 @@ export function describeMove(move: Move): string {
         : `${move.kind} ${move.item}`;
   const { from, to, isLocked } = move;
   if (isDeparture(move)) return `${thing} of player ${from} is on its way to another shard`;
+  if (from === to && isBagNumber(to)) return `${thing} changes in bag ${to}`;
   if (from === to) return `${thing} of player ${to} ${isLocked ? 'is locked' : 'is free again'}`;
-  if (from === 0) return `${thing} comes to player ${to}`;
-  return to === 0 ? `${thing} leaves player ${from}` : `${thing} from player ${from} to player ${to}`;
+  if (from === 0) return `${thing} comes to ${ownerText(to)}`;
+  return to === 0 ? `${thing} leaves ${ownerText(from)}` : `${thing} from ${ownerText(from)} to ${ownerText(to)}`;
 }

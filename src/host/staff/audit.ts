@@ -32,6 +32,7 @@ import { TOPOLOGY_CHANGES } from '../../wire/topology/topology-calls.ts';
 import type { LogSpan } from '../../wire/staff/audit-spans.ts';
 import { worldGroupOf } from '../../services/topology/sites.ts';
 import { archivedSpans, type HistoryGaps, missingHistory } from '../audit/missing-history.ts';
+import { bagNumberIn } from '../../wire/economy/bags.ts';
 
 /** One entry may hold a batch of many commands. */
 const IDS_SHOWN_MAX = 4;
@@ -44,7 +45,7 @@ export interface AuditLineWithStaff extends GroupAuditLine {
 }
 
 export interface AuditRequest {
-  readonly kind: Subject['kind'];
+  readonly kind: Subject['kind'] | 'bag';
   /** A number, or any name of a player while the world runs. */
   readonly of: string | undefined;
 }
@@ -140,12 +141,15 @@ async function subjectOf(
 ): Promise<Subject | number> {
   if (kind === 'staff' || kind === 'topology') return { kind, id: 0 };
   const number = Number(/^#?(\d{1,15})$/.exec(of)?.[1] ?? 0);
-  if (number > 0) return { kind, id: number };
+  const bag = kind === 'bag' ? bagNumberIn(of) : undefined;
+  // The audit log has a bag in the place of a player.
+  if (bag !== undefined) return { kind: 'player', id: bag };
+  if (number > 0 && kind !== 'bag') return { kind, id: number };
   if (kind === 'player' && of !== '' && world !== undefined) {
     const found = await playerMeant(world, of, ports);
     return typeof found === 'number' ? found : { kind, id: found.player };
   }
-  ports.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} 12\`.\n`);
+  ports.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} ${kind === 'bag' ? 4514095720392704 : 12}\`.\n`);
   return EXIT_USAGE;
 }
 

@@ -54,7 +54,10 @@ export const addShard: ChangeKind<AddShard> = {
     const forbidden = code && shardsForbidden(featuresNow(code));
     if (forbidden !== undefined) return forbidden;
     const features = code === undefined ? [] : featuresNow(code);
-    const isOlder = isRevised === false || featuresAgainstHomes(now, features).length > 0;
+    const against = featuresAgainstHomes(now, features);
+    if (against.length > 0 && features.some(({ bags }) => bags !== undefined))
+      return `No shard was added, because bags need shards with homes. ${unguardedAdvice(against)}.`;
+    const isOlder = isRevised === false || against.length > 0;
     const next = withShardAdded(now, { count: shards.length + 1, members, code, isOlder });
     const added = typeof next === 'string' ? undefined : shardsOf(next).at(-1);
     if (typeof next === 'string' || added === undefined) return next;

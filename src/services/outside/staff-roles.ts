@@ -20,6 +20,7 @@ export const staffRights: readonly StaffRight[] = [
     does: "look at a player's goods, log-ins, sanctions and region",
     calls: 'holdings.of proofs.of moderation.list position.of',
   },
+  { role: 'support', does: 'list the bags that hold goods', calls: 'holdings.bags' },
   { role: 'support', does: 'see what a player sees, also their letters', calls: AS_PLAYER },
   {
     role: 'support',

@@ -4,6 +4,7 @@
 import type { FeatureState } from '../../authoring/feature-state.ts';
 import { Call } from '../../authoring/entry.ts';
 import { REGION_VISITS, WHEREABOUTS } from '../../wire/accounts/region-visits.ts';
+import { BAG_STAFF } from '../../wire/economy/bags.ts';
 import { SHARDS } from '../../wire/economy/journeys.ts';
 import { MIRRORS } from '../../wire/events/mirrors.ts';
 import { REPLIES } from '../../wire/events/requests.ts';
@@ -23,6 +24,7 @@ interface Part {
 
 /** Returns whether the feature has rules of the game. */
 export function hasGameRules({ name, isEverywhere, asksLogs }: Feature): boolean {
+  if (name === BAG_STAFF) return true;
   return !name.startsWith('$') && name !== SHARDS && name !== EVENTS && isEverywhere !== true && asksLogs === undefined;
 }
 

@@ -7,6 +7,7 @@ import type { RunningFeature } from '../../world/running-features.ts';
 import { contrasted, textOf } from './effects.ts';
 import { gameTables } from './feature-roles.ts';
 import { AT_THE_END, type TwinDifference } from './twin-report.ts';
+import { isBagNumber, ownerText } from '../../wire/economy/bags.ts';
 
 type Parts = readonly RunningFeature[];
 
@@ -25,8 +26,9 @@ export function differingRows(whole: Parts, logs: readonly Parts[], players: Ite
       compare(about, (byKey.get(key) ?? []).map(textOf).join(' and '), table.has(key) ? textOf(table.get(key)) : '');
     }
   }
-  for (const player of players) {
-    const about = { rule: 'holdings', kind: 'goods', where: `for player ${player} ${AT_THE_END}` } as const;
+  const bags = [whole, ...logs].flat().flatMap(({ state }) => (state instanceof Ledger ? state.filledBags() : []));
+  for (const player of new Set([...players, ...bags])) {
+    const about = { rule: 'holdings', kind: 'goods', where: `for ${ownerText(player)} ${AT_THE_END}` } as const;
     compare(about, goodsOf(player, logs.flat()), goodsOf(player, whole));
   }
   return differences;
@@ -40,7 +42,7 @@ function goodsOf(player: number, parts: Parts): string {
   };
   for (const ledger of new Set(parts.map(({ state }) => state).filter((state) => state instanceof Ledger))) {
     const described = ledger instanceof ItemLedger ? ledger : undefined;
-    add('gold', ledger.rows.balance(player)?.gold);
+    add('gold', isBagNumber(player) ? ledger.bag(player).gold.balance : ledger.rows.balance(player)?.gold);
     add('gold set aside', ledger.rows.balance(player)?.goldLocked);
     for (const { id, kind, lockedIn } of ledger.rows.itemsOf(player)) {
       const place = lockedIn === 0 ? (described?.equipment.slotOf(id) ?? 'bag') : 'set aside';

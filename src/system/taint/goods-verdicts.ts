@@ -6,6 +6,7 @@ import type { GoodsTaint, KindTaint } from './goods-taint.ts';
 import type { StackPayments } from './stack-payments.ts';
 import { GOLD, type Trail } from './taint.ts';
 import { type Findings, findingsOf, type Suspect, type Verdict } from './verdicts.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** If the findings about a player differ, the first of these holds. */
 const GRAVEST_FIRST: readonly Verdict[] = ['guilty', 'perhaps', 'used'];
@@ -43,7 +44,8 @@ export function goodsFindingsOf(goods: GoodsTaint): GoodsFindings {
     ...ofGold,
     suspects: [...byPlayer]
       .sort(([one], [other]) => one - other)
-      .map(([player, found]) => merged(player, found, goods.payments)),
+      .map(([player, found]) => merged(player, found, goods.payments))
+      .filter(({ player, gold, items, stacks }) => !isBagNumber(player) || gold + items.length + stacks.length > 0),
     madeStacks: all.flatMap(({ of: { kind }, made }) => (kind === GOLD ? [] : [{ kind, count: made }])),
   };
 }

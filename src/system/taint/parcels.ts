@@ -6,6 +6,7 @@
 import type { Move } from '../../wire/staff/audit-log.ts';
 import { GOLD, type TaintedItem } from './taint.ts';
 import type { SeenMove } from './usual-prices.ts';
+import { type Flow, OwnDeposits } from './own-deposits.ts';
 
 /** A player's tainted goods of one kind. */
 export interface Heap extends TaintedItem {
@@ -18,6 +19,7 @@ export type BalanceOf = (player: number, kind: string) => number;
 export class Parcels {
   readonly #followed: string;
   readonly #things: Map<number, TaintedItem>;
+  readonly #deposits = new OwnDeposits();
   readonly #heaps = new Map<number, Map<string, Heap>>();
   /** The size of each parcel of the current line. The first has the number -1. */
   #counts: number[] = [];
@@ -44,7 +46,7 @@ export class Parcels {
       const earlier = gained.get(`${from} ${kind}`) ?? 0;
       gained.set(`${from} ${kind}`, earlier - count);
       gained.set(`${to} ${kind}`, (gained.get(`${to} ${kind}`) ?? 0) + count);
-      const tainted = this.#takeOut(from, kind, { count, balance: balanceOf(from, kind) + earlier });
+      const tainted = this.#takeOut({ from, to, kind, count }, balanceOf(from, kind) + earlier);
       const parcels: SeenMove[] = [];
       for (const [units, heap] of [[count - (tainted?.count ?? 0)], [tainted?.count ?? 0, tainted]] as const) {
         if (units === 0) continue;
@@ -76,15 +78,10 @@ export class Parcels {
   }
 
   /** Returns the tainted goods that have to go, since the player's own don't suffice. */
-  #takeOut(
-    player: number,
-    kind: string,
-    { count, balance }: { readonly count: number; readonly balance: number },
-  ): Heap | undefined {
-    const heap = this.#heaps.get(player)?.get(kind);
-    if (heap === undefined) return undefined;
-    const moved = Math.min(count, heap.count - Math.max(0, balance - count));
-    if (moved <= 0) return undefined;
+  #takeOut(flow: Flow, balance: number): Heap | undefined {
+    const heap = this.#heaps.get(flow.from)?.get(flow.kind);
+    const moved = this.#deposits.follow(flow, balance, heap?.count ?? 0);
+    if (heap === undefined || moved <= 0) return undefined;
     const gold = Math.floor((heap.gold * moved) / heap.count);
     this.#put({ ...heap, count: heap.count - moved, gold: heap.gold - gold });
     return { ...heap, count: moved, gold };

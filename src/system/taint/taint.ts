@@ -8,8 +8,11 @@
 // 4. A tainted thing that is sold is clean again, and its price is tainted.
 // 5. The treasury of a guild is a player like any other, whose number is that of the guild below 0.
 // 6. Stacks reach it only as gold, or as parcels (`parcels.ts`). A swap with a parcel is a sale, and no gift.
+// 7. A row's bag is a player too, but it gives in the order of `own-deposits.ts`.
 import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
 import { type SeenMove, unitsOf, UsualPrices } from './usual-prices.ts';
+import { OwnDeposits } from './own-deposits.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** Stands for gold where a kind is expected. No kind has an empty name. */
 export const GOLD = '';
@@ -96,6 +99,7 @@ export class Taint {
   readonly #accounts = new Map<number, Account>();
   readonly items: Map<number, TaintedItem> = new Map();
   readonly trails: Map<number, Trail> = new Map();
+  readonly #deposits = new OwnDeposits();
   readonly #guilds = new Map<number, number>();
   /** Tainted gold that players spent on something that is gone. */
   lost = 0;
@@ -172,7 +176,7 @@ export class Taint {
   #count(moves: readonly Move[]): void {
     for (const move of moves) {
       if (!('gold' in move) || move.from === move.to) continue;
-      if (move.from !== 0) this.#spend(move.from, move.gold);
+      if (move.from !== 0) this.#spend(move.from, move.to, move.gold);
       if (move.to !== 0) this.#account(move.to).gold += move.gold;
     }
   }
@@ -187,14 +191,14 @@ export class Taint {
   }
 
   /** Returns the tainted gold that has to go, since the player's own doesn't suffice. */
-  #spend(player: number, gold: number): number {
+  #spend(player: number, to: number, gold: number): number {
     const account = this.#account(player);
     if (gold > account.gold) {
       this.unknownGold += gold - account.gold;
       account.gold = gold;
     }
+    const moved = this.#deposits.follow({ from: player, to, kind: GOLD, count: gold }, account.gold, account.tainted);
     account.gold -= gold;
-    const moved = Math.max(0, account.tainted - account.gold);
     account.tainted -= moved;
     account.doubtful = Math.min(account.doubtful, account.gold - account.tainted);
     return moved;
@@ -203,7 +207,7 @@ export class Taint {
   #pay({ from, to, gold }: GoldMove, things: readonly ItemMove[], gifts: Map<number, number>): void {
     if (to !== 0) this.#account(to).gold += gold;
     if (from === 0) return;
-    const moved = this.#spend(from, gold);
+    const moved = this.#spend(from, to, gold);
     if (moved === 0) return;
     const bought = things.filter((thing) => thing.from === to && thing.to === from);
     const gift = to === 0 ? 0 : this.#surplusOf({ from, to, gold, moved }, bought);
@@ -368,8 +372,13 @@ export class Taint {
       unpriced: [],
     };
     this.trails.set(player, trail);
-    if (giver !== undefined && trail.givers.size < GIVERS_MAX) trail.givers.add(giver);
-    if (giver !== undefined && !trail.givers.has(giver)) trail.hasMoreGivers = true;
+    if (giver === undefined) return trail;
+    // The evidence names the players who have filled a bag.
+    const bag = isBagNumber(giver) ? this.trails.get(giver) : undefined;
+    for (const each of bag?.givers ?? [giver]) {
+      if (trail.givers.size < GIVERS_MAX) trail.givers.add(each);
+      if (!trail.givers.has(each) || bag?.hasMoreGivers === true) trail.hasMoreGivers = true;
+    }
     return trail;
   }
 }

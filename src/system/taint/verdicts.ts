@@ -2,6 +2,7 @@
 //
 // `host/staff/undo` saves them as a plan, in which a person judges possible helpers. Pure.
 import { type TaintedItem, type Taint, type Trail } from './taint.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 
 /** Nobody uses a fault so often by chance. */
 const GUILTY_USES = 3;
@@ -55,7 +56,7 @@ export function findingsOf(taint: Taint): Findings {
   const [made, uses] = trails.reduce(([gold, times], [, trail]) => [gold + trail.made, times + trail.uses], [0, 0]);
   const small = (HELPED_PART * made) / Math.max(1, uses);
   const suspects = trails.flatMap(([player, trail]) => {
-    const verdict = verdictOf(trail, small);
+    const verdict = isBagNumber(player) ? bagVerdictOf(taint, trail) : verdictOf(trail, small);
     return verdict === undefined ? [] : [suspectOf(taint, { player, verdict, trail }, owned.get(player) ?? [])];
   });
   const named = new Set(suspects.map(({ player }) => player));
@@ -79,6 +80,13 @@ function verdictOf({ uses, made, given, surplus }: Trail, small: number): Verdic
   if (uses >= GUILTY_USES) return 'guilty';
   if (given + surplus > small && given + surplus > made) return 'perhaps';
   return made > 0 ? 'used' : undefined;
+}
+
+/** No amount is too small, because one player can fill any number of bags. A bag shares the verdict of its fillers. */
+function bagVerdictOf({ trails }: Taint, { givers, hasMoreGivers, surplus }: Trail): Verdict {
+  const uses = Array.from(givers, (giver) => trails.get(giver)?.uses ?? 0);
+  if (surplus > 0 || hasMoreGivers === true || uses.includes(0)) return 'perhaps';
+  return uses.every((count) => count >= GUILTY_USES) ? 'guilty' : 'used';
 }
 
 function suspectOf(

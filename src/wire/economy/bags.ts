@@ -4,9 +4,10 @@
 // So no number from a client is ever a bag, even in a rule that passes it on unchecked.
 // Source: `docs/decisions/0172`.
 import { InvalidInputError } from '../../base/errors.ts';
+import { shape } from '../calls/call-shape.ts';
 import { HELD_ITEMS_MAX } from '../calls/calls.ts';
-import { type Column, column } from '../columns.ts';
-import { type Schema, text } from '../schema.ts';
+import { type Column, column, schemaOf, t } from '../columns.ts';
+import { list, type Schema, text } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
 
 /** The value of a column from `goods.bag()`. Pass it to `goods.move`, `of`, `give`, `take` or `fits`. */
@@ -21,6 +22,12 @@ const BAG = /^bag:\d{16}:[1-9]\d{0,3}$/;
 
 /** A rule gets this refusal if it deletes a row whose bag holds goods. */
 export const BAG_NOT_EMPTY = 'bag-not-empty';
+
+/** This feature has the staff call `holdings.move`. */
+export const BAG_STAFF = '$bag-staff';
+export const BAGS_PER_PAGE = 100;
+/** Lists the bags that hold goods, by number. `used` counts their filled places. */
+export const filledBags = shape(schemaOf({ after: t.int }), list(schemaOf({ bag: t.int, gold: t.int, used: t.int }), BAGS_PER_PAGE), []);
 
 export function isBagNumber(owner: number): boolean {
   return owner >= FIRST_BAG && owner < END_OF_BAGS;
@@ -40,6 +47,12 @@ export function bagNumber(bag: Bag): number {
 
 export function bagSize(bag: Bag): number {
   return Number(bag.split(':')[2]);
+}
+
+/** Reads a bag as staff type it: its number, or the value in its row. */
+export function bagNumberIn(typed: string): number | undefined {
+  const number = isBag(typed) ? bagNumber(typed) : Number(typed);
+  return isBagNumber(number) ? number : undefined;
 }
 
 /** Names a player or a bag for people. */

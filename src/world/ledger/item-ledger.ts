@@ -31,7 +31,7 @@ import { type HeldItem, type Holder, Ledger, ledgerOf, wireKind } from './ledger
 import { StackBook } from './stack-book.ts';
 import { type Purse, type RoomRefusal, roomRefusals, type Stake, type StakeRefusal, stakeRefusals } from './stake.ts';
 import type { SlotGoods } from '../../wire/economy/home-letters.ts';
-import { type Bag, bagNumber, bagSize, isBag } from '../../wire/economy/bags.ts';
+import { type Bag, bagNumber, bagSize, isBag, isBagNumber } from '../../wire/economy/bags.ts';
 
 /** A holder can't give a stake away for one of these reasons. */
 export const giveRefusals = [...stakeRefusals, 'unknown-kind', 'not-enough-items', 'item-equipped'] as const;
@@ -203,7 +203,11 @@ export class ItemLedger extends Ledger {
   setProps(id: number, changes: Partial<Props>, catalogue: CatalogueIndex['stored'] = this.catalogue): void {
     invariant(this.rows.item(id)?.lockedIn === 0, 'only a free item changes its properties');
     const packed = catalogue.pack(changes, this.packedOf(id));
-    if (packed !== this.packedOf(id)) this.#changeProps(id, packed);
+    if (packed === this.packedOf(id)) return;
+    this.#changeProps(id, packed);
+    const { owner = 0, kind = '' } = this.rows.item(id) ?? {};
+    // Regions learn of each change to a bag from the moves.
+    if (isBagNumber(owner)) this.book({ from: owner, to: owner, isLocked: false, item: id, kind });
   }
 
   override hasGoods(player: number): boolean {

@@ -7,7 +7,7 @@
 // 3. An item has one owner. IDs count from 1 and are never reused, even after an item is consumed.
 // 4. A consumed item becomes at most one other item, whatever the crafting region remembers.
 // 5. With homes, every read of a player's goods reports to the guard. Goods that move in a slot change no owner.
-// 6. A row's bag is an owner too, but `holder`, `rows.balance` and `itemOf` never find one. Only `bag` leads to it.
+// 6. A row's bag is an owner too, but `holder`, `rows.balance` and `itemOf` find none by its bare number.
 // Three orders are part of the state: players by opening, their items by arrival, and items in work by consumption.
 import { type ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { CorruptionError, InvalidInputError, invariant } from '../../base/errors.ts';
@@ -18,7 +18,7 @@ import type { Move } from '../../wire/staff/audit-log.ts';
 import { type Audit, GOLD_MAX, HELD_ITEMS_MAX } from '../../wire/calls/calls.ts';
 import { integer, type Schema } from '../../wire/schema.ts';
 import { type Counting, eachInSlices } from '../counting.ts';
-import type { NeededStates } from '../feature.ts';
+import type { NeededStates, Surroundings } from '../feature.ts';
 import { reach } from '../findings/rule-reach.ts';
 import { RowChanges } from '../row-changes.ts';
 import { createTable } from '../tables/of-tables.ts';
@@ -39,7 +39,8 @@ import type { SlotGoods } from '../../wire/economy/home-letters.ts';
 import type { SlotGuard } from '../homes/slot-part.ts';
 import { ITEM_SPAN, type ItemCopy, SlotBook } from './slot-book.ts';
 import { holderWriter, loadKind } from './saved-holders.ts';
-import { FIRST_BAG, isBagNumber } from '../../wire/economy/bags.ts';
+import { type Bag, bagNumber, FIRST_BAG, isBag, isBagNumber } from '../../wire/economy/bags.ts';
+import { isRevised } from '../revision.ts';
 
 export type { Account, HeldItem, Holder } from './holder-view.ts';
 export type { Needed, OtherShards, Purse, RoomRefusal, Stake, StakeRefusal } from './stake.ts';
@@ -164,8 +165,8 @@ export class Ledger {
   }
 
   /** Returns the holder of a player or a bag. Never pass it a number that a player has chosen. */
-  holderForStaff(owner: number): Holder | undefined {
-    return isBagNumber(owner) ? this.bag(owner) : this.holder(owner);
+  holderForStaff(owner: number, here: Surroundings | undefined): Holder | undefined {
+    return isBagNumber(owner) && isRevised(here) ? this.bag(owner) : this.holder(owner);
   }
 
   isFilled(bag: number): boolean {
@@ -194,17 +195,11 @@ export class Ledger {
     else if (item.lockedIn === 0 && !reach.hasTouched(item.owner)) reach.finds('no-owner', access);
   }
 
-  /** Returns the item's row if this player owns it. */
-  itemOf(player: number, id: number): HeldItem | undefined {
-    this.touched(player);
+  /** Returns the item's row if this player or bag owns it. */
+  itemOf(owner: number | Bag, id: number): HeldItem | undefined {
+    const player = this.touched(isBag(owner) ? bagNumber(owner) : owner);
     const row = this.#items.get(id);
-    return row?.owner === player && player < FIRST_BAG ? row : undefined;
-  }
-
-  itemInBag(bag: number, id: number): HeldItem | undefined {
-    this.touched(bag);
-    const row = this.#items.get(id);
-    return row?.owner === bag ? row : undefined;
+    return row?.owner === player && isBagNumber(player) === isBag(owner) ? row : undefined;
   }
 
   /** Returns whether a player has anything in this log, free or locked. */
@@ -571,7 +566,7 @@ export class Ledger {
   }
 
   /** Keeps a row for each bag that holds goods after this move. */
-  protected followBags({ from, to }: Move): void {
+  #followBags({ from, to }: Move): void {
     if (isBagNumber(to) && !this.#bags.has(to)) this.#addToBag(to, 0);
     if (isBagNumber(from) && !this.hasGoods(from)) this.#bags.delete(from);
   }
@@ -600,7 +595,7 @@ export class Ledger {
     this.undoLog.begin(this.#movesUndo, this.#moves.length, undefined);
     this.#moves.push(move);
     this.undoLog.end();
-    if (move.from >= FIRST_BAG || move.to >= FIRST_BAG) this.followBags(move);
+    if (move.from >= FIRST_BAG || move.to >= FIRST_BAG) this.#followBags(move);
   }
 
   /** An absent player seems to have empty holdings, in a run that will be undone. So a paying loop names all its players. */

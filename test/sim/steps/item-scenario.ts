@@ -1,8 +1,8 @@
 // A player equips, offers and spends goods from an exploit, and staff undo it, in a world with a catalogue.
 //
 // The leader may die at any step. The ledger's invariants must hold after each answer. Undo must take and refund its
-// stacks once, although some are locked at first.
-import { feature, holdings, reject, t } from '../../../src/authoring/index.ts';
+// stacks once, although some are locked at first. The remaining goods then pass through a row's bag.
+import { feature, holdings, reject, t, table } from '../../../src/authoring/index.ts';
 import { takes } from '../../../src/authoring/takes.ts';
 import { world } from '../../../src/authoring/world.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
@@ -28,7 +28,10 @@ const goods = holdings.with({
   currencies: ['gems'],
 });
 const unless = <Reason extends string>(refused: Reason | undefined) => refused && reject(refused);
-const forge = feature('linearizable', { goods }).commands({
+const forge = feature('linearizable', { goods, safes: table({ player: t.player.key, bag: goods.bag(4) }) }).commands({
+  stow: ({ goods: held, safes, player }) => unless(held.move(player, safes.put({ player }).bag, 'all')),
+  raze: ({ safes, player }) => safes.delete(player),
+  fetch: ({ goods: held, safes, player }) => unless(held.move(safes.put({ player }).bag, player, 'all')),
   claim: ({ goods: held, player }) =>
     unless(
       held.give(player, 'sword', { count: 3, props: { bonus: BONUS } }) ?? held.give(player, 'gems', { count: 50 }),
@@ -37,7 +40,7 @@ const forge = feature('linearizable', { goods }).commands({
   upgrade: takes({ item: t.int }, ({ goods: held }, { item }) => unless(held.setProps(item, { bonus: 9 }))),
   spend: ({ goods: held, player }) => unless(held.take(player, { stacks: { gems: 5 } })),
 });
-const FEATURES = worldFeatures(world({ forge }, { stock: [], newPlayers: { gold: 0, items: [] } })).filter(({ name }) =>
+const FEATURES = worldFeatures(world({ forge }, { apiLevel: 3, stock: [], newPlayers: { gold: 0, items: [] } })).filter(({ name }) =>
   [SETUP, 'holdings', 'trade', 'undo', 'forge'].includes(name),
 );
 const commandOf = commandsOf(FEATURES);
@@ -66,6 +69,9 @@ const STEPS: readonly Step[] = [
   // An offer has the number of its entry.
   [ANN, 'trade.withdraw', { offer: FOUNDING.length }],
   [STAFF, 'undo.take', TAKE],
+  [ANN, 'forge.stow', null],
+  [ANN, 'forge.raze', null],
+  [ANN, 'forge.fetch', null],
 ];
 const IN_THE_END = '#1, #3, 10 flask, 20 gems';
 

@@ -16,6 +16,7 @@ import { carryOut, type Taken } from './carrying-out.ts';
 import { claimApproval } from './overlapping-plans.ts';
 import { NotDone, SavedPlans } from './saved-plans.ts';
 import { inColumns, lossLines, nameOf, planLine } from './shown-plan.ts';
+import { bagNumberIn } from '../../../wire/economy/bags.ts';
 
 /** The default message to players. */
 const TEXT = 'This came from a fault in the game, which is now undone.';
@@ -126,7 +127,7 @@ async function judge(desk: PlanContext, plan: Plan, verdicts: string): Promise<n
 function verdictsIn(text: string): ReadonlyMap<number, boolean> | string {
   const said = new Map<number, boolean>();
   for (const part of text.split(',')) {
-    const [, who = '', verdict] = /^\s*(\d{1,15}|others)=(guilty|innocent)\s*$/.exec(part) ?? [];
+    const [, who = '', verdict] = /^\s*(\d{1,16}|others)=(guilty|innocent)\s*$/.exec(part) ?? [];
     if (verdict === undefined)
       return `"${part.trim()}" is no verdict: write PLAYER=guilty, PLAYER=innocent or others=innocent, separated by commas. PLAYER is a player's number in the plan.`;
     said.set(who === 'others' ? 0 : Number(who), verdict === 'guilty');
@@ -280,14 +281,15 @@ async function giveBack(
   { name, why }: Extract<PlanAction, { kind: 'give-back' }>,
 ): Promise<number> {
   if (why === undefined) return complain(desk, 'Say with --why for what reason: the audit log keeps it.');
-  const found = await playerMeant(desk.world, name, desk.ports);
+  const bag = bagNumberIn(name);
+  const found = bag !== undefined ? { player: bag } : await playerMeant(desk.world, name, desk.ports);
   if (typeof found === 'number') return found;
   const { player } = found;
   const answer = await desk.plans.try('giveBack', { plan, player }, { why });
   if (answer.kind === 'done') {
     const { gold, items, stacks } = answer.value as Pick<Loss, 'gold' | 'items' | 'stacks'>;
     printResult(desk.ports.terminal, desk.options.isJson, { plan, player, gold, items, ...stacksField(stacks) }, [
-      `Player ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')}${andStacks(stacks)} back.`,
+      `${bag === undefined ? 'Player' : 'Bag'} ${player} has ${grouped(gold)} gold and ${count(items.length, 'item')}${andStacks(stacks)} back.`,
     ]);
     return 0;
   }

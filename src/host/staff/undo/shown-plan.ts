@@ -5,6 +5,7 @@ import type { Trail } from '../../../system/taint/taint.ts';
 import type { Verdict } from '../../../system/taint/verdicts.ts';
 import { count, grouped, plainText } from '../../lines.ts';
 import { andStacks, refundField, stacksField, stackWords } from '../../stacks-text.ts';
+import { isBagNumber } from '../../../wire/economy/bags.ts';
 
 /** The table shows this many players. The JSON output has them all. */
 const SHOWN_MAX = 50;
@@ -70,7 +71,7 @@ export function planLine({ plan, cause, isApproved, players, planned, left, unju
 }
 
 export function nameOf(player: number, names: ReadonlyMap<number, string>): string {
-  const name = names.get(player);
+  const name = isBagNumber(player) ? '(a bag)' : names.get(player);
   return name === undefined ? `${player}` : `${player} ${name}`;
 }
 
