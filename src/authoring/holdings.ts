@@ -147,7 +147,8 @@ function ownerAtHome(
   further: readonly unknown[],
 ): number | Bag | undefined {
   const owner = ownerIn(further);
-  if (typeof owner !== 'number' || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id))) return owner;
+  if (typeof owner !== 'number' || others?.isAbsent?.(owner) !== true || items.every((id) => rows.item(id)))
+    return owner;
   throw notInQuery('kindsOf', owner);
 }
 

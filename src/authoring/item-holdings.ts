@@ -131,7 +131,11 @@ export interface ItemHoldings<P = Props, Slot extends string = string, Kept exte
   /** Makes goods that were set aside spendable again. Throws unless this feature may free them. */
   free(player: number, stake: ItemStake): void;
   /** Gives goods that were set aside to another player. Throws unless this feature may free them. */
-  pass<const S extends ItemStake>(from: number, to: number, stake: S): 'no-such-player' | Full<S> | If<S, 'items' | 'stacks', Kept> | undefined;
+  pass<const S extends ItemStake>(
+    from: number,
+    to: number,
+    stake: S,
+  ): 'no-such-player' | Full<S> | If<S, 'items' | 'stacks', Kept> | undefined;
   /** Returns why a player can't take this much more, or `undefined` if they can. `items` is a count. */
   room(player: Owner, more: MoreGoods): 'not-open' | BagRefusal | undefined;
   /** No rule needs it: shards find a rule's goods by themselves. It returns `false`, unless they have no homes yet. */

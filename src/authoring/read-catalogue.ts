@@ -29,7 +29,11 @@ export interface KindRow {
 }
 
 /** The options of `holdings.with()`. */
-export interface CatalogueOptions<Row extends KindRow = KindRow, P extends Columns = Columns, Bound extends string = string> {
+export interface CatalogueOptions<
+  Row extends KindRow = KindRow,
+  P extends Columns = Columns,
+  Bound extends string = string,
+> {
   /** Every kind of item: a list, or a `dataTable`. */
   readonly kinds: readonly Row[] | { all(): readonly Row[] };
   /** The properties of numbered items. Add new ones at the end. */

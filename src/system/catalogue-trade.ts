@@ -170,7 +170,8 @@ function create(needed: NeededStates): Trade {
 function termsOf(ledger: ItemLedger): Terms {
   const counted = ({ gold, items, stacks: some = NO_STACKS }: Stake) => ({ gold, items: items.length, stacks: some });
   return {
-    stakeRefusal: (holder, given) => (ledger.giveRefusal(holder, given) ?? ledger.tradeRefusal(given)) as StakeRefusal | undefined,
+    stakeRefusal: (holder, given) =>
+      (ledger.giveRefusal(holder, given) ?? ledger.tradeRefusal(given)) as StakeRefusal | undefined,
     roomRefusal: (holder, comes, goes) =>
       ledger.bagRefusal(holder, counted(comes), counted(goes)) as RoomRefusal | undefined,
     stacks: ledger.stacks,

@@ -45,7 +45,11 @@ export function itemHoldingsFeature(catalogue?: Catalogue): Feature {
       of: query('operator', shapes.of, (ledger: ItemLedger, { player }) => readOf(ledger, player)),
       audit,
       bags: query('operator', filledBags, (ledger: ItemLedger, { after }) =>
-        done(ledger.filledBags(after, BAGS_PER_PAGE).map((bag) => ({ bag, gold: ledger.bag(bag).gold.balance, used: ledger.placesOf(bag) }))),
+        done(
+          ledger
+            .filledBags(after, BAGS_PER_PAGE)
+            .map((bag) => ({ bag, gold: ledger.bag(bag).gold.balance, used: ledger.placesOf(bag) })),
+        ),
       ),
       ...watchedHoldings(shapes.mine.value, readOf),
     },

@@ -316,7 +316,8 @@ function endOffers(state: Trade, { isGuest, max }: Guests, { tell, here }: Entry
 function withdrawOffers({ ledger, offers }: Trade, { player, tell }: Withdrawal): readonly Lock[] {
   return [...offers.by('from', ledger.touched(player))].map((made) => {
     offers.delete(made.offer);
-    for (const side of [player, ledger.touched(made.to)]) tellSettled(tell, side, { offer: made.offer, result: 'withdrawn' });
+    for (const side of [player, ledger.touched(made.to)])
+      tellSettled(tell, side, { offer: made.offer, result: 'withdrawn' });
     return lockOf(made);
   });
 }

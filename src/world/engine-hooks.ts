@@ -87,10 +87,11 @@ export interface EngineHooks<State> {
   readonly goods?: GoodsRecord<State>;
   /** A feature with bag columns shares their numbering with the other features of its log. */
   readonly bags?: {
- lastCount(state: State): number;
- countFrom(state: State, count: number): void;
- /** Returns `false` if the log can't know. */
- isEmpty(state: State, bag: Bag): boolean };
+    lastCount(state: State): number;
+    countFrom(state: State, count: number): void;
+    /** Returns `false` if the log can't know. */
+    isEmpty(state: State, bag: Bag): boolean;
+  };
   /** The names of former tables. Their rows are deleted when these rules take effect. */
   readonly removed?: readonly string[];
 }

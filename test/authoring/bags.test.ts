@@ -4,8 +4,9 @@ import test from 'node:test';
 import { type Bag, feature, holdings, removed, t, table, takes, world } from 'bluemarble';
 import { follow } from '../../src/host/staff/undo/follow.ts';
 import { lossOf } from '../../src/host/staff/undo/shown-plan.ts';
-import { BOUND_SESSIONS } from '../../src/wire/calls/command.ts';
+import { BOUND_SESSIONS, serviceCommand, serviceQuery, serviceValue } from '../../src/wire/calls/command.ts';
 import { bagNumber } from '../../src/wire/economy/bags.ts';
+import { EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal } from '../../src/wire/personal.ts';
 import { bank, bankOptions, goods, vaultColumns } from '../support/bank-world.ts';
 import { linesOf, totalsOf } from '../support/home-books.ts';
 import { LinkedHomes, type Loose } from '../support/linked-homes.ts';
@@ -40,12 +41,16 @@ for (const shards of [1, 3]) {
     assert.equal(play(1, 'bank.store', { id: 1, gold: 30, items: [1], stone: 51 }), 'not-enough-items');
     assert.deepEqual(filled(), []);
     assert.equal(play(1, 'bank.store', { id: 1, gold: 30, items: [1], stone: 50 }), 'done');
-    assert.equal(run((c) => c.goods.try.setProps(2, { edge: 7 }, bag)), 'no-such-item');
+    assert.equal(
+      run((c) => c.goods.try.setProps(2, { edge: 7 }, bag)),
+      'no-such-item',
+    );
     run((c) => c.goods.setProps(1, { edge: 7 }, bag));
     for (const log of homes.shards) log.restart();
     assert.partialDeepStrictEqual(look(1), { gold: 30, items: [{ id: 1 }], stacks: { stone: 50 } });
     assert.deepEqual(filled(), [{ bag: bagNumber(bag), gold: 30, used: 2 }]);
-    assert.partialDeepStrictEqual(totalsOf(homes), { players: 3, goldMinted: 300, goldHeld: 300, itemsHeld: 3 });
+    const totals = shards > 1 ? totalsOf(homes) : homes.hub.query(0, 'holdings.audit').value;
+    assert.partialDeepStrictEqual(totals, { players: 3, goldMinted: 300, goldHeld: 300, itemsHeld: 3 });
     assert.equal(play(2, 'bank.raze', { id: 1 }), 'bag-not-empty');
     assert.equal(play(2, 'bank.loot', { id: 1 }), 'done');
     assert.partialDeepStrictEqual(homes.goodsOf(2), { gold: 130, items: [{ id: 1, props: { edge: 7 } }] });
@@ -80,9 +85,17 @@ for (const shards of [1, 3]) {
     play(1, 'bank.store', { id: 1, gold: 30, items: [1] });
     assert.equal(play(2, 'trade.give', { to, gold: 1 }), 'no-such-player');
     assert.equal(play(2, 'mail.send', { to, text: 'Hi.', gold: 1 }), 'no-such-player');
-    const tried = run(({ goods: { try: all } }) => [all.move(to, 1, 'all'), all.take(to, 'all'), all.pay(to, 1, 1), all.give(to, 'sword')]);
+    const tried = run(({ goods: { try: all } }) => [
+      all.move(to, 1, 'all'),
+      all.take(to, 'all'),
+      all.pay(to, 1, 1),
+      all.give(to, 'sword'),
+    ]);
     assert.deepEqual(tried, Array(4).fill('not-open'));
-    assert.equal(run((c) => c.goods.of(to) ?? c.goods.item(to, 1) ?? c.goods.has(to)), false);
+    assert.equal(
+      run((c) => c.goods.of(to) ?? c.goods.item(to, 1) ?? c.goods.has(to)),
+      false,
+    );
     assert.equal(look(1).gold, 30);
   });
 }
@@ -99,17 +112,35 @@ test('a refused move ends no offer, letter or lot, and only `try` lets the rule 
   assert.deepEqual(play(2, 'trade.accept', { offer }), { gold: 100 });
   assert.equal(play(2, 'mail.take', { letter }).gold, 20);
   assert.equal(play(1, 'auctions.cancel', { lot }), 'done');
-  assert.deepEqual(run((c) => [4, 5].map((count) => c.goods.fits(bag, 'sword', { count }))), [true, false]);
-  assert.equal(run((c) => [c.goods.give(bag, 'sword', { count: 5 }), c.goods.try.give(bag, 'sword')]), 'faulty-call');
+  assert.deepEqual(
+    run((c) => [4, 5].map((count) => c.goods.fits(bag, 'sword', { count }))),
+    [true, false],
+  );
+  assert.equal(
+    run((c) => [c.goods.give(bag, 'sword', { count: 5 }), c.goods.try.give(bag, 'sword')]),
+    'faulty-call',
+  );
 });
 
 test('a row keeps its bag, and each new row of each feature gets another', () => {
   const { run, bag } = opened();
   const first = run((c) => c.sacks.put({ id: 1, bag }).bag);
-  assert.equal(run((c) => c.goods.give(first, 'medal') ?? c.sacks.put({ id: 1 }).bag), first);
-  assert.equal(run((c) => c.sacks.update(1, { bag })), 'faulty-call');
-  assert.equal(run((c) => [c.sacks.delete(1), c.sacks.insert({ id: 1 })]), 'bag-not-empty');
-  assert.equal(run((c) => [c.bank.vaults.delete(1), c.goods.move(first, bag, 'all')]), 'bag-not-empty');
+  assert.equal(
+    run((c) => c.goods.give(first, 'medal') ?? c.sacks.put({ id: 1 }).bag),
+    first,
+  );
+  assert.equal(
+    run((c) => c.sacks.update(1, { bag })),
+    'faulty-call',
+  );
+  assert.equal(
+    run((c) => [c.sacks.delete(1), c.sacks.insert({ id: 1 })]),
+    'bag-not-empty',
+  );
+  assert.equal(
+    run((c) => [c.bank.vaults.delete(1), c.goods.move(first, bag, 'all')]),
+    'bag-not-empty',
+  );
   run((c) => c.goods.take(first, 'all') ?? c.sacks.delete(1));
   const later = run((c) => [c.sacks.insert({ id: 1 }).bag, c.bank.vaults.insert({ builder: 1 }).bag]);
   assert.equal(new Set([bag, first, ...later].map(bagNumber)).size, 4);
@@ -141,7 +172,10 @@ test('untradeable goods reach no other player and no bag, but can be looted and 
       run((c) => c.goods.hold(1, stake) ?? c.goods.try.pass(1, 2, stake)),
     ];
     assert.deepEqual(answers, Array(7).fill('untradeable'));
-    assert.equal(run((c) => c.goods.free(1, stake) ?? c.goods.take(1, stake)), 'done');
+    assert.equal(
+      run((c) => c.goods.free(1, stake) ?? c.goods.take(1, stake)),
+      'done',
+    );
   }
   assert.throws(() => holdings.with({ kinds: [], untradeable: ['gold'] }), /can't make "gold" untradeable/);
 });
@@ -156,7 +190,10 @@ test("a guest takes from a bag, but neither their own command nor another's puts
   play(1, 'bank.store', { id: 1, gold: 5 });
   assert.equal(asGuest('bank.fetch', 1).kind, 'done');
   assert.equal(asGuest('bank.store', 2).reason, 'may-not-give');
-  assert.equal(run((c) => c.goods.try.move(2, bag, 'all')), 'may-not-give');
+  assert.equal(
+    run((c) => c.goods.try.move(2, bag, 'all')),
+    'may-not-give',
+  );
 });
 
 test('a publish keeps each bag with goods, and makes no bag of a text', () => {
@@ -178,9 +215,31 @@ test('a publish keeps each bag with goods, and makes no bag of a text', () => {
   assert.equal(withColumns({}), 'published');
 });
 
+test('an export has the row, an erasure keeps its goods, and staff recover them once the row is gone', () => {
+  const { homes, play, look, bag } = opened();
+  const { hub } = homes;
+  const edit = (more: Loose) =>
+    hub.apply(serviceCommand({ name: EDIT_ROWS, shape: editRows }, [{ of: 'bank.vaults', key: 1, ...more }]));
+  play(1, 'bank.store', { id: 1, items: [1] });
+  const search: Loose = { name: FIND_PERSONAL, shape: findPersonal };
+  const asked = serviceQuery(search, findPersonal.args.parse({ player: 1, from: null }, 'args'));
+  const { rows }: Loose = serviceValue(search, hub.machine.query(asked, hub.index, hub.timeMs));
+  const { row, erased } = rows.find(({ of }: Loose) => of === 'bank.vaults');
+  assert.deepEqual([row.bag, erased.set], [bag, { name: '-' }]);
+  edit(erased);
+  assert.equal(look(1).items.length, 1);
+  edit({ was: {}, set: null });
+  assert.equal(play(1, 'bank.loot', { id: 1 }), 'gone');
+  hub.serve('holdings.move', { ...NONE, bag: bagNumber(bag), player: 2, items: [1] });
+  assert.partialDeepStrictEqual(homes.goodsOf(2).items, [{ id: 2 }, { id: 1 }]);
+});
+
 test('a world refuses a bag that it could not keep safe, and no caller can name one', () => {
-  const columns = { id: t.player.key, bag: goods.bag(1) };
-  const made = (parts: Loose, apiLevel = 3) => () => world({ a: feature('linearizable', parts) }, { stock: [], apiLevel });
+  const columns = { id: t.player.key, level: t.int, bag: goods.bag(1) };
+  const made =
+    (parts: Loose, apiLevel = 3) =>
+    () =>
+      world({ a: feature('linearizable', parts) }, { stock: [], apiLevel });
   assert.throws(made({ goods, rows: table(columns) }, 2), /needs a newer API level/);
   assert.throws(made({ rows: table(columns) }), /needs the result of holdings\.with/);
   assert.throws(made({ goods, rows: table(columns).ownedBy('id') }), /remove \.ownedBy/);
@@ -200,7 +259,10 @@ test('a world refuses a bag that it could not keep safe, and no caller can name 
 test('shards without homes refuse to fill a bag', () => {
   const { homes, run, bag } = opened(3, true);
   homes.hub.serve('shards.settle', { player: 2, among: [homes.shards[1].number] });
-  assert.equal(run((c) => c.goods.give(bag, 'sword')), 'faulty-call');
+  assert.equal(
+    run((c) => c.goods.give(bag, 'sword')),
+    'faulty-call',
+  );
   assert.match(String(homes.faults[0]?.cause), /need shards with homes/);
 });
 
@@ -212,7 +274,12 @@ test('undo finds all stone that passed a shared vault, and spares the player who
   const cause = { call: 'bank.dig', fromMs: homes.hub.timeMs - 500, toMs: Infinity, rightful: 0 };
   for (let time = 0; time < 3; time++) play(1, 'bank.dig');
   play(1, 'bank.store', { id: 1, stone: 150 });
-  for (const [player = 0, count] of [[1, 30], [2, 20], [3, 119]]) play(player, 'bank.fetch', { id: 1, stone: count });
+  for (const [player = 0, count] of [
+    [1, 30],
+    [2, 20],
+    [3, 119],
+  ])
+    play(player, 'bank.fetch', { id: 1, stone: count });
   const logs = homes.shards.map((log) => {
     const pages = [linesOf(log)];
     return [log.here.name, async () => pages.pop()] as const;
@@ -220,7 +287,11 @@ test('undo finds all stone that passed a shared vault, and spares the player who
   const losses = (await follow(new Map(logs), cause)).suspects.map(lossOf);
   assert.deepEqual(
     losses.map(({ player, verdict, stacks }) => [player, verdict, stacks]),
-    [[1, 'guilty', stone(30)], [3, 'perhaps', stone(119)], [bagNumber(bag), 'guilty', stone(1)]],
+    [
+      [1, 'guilty', stone(30)],
+      [3, 'perhaps', stone(119)],
+      [bagNumber(bag), 'guilty', stone(1)],
+    ],
   );
   assert.match(losses[1]?.evidence ?? '', /\(by player 1\)/);
 });

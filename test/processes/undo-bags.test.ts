@@ -14,10 +14,10 @@ const BANK = readFileSync(new URL('../support/bank-world.ts', import.meta.url), 
 const COMMANDS = ['bank.build', 'bank.dig', 'bank.store', 'bank.fetch'];
 
 test('all stone of an exploit is taken from the cheat, a vault and a third player', { skip: untilNight }, async (t) => {
-  const world = await ExploitedWorld.openWith(t, BANK, '--engine', 'archive=sqlite');
+  const world = await ExploitedWorld.openWith(t, BANK, '--engine', 'archive=sqlite:');
   const [cheat, third] = (await world.enter('player', 2, COMMANDS)) as [Client, Client];
-  const printed = async (...words: string[]): Promise<string> => {
-    const { code, out, err } = await world.run(...words).ran;
+  const printed = async (command: string, ...words: string[]): Promise<string> => {
+    const { code, out, err } = await world.run(command, ...words).ran;
     assert.equal(code, 0, out + err);
     return out;
   };
@@ -37,7 +37,8 @@ test('all stone of an exploit is taken from the cheat, a vault and a third playe
   const { waitsFor } = await world.jsonOf<{ readonly waitsFor: number }>(number, '--do', '--why', 'ticket 9');
   await world.confirm(waitsFor);
   assert.match(await printed('undo', number, '--do'), /150 × stone/);
-  for (const each of [cheat, third]) assert.deepEqual((valueOf(await each.ask('holdings.mine')) as ItemsView).stacks, []);
+  for (const each of [cheat, third])
+    assert.deepEqual((valueOf(await each.ask('holdings.mine')) as ItemsView).stacks, []);
   assert.match(await printed('audit', 'bag', bag), new RegExp(`70 × stone from bag ${bagNumber(bag)} to player`));
 
   await printed('undo', number, '--give-back', bag, '--why', 'a mistake');

@@ -42,7 +42,7 @@ interface AskedMove extends MoveOptions {
 }
 
 export function moveGoods(tools: Tools, asked: AskedMove): MoveRefusal | undefined {
-  const { ledger, call } = tools;
+  const { ledger } = tools;
   mustBeMovable(tools, 'holdings.move()');
   const [giver, taker] = [ledger.owner(asked.from), ledger.owner(asked.to)];
   if (giver === undefined || taker === undefined) return 'not-open';
@@ -110,7 +110,8 @@ export function endOffers(tools: Tools, player: Owner, options: MoveOptions | un
   const [holder, takeBack] = [ledger.holder(player) as Holder, nestedContextOf(call.entry).mark()];
   if (isAll) ledger.guard?.needsHub("endOffers: 'all'");
   const locks = runningFeaturesOf(call).flatMap(
-    ({ feature, state }) => traitsOf(feature).withdraw?.(state, { player: holder.player, isAll, tell: call.entry.tell }) ?? [],
+    ({ feature, state }) =>
+      traitsOf(feature).withdraw?.(state, { player: holder.player, isAll, tell: call.entry.tell }) ?? [],
   );
   for (const lock of locks) {
     const { gold, items, stacks } = stillLocked(lock, player, call.here);

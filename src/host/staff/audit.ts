@@ -149,7 +149,9 @@ async function subjectOf(
     const found = await playerMeant(world, of, ports);
     return typeof found === 'number' ? found : { kind, id: found.player };
   }
-  ports.terminal.note(`Name the ${kind} by its number, such as \`bluemarble audit ${kind} ${kind === 'bag' ? 4514095720392704 : 12}\`.\n`);
+  ports.terminal.note(
+    `Name the ${kind} by its number, such as \`bluemarble audit ${kind} ${kind === 'bag' ? 4514095720392704 : 12}\`.\n`,
+  );
   return EXIT_USAGE;
 }
 

@@ -27,7 +27,11 @@ export const BAG_NOT_EMPTY = 'bag-not-empty';
 export const BAG_STAFF = '$bag-staff';
 export const BAGS_PER_PAGE = 100;
 /** Lists the bags that hold goods, by number. `used` counts their filled places. */
-export const filledBags = shape(schemaOf({ after: t.int }), list(schemaOf({ bag: t.int, gold: t.int, used: t.int }), BAGS_PER_PAGE), []);
+export const filledBags = shape(
+  schemaOf({ after: t.int }),
+  list(schemaOf({ bag: t.int, gold: t.int, used: t.int }), BAGS_PER_PAGE),
+  [],
+);
 
 export function isBagNumber(owner: number): boolean {
   return owner >= FIRST_BAG && owner < END_OF_BAGS;

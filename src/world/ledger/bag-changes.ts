@@ -21,7 +21,9 @@ export function mustKeepBags(former: HasState, { pairs, left }: MatchedTables): 
     const [before = [], after = []] = [source.plan.bags, table.plan.bags];
     const bags = columns.filter(({ name }) => after.includes(name));
     for (const column of before) if (!bags.some((each) => each.source === column)) mustBeEmpty(former, source, column);
-    const unfit = bags.find((each) => (each.source === undefined ? each.initial !== null : !before.includes(each.source)));
+    const unfit = bags.find((each) =>
+      each.source === undefined ? each.initial !== null : !before.includes(each.source),
+    );
     if (unfit === undefined || source.size === 0) continue;
     throw new InvalidInputError(
       `${table.name}.${unfit.name} is a bag, and the existing rows have none: use a new column with .optional. ` +

@@ -14,7 +14,9 @@ test('two players loot one vault while its leader dies, after staff have held it
     bob.bank.look.watch({ id }, ({ gold }) => void (shown = gold));
     await ann.bank.store({ id, gold: 60, items: [1] }).orThrow();
     for (const player of [bag, ann.session.player])
-      await game.call('moderation.hold', { player, forMs: 3_000, reason: 'A check.', note: '', report: null }).orThrow();
+      await game
+        .call('moderation.hold', { player, forMs: 3_000, reason: 'A check.', note: '', report: null, by: 'mia' })
+        .orThrow();
     await game.pass('2 s');
     assert.equal(shown, 60);
     assert.partialDeepStrictEqual(await ann.bank.store({ id, gold: 1 }), { reason: 'goods-held' });
