@@ -9,7 +9,29 @@ declare module '*.tsv' {
   export default cells;
 }
 
+declare module '*.tmx' {
+  const map: import('bluemarble').MapData;
+  export default map;
+}
+
 declare module '*.tmj' {
   const map: import('bluemarble').MapData;
   export default map;
+}
+
+// Some tools on Windows write endings in capitals.
+declare module '*.CSV' {
+  export { default } from '*.csv';
+}
+
+declare module '*.TSV' {
+  export { default } from '*.tsv';
+}
+
+declare module '*.TMX' {
+  export { default } from '*.tmx';
+}
+
+declare module '*.TMJ' {
+  export { default } from '*.tmj';
 }

@@ -78,6 +78,8 @@ export type { Outcome } from './base/errors.ts';
 export { flat, metresOf } from './base/flat-map.ts';
 export { InvalidInputError } from './base/errors.ts';
 export { type NodeId, nodeId } from './base/id.ts';
+export type { BlocksOption } from './base/blocks-option.ts';
+export type { MapPick } from './base/map-blocks.ts';
 export type { MapData } from './base/tile-grid.ts';
 export { Checkpoints } from './runtime/checkpoints.ts';
 export type { CopyStorage } from './runtime/copy-journal.ts';

@@ -35,7 +35,7 @@ export interface MapObjectData extends Point {
   readonly properties: Readonly<Record<string, string | number | boolean>>;
 }
 
-/** The default export of a `.tmj` file. Pass it to `tilemaps`. */
+/** The default export of a `.tmx` or `.tmj` file. Pass it to `tilemaps`. */
 export interface MapData {
   readonly kind: 'map';
   /** The file's path, for messages. */

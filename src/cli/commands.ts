@@ -19,6 +19,7 @@ import { guestCommand } from './guest-command.ts';
 import { leakCommands } from './leak-commands.ts';
 import { loadCommand } from './load.ts';
 import { withLocalPaths } from './local-paths.ts';
+import { mapsCommand } from './maps-command.ts';
 import { newCommand } from './new.ts';
 import { backupCommand, certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
 import { EXIT_HELP } from './options.ts';
@@ -66,12 +67,7 @@ export function makeProgram(script: string, first?: string): Command {
   statusCommand(program);
   pageCommands(program);
   downCommand(program);
-  program.commandsGroup('For your own features:');
-  testCommand(program);
-  runCommand(program);
-  describeCommand(program);
-  typesCommand(program);
-  publishCommand(program);
+  featureCommands(program);
   program.commandsGroup('To operate a world:');
   topologyCommand(program);
   certsCommand(program);
@@ -101,6 +97,16 @@ export function makeProgram(script: string, first?: string): Command {
   verifyCommand(program);
   maelstromCommand(program);
   return withLocalPaths(program);
+}
+
+function featureCommands(program: Command): void {
+  program.commandsGroup('For your own features:');
+  testCommand(program);
+  runCommand(program);
+  describeCommand(program);
+  typesCommand(program);
+  mapsCommand(program);
+  publishCommand(program);
 }
 
 function staffCommands(program: Command): void {

@@ -7,7 +7,9 @@ import test, { type TestContext } from 'node:test';
 import { deflateSync, gzipSync, zstdCompressSync } from 'node:zlib';
 import { keepModule, loadKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
-import { readTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
+import { parseTiled } from '../../src/adapters/tiled/linked-files.ts';
+import { usualRows } from '../../src/adapters/tiled/map-walls.ts';
+import { objectsOn, openTiledMap } from '../../src/adapters/tiled/tiled-map.ts';
 import type { MapData } from '../../src/index.ts';
 
 const FLIPPED = 0xe0_00_00_00;
@@ -35,8 +37,16 @@ const packed = (bytes: Buffer, compression: string) =>
 const chunk = (x: number, y: number) => ({ data: undefined, chunks: [{ x, y, width: 3, height: 2, data: TILES }] });
 const saved = (layers: object[], more: object = {}): string =>
   JSON.stringify({ orientation: 'orthogonal', width: 3, height: 2, tilewidth: 16, tileheight: 16, layers, ...more });
-const read = (text: string, files: Readonly<Record<string, string>> = {}): MapData =>
-  readTiledMap(text, 'maps/a.tmj', (file) => files[file]);
+
+function read(text: string, files: Readonly<Record<string, string>> = {}): Pick<MapData, 'rows' | 'objects'> {
+  const map = openTiledMap('maps/a.tmj', (file) => {
+    const found = file === 'maps/a.tmj' ? text : files[file];
+    return found === undefined ? undefined : parseTiled(found, file);
+  });
+  const { rows, doubt } = usualRows(map);
+  if (doubt !== undefined) throw new Error(doubt);
+  return { rows, objects: objectsOn(map) };
+}
 
 function objectOf(object: object, files: Readonly<Record<string, string>> = {}, tilesets: object[] = LINKED) {
   const text = saved([tiles('walls'), things({ id: 1, x: 16, y: 16, ...object })], { tilesets });
@@ -61,6 +71,32 @@ test('layers and groups block by their names in any case, and a wall wins over w
 test('an infinite map reaches from 0, 0 to the last tile of any layer', () => {
   const text = saved([tiles('walls', chunk(1, 0)), tiles('grass', chunk(2, 1))], { infinite: true });
   assert.deepEqual(read(text).rows, ['.#.#.', '...#.', '.....']);
+});
+
+test('XML gives the same map as JSON, in each format of a layer', () => {
+  const formats = [
+    `<data encoding="csv">\n${TILES.join(',\n')}\n</data>`,
+    `<data encoding="base64" compression="gzip">\n ${gzipSync(BYTES).toString('base64')}\n</data>`,
+    `<data>${TILES.map((gid) => (gid === 0 ? '<tile/>' : `<tile gid="${gid}"/>`)).join('')}</data>`,
+    `<data encoding="csv"><chunk x="0" y="0" width="3" height="2">${TILES.join()}</chunk></data>`,
+  ];
+  const files = { 'art/things.tsx': TILESET };
+  const layers = [tiles('walls'), { ...things({ id: 4, gid: 11, x: 0, y: 16 }), offsetx: 8 }];
+  for (const data of formats) {
+    const xml = `<map width="3" height="2" tilewidth="16" tileheight="16" infinite="${Number(data.includes('chunk'))}">
+      <tileset firstgid="10" source="../art/things.tsx"/><imagelayer name="sky"/>
+      <group name="Walls"><layer name="north" width="3" height="2">${data}</layer></group>
+      <objectgroup offsetx="8"><object id="4" gid="11" x="0" y="16"/></objectgroup></map>`;
+    assert.deepEqual(read(xml, files), read(saved(layers, { tilesets: LINKED }), files));
+  }
+});
+
+test('an object that touches the map lies on it, and one that repeats an ID gets its own', () => {
+  assert.deepEqual(objectOf({ type: 'exit', x: 48, height: 16 }).box, [2.875, 1.5, 0, 1]);
+  assert.deepEqual(objectOf({ type: 'exit', x: -48, width: 64 }).box, [0.5, 1, 1, 0]);
+  assert.deepEqual(objectOf({ type: 'exit', x: 64 }).box, [4, 1, 0, 0]);
+  const { objects } = read(saved([tiles('walls'), things(...[7, 7, 8, 7, 8].map((id) => ({ id, x: 0, y: 0 })))]));
+  assert.equal(objects.map(({ id }) => id).join(), '7,500007,8,500008,500009');
 });
 
 test('an object has its middle and its size in tiles, whatever its shape', () => {
@@ -109,14 +145,14 @@ const WALLS = [tiles('walls')];
 const LONG = Buffer.alloc(1024 * 1024);
 const LARGEST = { width: 2048, height: 2048 };
 for (const [what, text, message] of [
-  ['XML', '<?xml version="1.0"?><map/>', /a\.tmj is in Tiled's XML format.*Save As/],
+  ['an empty XML map', '<?xml version="1.0"?><map/>', /a\.tmj: "tilewidth" is missing/],
   ['a merge conflict', '{\n<<<<<<< HEAD', /a\.tmj, line 2, column 1/],
   ['a tileset', '{"type":"tileset"}', /a\.tmj: this is no Tiled map/],
   ['an isometric map', saved(WALLS, { orientation: 'isometric' }), /a\.tmj: isometric maps.*Orthogonal/],
   ['oblong tiles', saved(WALLS, { tileheight: 8 }), /16 by 8 pixels/],
   ['a huge map', saved(WALLS, { width: 1e9 }), /at most 2048/],
-  ['a misspelled layer', saved([tiles('wals')]), /no tile layer is named walls.*"wals"/],
-  ['walls of objects', saved([{ ...things(), name: 'walls' }]), /layer "walls": only tile layers block/],
+  ['a misspelled layer', saved([tiles('wals')]), /no layer is named walls.*"wals"/],
+  ['walls of objects', saved([{ ...things(), name: 'walls' }]), /The candidates are "walls"/],
   ['shifted walls', saved([group('up', WALLS, { offsety: -8 })]), /layer "up\/walls": .*0, -8 pixels/],
   ['a short layer', saved([tiles('walls', { data: [1] })]), /layer "walls": it has 1 tiles/],
   ['a text among tiles', saved([tiles('walls', { data: [0, 0, 0, 0, 0, '1'] })]), /"1" is no tile/],

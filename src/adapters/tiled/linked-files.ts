@@ -1,16 +1,18 @@
-// Finds the tiles and templates that a map's objects inherit from, in the map or in the files that it links to.
+// Finds the tiles and templates that a map uses, in the map or in the files that it links to.
 //
-// A file is read only if an object needs it. So a server needs neither images nor the tilesets of tile layers.
+// A file is read only on demand. So a server needs no images, and only the tilesets that objects or `blocks` use.
 import { posix, win32 } from 'node:path';
 import { parseWithOrigins } from '../json/json-origins.ts';
 import { TILE_ID_BITS } from './tile-layers.ts';
 import { isFields, TiledPart } from './tiled-part.ts';
 import { xmlAsJson } from './xml-as-json.ts';
 
-/** Returns the text of a file, or `undefined` if there is none. Paths have forward slashes. */
-export type ReadText = (file: string) => string | undefined;
+/** Returns a parsed file, or `undefined` if there is none. Paths have forward slashes. */
+export type ReadPart = (file: string) => TiledPart | undefined;
 
 export interface InheritedTile {
+  /** The tile's number in its tileset. */
+  readonly id: number;
   readonly tileset: TiledPart;
   /** It has no fields if the tileset says nothing about this tile. */
   readonly tile: TiledPart;
@@ -27,11 +29,11 @@ export interface Template extends TileOwner {
 }
 
 export class LinkedFiles {
-  readonly #read: ReadText;
+  readonly #read: ReadPart;
   readonly #files = new Map<string, TiledPart>();
   readonly #tiles = new Map<TiledPart, ReadonlyMap<number, TiledPart>>();
 
-  constructor(read: ReadText) {
+  constructor(read: ReadPart) {
     this.#read = read;
   }
 
@@ -45,20 +47,35 @@ export class LinkedFiles {
   /** Returns `undefined` for an object that shows no tile. */
   tileOf(object: TiledPart, owner: TileOwner): InheritedTile | undefined {
     const gid = object.has('gid') ? object.integer('gid', 0) & TILE_ID_BITS : 0;
-    if (gid === 0) return undefined;
+    return gid === 0 ? undefined : this.tileWith(gid, owner, object);
+  }
+
+  /** Messages name `user`, which shows the tile. */
+  tileWith(gid: number, owner: TileOwner, user: TiledPart): InheritedTile {
     const firstOf = (tileset: TiledPart): number => tileset.integer('firstgid', 1);
     const before = owner.tilesets.filter((tileset) => firstOf(tileset) <= gid);
     const [listed] = before.toSorted((one, other) => firstOf(other) - firstOf(one));
-    if (listed === undefined) throw object.damage(`no tileset has its tile ${gid}`);
-    const source = listed.text('source');
-    const tileset = source === '' ? listed : this.#linked('tileset', linkedPath(owner.file, source), object);
+    if (listed === undefined) throw user.damage(`no tileset has its tile ${gid}`);
+    const tileset = this.#tileset(listed, owner, user);
     const tiles = this.#tiles.get(tileset) ?? tilesOf(tileset);
     this.#tiles.set(tileset, tiles);
-    return { tileset, tile: tiles.get(gid - firstOf(listed)) ?? new TiledPart({}, tileset.place) };
+    const id = gid - firstOf(listed);
+    return { id, tileset, tile: tiles.get(id) ?? new TiledPart({}, tileset.place) };
+  }
+
+  /** Returns the tiles that one of the owner's tilesets says something about. */
+  tilesIn(listed: TiledPart, owner: TileOwner): readonly InheritedTile[] {
+    const tileset = this.#tileset(listed, owner, listed);
+    return Array.from(tilesOf(tileset), ([id, tile]) => ({ id, tileset, tile }));
+  }
+
+  #tileset(listed: TiledPart, owner: TileOwner, user: TiledPart): TiledPart {
+    const source = listed.text('source');
+    return source === '' ? listed : this.#linked('tileset', linkedPath(owner.file, source), user);
   }
 
   #linked(kind: 'tileset' | 'template', file: string, user: TiledPart): TiledPart {
-    const part = this.#files.get(file) ?? this.#parsed(file);
+    const part = this.#files.get(file) ?? this.#read(file);
     if (part === undefined) {
       const option = kind === 'tileset' ? 'Embed tilesets' : 'Detach templates';
       throw user.refusal(`its ${kind} ${file} doesn't exist. Add that file, or export the map with "${option}".`);
@@ -67,16 +84,11 @@ export class LinkedFiles {
     this.#files.set(file, part);
     return part;
   }
-
-  #parsed(file: string): TiledPart | undefined {
-    const text = this.#read(file);
-    if (text === undefined) return undefined;
-    return new TiledPart(isXml(text) ? xmlAsJson(text, file) : parseWithOrigins(text, file), file);
-  }
 }
 
-export function isXml(text: string): boolean {
-  return /^\s*<[?!a-z]/i.test(text);
+/** Parses a map, a tileset or a template. The text decides between XML and JSON, whatever the file's ending. */
+export function parseTiled(text: string, file: string): TiledPart {
+  return new TiledPart(/^\s*<[?!a-z]/i.test(text) ? xmlAsJson(text, file) : parseWithOrigins(text, file), file);
 }
 
 function linkedPath(from: string, link: string): string {

@@ -7,6 +7,7 @@ import { DEPTH_MAX, isFields, shown, TiledPart } from './tiled-part.ts';
 
 /** Rounding hides the last digits of sine and cosine, which would give two machines different digests. */
 const STEPS_PER_TILE = 1_000_000;
+const ELLIPSE_CORNERS = 64;
 const ALIGNMENT = /^(?:(?:top|bottom)(?:left|right)?|left|right|center)$/;
 
 export interface ObjectLayer extends TileOwner {
@@ -16,7 +17,20 @@ export interface ObjectLayer extends TileOwner {
   readonly offset: Point;
 }
 
-export function mapObjectOf(given: TiledPart, layer: ObjectLayer): MapObjectData {
+/** An outline, in tiles from the map's top left corner. */
+export interface Shape {
+  readonly points: readonly Point[];
+  /** Its ends aren't joined. */
+  readonly isLine: boolean;
+}
+
+export interface DrawnObject {
+  readonly data: MapObjectData;
+  readonly shape: Shape;
+  readonly tile: InheritedTile | undefined;
+}
+
+export function drawnObjectOf(given: TiledPart, layer: ObjectLayer): DrawnObject {
   const id = given.integer('id', 0);
   const own = given.at(`${given.place}, ${objectLabel({ id, type: given.className(), name: given.text('name') })}`);
   const template = layer.links.templateOf(own, layer);
@@ -28,16 +42,32 @@ export function mapObjectOf(given: TiledPart, layer: ObjectLayer): MapObjectData
   // Adding 0 turns -0 into 0.
   const inTiles = (pixels: number): number =>
     Math.round((pixels / layer.pixelsPerTile) * STEPS_PER_TILE) / STEPS_PER_TILE + 0;
-  return {
+  const origin = { x: layer.offset.x + own.number('x'), y: layer.offset.y + own.number('y') };
+  const outline = (own.fields['ellipse'] ?? base.fields['ellipse']) === true ? ellipseIn(corners) : corners;
+  const points = outline.map(({ x, y }) => ({ x: inTiles(origin.x + x), y: inTiles(origin.y + y) }));
+  const isFlat = left === right || top === bottom;
+  const isLine = isFlat || own.has('polyline') || (base.has('polyline') && !own.has('polygon'));
+  const data = {
     id,
     name: own.text('name') || base.text('name'),
     type: own.className() || base.className() || (tile?.tile.className() ?? ''),
-    x: inTiles(layer.offset.x + own.number('x') + (left + right) / 2),
-    y: inTiles(layer.offset.y + own.number('y') + (top + bottom) / 2),
+    x: inTiles(origin.x + (left + right) / 2),
+    y: inTiles(origin.y + (top + bottom) / 2),
     width: inTiles(right - left),
     height: inTiles(bottom - top),
     properties: Object.fromEntries([...(tile ? [tile.tile] : []), base, own].flatMap(propertiesOf)),
   };
+  return { data, tile, shape: { points, isLine } };
+}
+
+/** Returns the ellipse in a rectangle as a polygon. */
+function ellipseIn([first, next, , last]: readonly Point[]): readonly Point[] {
+  const along = (axis: keyof Point, angle: number): number => {
+    const [from = 0, one = 0, other = 0] = [first?.[axis], next?.[axis], last?.[axis]];
+    return from + ((one - from) * (1 + Math.cos(angle)) + (other - from) * (1 + Math.sin(angle))) / 2;
+  };
+  const angles = Array.from({ length: ELLIPSE_CORNERS }, (_, at) => (2 * Math.PI * at) / ELLIPSE_CORNERS);
+  return angles.map((angle) => ({ x: along('x', angle), y: along('y', angle) }));
 }
 
 /** Returns the corners in pixels from the object's position, before its rotation. */
@@ -50,7 +80,7 @@ function outlineOf(own: TiledPart, base: TiledPart, tile: InheritedTile | undefi
     own.number(side, 0) || base.number(side, 0) || (tile === undefined ? 0 : tileSide(tile, side));
   const [width, height] = [sideOf('width'), sideOf('height')];
   const anchor = tile === undefined ? { x: 0, y: 0 } : anchorOf(tile.tileset);
-  return [0, 1].flatMap((x) => [0, 1].map((y) => ({ x: (x - anchor.x) * width, y: (y - anchor.y) * height })));
+  return [0, 1].flatMap((x) => [x, 1 - x].map((y) => ({ x: (x - anchor.x) * width, y: (y - anchor.y) * height })));
 }
 
 function tileSide({ tile, tileset }: InheritedTile, side: 'width' | 'height'): number {
@@ -74,13 +104,13 @@ function rotated(points: readonly Point[], degrees: number): readonly Point[] {
   return points.map(({ x, y }) => ({ x: x * cos - y * sin, y: x * sin + y * cos }));
 }
 
-function rangeOf(values: readonly number[]): readonly [number, number] {
+export function rangeOf(values: readonly number[]): readonly [number, number] {
   return [values.reduce((one, other) => Math.min(one, other)), values.reduce((one, other) => Math.max(one, other))];
 }
 
 type Property = readonly [string, string | number | boolean];
 
-function propertiesOf(part: TiledPart): readonly Property[] {
+export function propertiesOf(part: TiledPart): readonly Property[] {
   const { properties } = part.fields;
   // Before 1.2, Tiled wrote an object instead of a list.
   const given = isFields(properties)

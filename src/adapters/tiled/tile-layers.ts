@@ -1,23 +1,24 @@
-// Turns the tile layers of a Tiled map into rows of ground, water and walls.
+// Unpacks the tile layers of a Tiled map, and finds the map's size.
 import { unzipSync, zstdDecompressSync } from 'node:zlib';
-import { GROUND, SIDE_TILES_MAX, TILE_LETTERS } from '../../base/tile-grid.ts';
+import { SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import { shown, type TiledPart } from './tiled-part.ts';
 
 /** The four highest bits of a tile's number say how it's flipped and rotated. */
 export const TILE_ID_BITS = 0x0f_ff_ff_ff;
 const BYTES_PER_TILE = 4;
 /** A small file can hold many compressed layers. This limits the time that they take. */
-const UNPACKED_TILES_MAX: number = 16 * SIDE_TILES_MAX * SIDE_TILES_MAX;
+export const PAINTED_TILES_MAX: number = 16 * SIDE_TILES_MAX * SIDE_TILES_MAX;
 const UNPACKERS = new Map(Object.entries({ zlib: unzipSync, gzip: unzipSync, zstd: zstdDecompressSync }));
 
-export interface TileLayer {
-  readonly layer: TiledPart;
-  /** The value that its tiles give to the grid. Layers that don't block have `GROUND`. */
-  readonly value: number;
+/** Both sides are in tiles. */
+export interface MapSize {
+  readonly width: number;
+  readonly height: number;
 }
 
 /** A whole layer of a fixed map, or a chunk of an infinite one. */
-interface Patch extends TileLayer {
+interface Patch {
+  readonly layer: TiledPart;
   readonly chunk: TiledPart;
   readonly left: number;
   readonly top: number;
@@ -26,35 +27,51 @@ interface Patch extends TileLayer {
 }
 
 /** An infinite map reaches from Tiled's 0, 0 to its last tile. So painting more never moves a stored place. */
-export function rowsOf(map: TiledPart, layers: readonly TileLayer[]): readonly string[] {
-  const isInfinite = map.fields['infinite'] === true;
-  const patches = isInfinite
-    ? layers.flatMap(chunksOf)
-    : layers.filter(({ value }) => value !== GROUND).map((layer) => wholeLayer(layer, map));
-  if (patches.reduce((sum, { width, height }) => sum + width * height, 0) > UNPACKED_TILES_MAX) {
-    throw map.refusal(`its layers have more than ${UNPACKED_TILES_MAX} tiles together. Merge some layers in Tiled.`);
-  }
-  let [width, height] = isInfinite ? [0, 0] : sizeOf(map);
-  const stride = isInfinite ? SIDE_TILES_MAX : width;
-  const grid = new Uint8Array(stride * (isInfinite ? SIDE_TILES_MAX : height));
-  for (const patch of patches) {
+export function mapSizeOf(map: TiledPart, layers: readonly TiledPart[]): MapSize {
+  let [width, height] = isInfinite(map) ? [0, 0] : sizeOf(map);
+  if (!isInfinite(map)) return { width, height };
+  checkTileCount(map, layers);
+  const include = (x: number, y: number): void => {
+    width = Math.max(width, x + 1);
+    height = Math.max(height, y + 1);
+  };
+  for (const layer of layers) forEachTile(map, layer, include);
+  if (width === 0) throw map.refusal('this infinite map has no tiles, so it has no size. Paint its ground in Tiled.');
+  return { width, height };
+}
+
+/** Call it before you unpack these layers. */
+export function checkTileCount(map: TiledPart, layers: readonly TiledPart[]): void {
+  const patches = layers.flatMap((layer) => patchesOf(map, layer));
+  if (patches.reduce((sum, { width, height }) => sum + width * height, 0) <= PAINTED_TILES_MAX) return;
+  throw map.refusal(`its layers have more than ${PAINTED_TILES_MAX} tiles together. Merge some layers in Tiled.`);
+}
+
+/** Visits each painted tile. `gid` is its number in the map's tilesets. */
+export function forEachTile(
+  map: TiledPart,
+  layer: TiledPart,
+  visit: (x: number, y: number, gid: number) => void,
+): void {
+  for (const patch of patchesOf(map, layer)) {
     const tiles = tilesOf(patch);
     for (let index = 0; index < tiles.length; index++) {
-      if (((tiles[index] ?? 0) & TILE_ID_BITS) === 0) continue;
+      const gid = (tiles[index] ?? 0) & TILE_ID_BITS;
+      if (gid === 0) continue;
       const x = patch.left + (index % patch.width);
       const y = patch.top + Math.floor(index / patch.width);
-      if (Math.min(x, y) < 0 || Math.max(x, y) >= SIDE_TILES_MAX) throw outside(patch.layer, x, y);
-      width = Math.max(width, x + 1);
-      height = Math.max(height, y + 1);
-      // A wall wins over water, whatever the order of their layers.
-      grid[y * stride + x] = Math.max(grid[y * stride + x] ?? GROUND, patch.value);
+      if (Math.min(x, y) < 0 || Math.max(x, y) >= SIDE_TILES_MAX) throw outside(layer, x, y);
+      visit(x, y, gid);
     }
   }
-  if (width === 0) throw map.refusal('this infinite map has no tiles, so it has no size. Paint its ground in Tiled.');
-  return Array.from({ length: height }, (_, y) => {
-    const letters = grid.subarray(y * stride, y * stride + width).map((value) => TILE_LETTERS.charCodeAt(value));
-    return Buffer.from(letters).toString('latin1');
-  });
+}
+
+function isInfinite(map: TiledPart): boolean {
+  return map.fields['infinite'] === true;
+}
+
+function patchesOf(map: TiledPart, layer: TiledPart): readonly Patch[] {
+  return isInfinite(map) ? chunksOf(layer) : [wholeLayer(layer, map)];
 }
 
 function sizeOf(part: TiledPart): [number, number] {
@@ -65,19 +82,19 @@ function sizeOf(part: TiledPart): [number, number] {
   );
 }
 
-function wholeLayer({ layer, value }: TileLayer, map: TiledPart): Patch {
+function wholeLayer(layer: TiledPart, map: TiledPart): Patch {
   const [width, height] = sizeOf(map);
   const isSame = layer.number('width', width) === width && layer.number('height', height) === height;
   if (!isSame || layer.number('x', 0) !== 0 || layer.number('y', 0) !== 0) {
     throw layer.refusal(`it doesn't cover the map's ${width} by ${height} tiles. Use Map > Resize Map in Tiled.`);
   }
-  return { layer, value, chunk: layer, left: 0, top: 0, width, height };
+  return { layer, chunk: layer, left: 0, top: 0, width, height };
 }
 
-function chunksOf({ layer, value }: TileLayer): readonly Patch[] {
+function chunksOf(layer: TiledPart): readonly Patch[] {
   return layer.parts('chunks').map((chunk) => {
     const [width, height] = sizeOf(chunk);
-    return { layer, value, chunk, left: chunk.integer('x'), top: chunk.integer('y'), width, height };
+    return { layer, chunk, left: chunk.integer('x'), top: chunk.integer('y'), width, height };
   });
 }
 
@@ -89,7 +106,8 @@ function outside(layer: TiledPart, x: number, y: number): Error {
 }
 
 function tilesOf({ layer, chunk, width, height }: Patch): ArrayLike<number> {
-  const { data } = chunk.fields;
+  const { data: given } = chunk.fields;
+  const data = typeof given === 'string' && layer.text('encoding') === 'csv' ? csvTiles(given, layer) : given;
   const count = width * height;
   if (Array.isArray(data)) {
     if (data.length !== count) throw layer.damage(`it has ${data.length} tiles, but needs ${width} by ${height}`);
@@ -105,6 +123,15 @@ function tilesOf({ layer, chunk, width, height }: Patch): ArrayLike<number> {
   const tiles = new Uint32Array(count);
   for (let index = 0; index < count; index++) tiles[index] = bytes.readUInt32LE(index * BYTES_PER_TILE);
   return tiles;
+}
+
+/** Tiled's CSV is a JSON list without brackets. Some other editors end it with a comma. */
+function csvTiles(text: string, layer: TiledPart): unknown {
+  try {
+    return JSON.parse(`[${text.trimEnd().replace(/,$/, '')}]`);
+  } catch {
+    throw layer.damage('its CSV data is no list of numbers');
+  }
 }
 
 /** Stops at `bytesMax`, so that a small file can't fill the memory. */

@@ -1,48 +1,106 @@
-// Reads a map in Tiled's JSON format, and refuses by name what a world can't use.
+// Opens a Tiled map, lists its layers and objects, and refuses by name what a world can't use.
 //
-// `node/code/data-imports.ts` calls it. A world keeps the result, so a change here never reaches a replay.
-// Only layers block, not the classes or properties of tiles: the same tile may be a wall, a roof or a secret passage.
-// Source: "JSON Map Format" in Tiled's manual, up to version 1.12.
+// `node/code/map-files.ts` calls it, and `map-walls.ts` decides what blocks. A world keeps the result, so a change here
+// never reaches a replay. Source: "JSON Map Format" in Tiled's manual, up to version 1.12.
 import { InvalidInputError } from '../../base/errors.ts';
-import { GROUND, type MapData, type MapObjectData, type Point, WALL, WATER } from '../../base/tile-grid.ts';
-import { parseWithOrigins } from '../json/json-origins.ts';
-import { isXml, LinkedFiles, type ReadText } from './linked-files.ts';
-import { mapObjectOf } from './map-objects.ts';
-import { rowsOf, type TileLayer } from './tile-layers.ts';
-import { DEPTH_MAX, shown, TiledPart } from './tiled-part.ts';
+import type { MapObjectData, Point } from '../../base/tile-grid.ts';
+import { LinkedFiles, type ReadPart, type TileOwner } from './linked-files.ts';
+import { type DrawnObject, drawnObjectOf } from './map-objects.ts';
+import { type MapSize, mapSizeOf } from './tile-layers.ts';
+import { DEPTH_MAX, shown, type TiledPart } from './tiled-part.ts';
 
-const BLOCKING = new Map(Object.entries({ walls: WALL, wall: WALL, water: WATER }));
 /** Many objects can inherit one large template, so a small file could give a huge map. */
 const OBJECT_CHARS_MAX: number = 16 * 1024 * 1024;
+/** An object that repeats an ID gets one this much higher. Objects that Tiled adds later don't change it. */
+const REPEATED_IDS = 500_000;
+/** An object on the far edge moves this far inside, in tiles. Its place then rounds onto the map. */
+const INSIDE = 0.125;
 
-interface PlacedLayer extends TileLayer {
+interface PlacedLayer {
+  readonly part: TiledPart;
+  /** The names of its groups, and then its own. */
+  readonly path: readonly string[];
   /** In pixels, with the offsets of its groups. */
   readonly offset: Point;
 }
 
-/** `read` returns the tilesets and templates that objects need. Throws `InvalidInputError`. */
-export function readTiledMap(text: string, file: string, read: ReadText): MapData {
-  if (isXml(text)) {
-    throw new InvalidInputError(
-      `${file} is in Tiled's XML format, which isn't supported. ` +
-        'In Tiled, choose File > Save As and "JSON map files". Then import the .tmj file.',
-    );
-  }
-  const map = new TiledPart(parseWithOrigins(text, file), file);
-  checkShape(map);
-  const layers = layersIn({ layer: map, value: GROUND, offset: { x: 0, y: 0 } }, file, []);
-  const tileLayers = layers.filter(({ layer }) => layer.text('type') === 'tilelayer');
-  checkBlocking(map, tileLayers);
-  const rows = rowsOf(map, tileLayers);
-  const isOnMap = ({ x, y }: Point): boolean => rows[Math.floor(y)]?.[Math.floor(x)] !== undefined;
-  // Authors leave notes and art beside the map. An object with a class stays, so that `tilemaps` reports it.
-  const objects = objectsOf(map, layers, read).filter((object) => object.type !== '' || isOnMap(object));
-  return { kind: 'map', file, rows, objects };
+export interface DrawnLayer extends PlacedLayer {
+  readonly hasTiles: boolean;
+  readonly objects: readonly DrawnObject[];
+}
+
+export interface TiledMap extends TileOwner {
+  readonly part: TiledPart;
+  readonly size: MapSize;
+  /** The tile layers and object layers, from the bottom up. Hidden layers count too. */
+  readonly layers: readonly DrawnLayer[];
+  readonly links: LinkedFiles;
+}
+
+/** `read` returns the map, its tilesets and its templates. Throws `InvalidInputError`. */
+export function openTiledMap(file: string, read: ReadPart): TiledMap {
+  const part = read(file);
+  if (part === undefined) throw new InvalidInputError(`${file} doesn't exist. Name a .tmx or .tmj file.`);
+  checkShape(part);
+  const shared = {
+    file,
+    tilesets: part.parts('tilesets', []),
+    links: new LinkedFiles(read),
+    pixelsPerTile: part.number('tilewidth'),
+  };
+  let chars = 0;
+  const layers = layersIn({ part, path: [], offset: { x: 0, y: 0 } }, file).map((layer): DrawnLayer => {
+    const hasTiles = layer.part.text('type') === 'tilelayer';
+    const objects = (hasTiles ? [] : layer.part.parts('objects')).map((given) => {
+      const object = drawnObjectOf(given, { ...shared, offset: layer.offset });
+      chars += JSON.stringify(object.data).length;
+      if (chars <= OBJECT_CHARS_MAX) return object;
+      throw part.refusal(`its objects exceed ${OBJECT_CHARS_MAX / 1024 / 1024} MB. Remove objects or properties.`);
+    });
+    return { ...layer, hasTiles, objects };
+  });
+  const tileLayers = layers.flatMap((layer) => (layer.hasTiles ? layer.part : []));
+  return { ...shared, part, layers, size: mapSizeOf(part, tileLayers) };
+}
+
+/** Returns the objects that rules get. */
+export function objectsOn({ layers, size }: TiledMap): readonly MapObjectData[] {
+  const objects = layers
+    .flatMap((layer) => layer.objects)
+    .flatMap(({ data }) => {
+      if (data.x >= 0 && data.x < size.width && data.y >= 0 && data.y < size.height) return [data];
+      // Authors leave notes and art beside the map. An object with a class stays, so that `tilemaps` reports it.
+      if (data.type === '') return [];
+      const [x, width] = cutToMap(data.x, data.width, size.width);
+      const [y, height] = cutToMap(data.y, data.height, size.height);
+      return [{ ...data, x, y, width, height }];
+    });
+  return withOwnIds(objects);
+}
+
+/** Returns the middle and the length of the part on the map. They stay if the object doesn't touch the map. */
+function cutToMap(middle: number, length: number, side: number): readonly [number, number] {
+  const [from, to] = [Math.max(0, middle - length / 2), Math.min(side, middle + length / 2)];
+  return from > to ? [middle, length] : [Math.min((from + to) / 2, side - INSIDE), to - from];
+}
+
+/** Merged and hand-edited files repeat IDs, and Tiled opens them without a word. */
+function withOwnIds(objects: readonly MapObjectData[]): readonly MapObjectData[] {
+  const taken = new Set(objects.map(({ id }) => id));
+  const nextIds = new Map<number, number>();
+  return objects.map((object) => {
+    let id = nextIds.get(object.id);
+    while (id !== undefined && taken.has(id)) id += 1;
+    nextIds.set(object.id, id ?? object.id + REPEATED_IDS);
+    if (id === undefined) return object;
+    taken.add(id);
+    return { ...object, id };
+  });
 }
 
 function checkShape(map: TiledPart): void {
   if (map.text('type', 'map') !== 'map' || !map.has('layers')) {
-    throw map.refusal('this is no Tiled map. Import the file that Tiled saves for a map, under "JSON map files".');
+    throw map.refusal('this is no Tiled map. Import the .tmx or .tmj file that Tiled saves for a map.');
   }
   const orientation = map.text('orientation', 'orthogonal');
   if (orientation !== 'orthogonal') {
@@ -59,63 +117,18 @@ function checkShape(map: TiledPart): void {
   }
 }
 
-/** Returns the layers of a group and of all groups in it. Hidden layers count too. */
-function layersIn(group: PlacedLayer, file: string, path: readonly string[]): readonly PlacedLayer[] {
-  if (path.length > DEPTH_MAX) throw group.layer.refusal('its groups are nested too deeply. Ungroup some in Tiled.');
-  return group.layer.parts('layers').flatMap((given) => {
-    const name = given.text('name');
-    const layer = given.at(`${file}, layer "${[...path, name].join('/')}"`);
-    const named = BLOCKING.get(name.trim().toLowerCase());
-    const offset = { x: group.offset.x + layer.number('offsetx', 0), y: group.offset.y + layer.number('offsety', 0) };
-    const placed = { layer, value: named ?? group.value, offset };
-    const type = layer.text('type');
-    if (type === 'group') return layersIn(placed, file, [...path, name]);
-    if (type === 'tilelayer') return [placed];
-    if (type !== 'objectgroup' && type !== 'imagelayer') throw layer.damage(`${shown(type)} is no type of layer`);
-    if (named === undefined) return type === 'objectgroup' ? [placed] : [];
-    throw layer.refusal(
-      `only tile layers block, and this is an ${type === 'objectgroup' ? 'object' : 'image'} layer. ` +
-        'In Tiled, rename it, and paint what blocks on a tile layer of this name.',
-    );
+/** Returns the layers of a group and of all groups in it. */
+function layersIn(group: PlacedLayer, file: string): readonly PlacedLayer[] {
+  if (group.path.length > DEPTH_MAX)
+    throw group.part.refusal('its groups are nested too deeply. Ungroup some in Tiled.');
+  return group.part.parts('layers').flatMap((given) => {
+    const path = [...group.path, given.text('name')];
+    const part = given.at(`${file}, layer "${path.join('/')}"`);
+    const offset = { x: group.offset.x + part.number('offsetx', 0), y: group.offset.y + part.number('offsety', 0) };
+    const type = part.text('type');
+    if (type === 'group') return layersIn({ part, path, offset }, file);
+    if (type === 'tilelayer' || type === 'objectgroup') return [{ part, path, offset }];
+    if (type === 'imagelayer') return [];
+    throw part.damage(`${shown(type)} is no type of layer`);
   });
-}
-
-function checkBlocking(map: TiledPart, layers: readonly PlacedLayer[]): void {
-  const blocking = layers.filter(({ value }) => value !== GROUND);
-  if (blocking.length === 0) {
-    const names = layers.map(({ layer }) => shown(layer.text('name'))).join(', ');
-    throw map.refusal(
-      `no tile layer is named walls or water, so nothing would stop players. Its tile layers are: ${names || 'none'}. ` +
-        'In Tiled, rename the layer that blocks, or add an empty tile layer named walls.',
-    );
-  }
-  const shifted = blocking.find(({ offset }) => offset.x !== 0 || offset.y !== 0);
-  if (shifted === undefined) return;
-  throw shifted.layer.refusal(
-    `it blocks, so it can't have an offset, but it has ${shifted.offset.x}, ${shifted.offset.y} pixels. ` +
-      'In Tiled, set the offsets of the layer and its groups to 0.',
-  );
-}
-
-function objectsOf(map: TiledPart, layers: readonly PlacedLayer[], read: ReadText): readonly MapObjectData[] {
-  const shared = {
-    file: map.place,
-    tilesets: map.parts('tilesets', []),
-    links: new LinkedFiles(read),
-    pixelsPerTile: map.number('tilewidth'),
-  };
-  const objects: MapObjectData[] = [];
-  let chars = 0;
-  for (const { layer, offset } of layers) {
-    if (layer.text('type') !== 'objectgroup') continue;
-    for (const given of layer.parts('objects')) {
-      const object = mapObjectOf(given, { ...shared, offset });
-      chars += JSON.stringify(object).length;
-      if (chars > OBJECT_CHARS_MAX) {
-        throw map.refusal(`its objects exceed ${OBJECT_CHARS_MAX / 1024 / 1024} MB. Remove objects or properties.`);
-      }
-      objects.push(object);
-    }
-  }
-  return objects;
 }

@@ -52,6 +52,10 @@ export class TiledPart {
     return value.map((item: unknown) => new TiledPart(item, this.place));
   }
 
+  part(name: string): TiledPart {
+    return new TiledPart(this.fields[name], this.place);
+  }
+
   /** Tiled 1.9 wrote `class`. Earlier and later versions write `type`. */
   className(): string {
     return this.text('class') || this.text('type');

@@ -30,8 +30,11 @@ function rootOf(xml: string, file: string): ParsedElement | null {
   }
 }
 
-function elementOf({ name, attributes, children, text }: ParsedElement, file: string, depth: number): XmlElement {
+function elementOf(element: ParsedElement, file: string, depth: number): XmlElement {
   if (depth > DEPTH_MAX) throw damaged(file, TOO_DEEP);
+  const { name, attributes, children } = element;
   const elements = children.filter((child) => child instanceof ParsedElement);
+  // The parser would join the texts of all descendants.
+  const text = elements.length === 0 ? element.text : '';
   return { name, attributes, text, children: elements.map((child) => elementOf(child, file, depth + 1)) };
 }

@@ -40,7 +40,7 @@ export function blankBlueprintOf({ width, height, objects: listed = [] }: BlankM
   const grid = { width, height, tiles: new Uint8Array(0) };
   const objects = checkedObjects(listed, file, grid);
   const data = { kind: 'map', file, rows: [], objects } as const;
-  checkObjects(data, grid);
+  checkObjects(data, grid, use);
   const hash = digestOf([width, height, metresPerTile, shift.x, shift.y]);
   const [spawn, edition] = [spawnOf(data, grid, use), digestOf([hash, objects])];
   return { name, isInstanced, isLarge: metres > MAP_METRES_MAX, grid, objects, spawn, shift, hash, edition };

@@ -1,11 +1,12 @@
 // Checks that a map can be played on, and prepares it for its plots. A refusal names the file and the object.
+import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { KEY_BYTES, keyedHash } from '../../base/keyed-hash.ts';
 import {
   drawnAt,
   GROUND,
-  isBlank,
   gridOf,
+  isBlank,
   type MapData,
   objectLabel,
   type Point,
@@ -13,10 +14,8 @@ import {
   WATER,
 } from '../../base/tile-grid.ts';
 import { type Blueprint, OBJECT_IDS } from '../../world/maps/atlas.ts';
+import { knownGrid } from '../../world/maps/known-grids.ts';
 import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
-
-/** Players stand on objects of these types. */
-const ON_GROUND = ['spawn', 'door'];
 
 /** How a world uses a map. */
 export interface MapUse {
@@ -25,31 +24,34 @@ export interface MapUse {
   readonly isInstanced: boolean;
   readonly metresPerTile: number;
   readonly shift: Point;
+  /** The option `spawns`, which replaces the `spawn` objects of all maps. */
+  readonly spawns?: ReadonlyMap<string, Point> | undefined;
 }
 
 export function blueprintOf(data: MapData, use: MapUse): Blueprint {
   const { name, isInstanced, metresPerTile, shift } = use;
-  const grid = gridOf(data.rows);
+  const { grid, digest } = knownGrid(name, data.rows, () => ({ grid: gridOf(data.rows), digest: digestOf(data.rows) }));
   const metres = Math.max(grid.width, grid.height) * metresPerTile;
   if (metres > MAP_METRES_MAX) {
     throw new InvalidInputError(
       `${data.file} is ${metres} metres across, and ${MAP_METRES_MAX} are the most: split the map, or lower metresPerTile`,
     );
   }
-  checkObjects(data, grid);
+  checkObjects(data, grid, use);
+  const spawn = spawnOf(data, grid, use);
   const { objects } = data;
   // Logs store the hash, so that of an unshifted map must stay as released.
   const shifts = shift.x === 0 && shift.y === 0 ? [] : [shift.x, shift.y];
-  const hash = digestOf([digestOf(data.rows), metresPerTile, ...shifts]);
+  const hash = digestOf([digest, metresPerTile, ...shifts]);
   return {
     name,
     isInstanced,
     grid,
     objects,
-    spawn: spawnOf(data, grid, use),
+    spawn,
     shift,
     hash,
-    edition: digestOf([hash, objects]),
+    edition: digestOf([hash, objects, ...(use.spawns === undefined ? [] : [spawn])]),
   };
 }
 
@@ -59,30 +61,47 @@ export function digestOf(value: unknown): string {
   return [high, low].map((half) => (half >>> 0).toString(16).padStart(8, '0')).join('');
 }
 
-export function checkObjects({ file, objects }: MapData, grid: TileGrid): void {
+export function checkObjects({ file, objects }: MapData, grid: TileGrid, use: MapUse): void {
   for (const object of objects) {
     const subject = `${file}, ${objectLabel(object)}`;
     if (object.id >= OBJECT_IDS)
       throw new InvalidInputError(`${subject}: its ID is too high. Give it one below ${OBJECT_IDS}.`);
-    const x = Math.floor(object.x);
-    const y = Math.floor(object.y);
-    const tile = drawnAt(grid, y * grid.width + x);
-    if (tile === GROUND || !ON_GROUND.includes(object.type)) continue;
-    throw new InvalidInputError(
-      `${subject}: it lies in ${tile === WATER ? 'water' : 'a wall'}, on tile ${x}, ${y}. Move it onto ground.`,
-    );
+    if (object.type === 'door') mustBeGround(object, grid, subject);
+    if (object.type !== 'spawn' || use.spawns !== undefined) continue;
+    // An area may be one for monsters, with a rock in its middle. Release 0.2.0 refuses that.
+    if (Math.max(object.width, object.height) <= 1)
+      mustBeGround(object, grid, subject, " If it isn't for players, set spawns in the options of tilemaps().");
+    else if (tileUnder(object, grid) !== GROUND) needApiLevel(NAMED_API_LEVEL, 'a spawn area around a wall');
   }
+}
+
+/** Returns `undefined` beyond the map. */
+function tileUnder({ x, y }: Point, grid: TileGrid): number | undefined {
+  const isOnMap = x >= 0 && x < grid.width && y >= 0 && y < grid.height;
+  return isOnMap ? drawnAt(grid, Math.floor(y) * grid.width + Math.floor(x)) : undefined;
+}
+
+function mustBeGround(point: Point, grid: TileGrid, subject: string, advice: string = ''): void {
+  const tile = tileUnder(point, grid);
+  if (tile === GROUND) return;
+  const where = tile === undefined ? 'outside the map' : `in ${tile === WATER ? 'water' : 'a wall'}`;
+  throw new InvalidInputError(
+    `${subject}: it lies ${where}, on tile ${Math.floor(point.x)}, ${Math.floor(point.y)}. Move it onto ground.${advice}`,
+  );
 }
 
 /** It's the middle of a tile, so that rounding never puts a player into the wall beside it. */
 export function spawnOf({ file, objects }: MapData, grid: TileGrid, use: MapUse): Point {
   const { width, tiles } = grid;
-  const spawn = objects.find(({ type }) => type === 'spawn');
+  const drawn = objects.find((object) => object.type === 'spawn' && tileUnder(object, grid) === GROUND);
+  const spawn = use.spawns === undefined ? drawn : use.spawns.get(use.name);
+  if (spawn !== undefined) mustBeGround(spawn, grid, `${file}, its point under spawns`);
   if (spawn !== undefined) return { x: Math.floor(spawn.x) + 0.5, y: Math.floor(spawn.y) + 0.5 };
   if (use.isStart || use.isInstanced) {
     const role = use.isStart ? 'the start map' : 'instanced';
+    const byObject = use.spawns === undefined ? 'add an object of type spawn on ground, or ' : '';
     throw new InvalidInputError(
-      `${file} has no spawn point, but "${use.name}" is ${role}: add an object of type spawn`,
+      `${file} has no spawn point, but "${use.name}" is ${role}: ${byObject}give it a tile under spawns in the options of tilemaps()`,
     );
   }
   const first = isBlank(grid) ? 0 : tiles.indexOf(GROUND);

@@ -1,5 +1,6 @@
 // `tilemaps()`: checks a world's maps and their options, and returns the part by which regional features use them.
 import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
+import { type BlocksOption, checkedBlocks, withBlocks } from '../../base/blocks-option.ts';
 import { UNITS_PER_METRE } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type MapData, type Point, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
@@ -15,7 +16,9 @@ import { mapDataOf, type PlainGrid } from './map-data.ts';
 import type { Maps } from './maps-api.ts';
 import { mapsApi, readMaps } from './rule-maps.ts';
 
-const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed', 'shifted', 'acceptedEdits'];
+/** Releases before 0.3.0 refuse these options, so `publish` must wait for the last machine. */
+const NEW_OPTIONS = ['shifted', 'acceptedEdits', 'blocks', 'spawns'];
+const OPTIONS = ['start', 'instanced', 'metresPerTile', 'speed', 'formerly', 'removed', ...NEW_OPTIONS];
 const NAME_BYTES_MAX = 64;
 const TILE_METRES_MIN = 0.25;
 const TILE_METRES_MAX = 100;
@@ -26,6 +29,10 @@ export interface TilemapsOptions<Name extends string = string, Instanced extends
   readonly start: Name;
   /** The maps that exist only as instances, which `maps.open` makes. Each needs a `spawn` object. */
   readonly instanced?: readonly Instanced[];
+  /** Says what blocks in Tiled maps, as in `'Collision'` or `{ property: 'collides' }`. By default, layers' names do. */
+  readonly blocks?: BlocksOption;
+  /** The tile on which players appear, by map. With this option, `spawn` objects mean something only to your rules. */
+  readonly spawns?: { readonly [Each in Name]?: Point };
   /** The side of a tile, from 0.25 to 100 metres. The default is 1. */
   readonly metresPerTile?: number;
   /** The players' top speed, up to 15 metres per second. The default is 5. */
@@ -53,7 +60,7 @@ export interface Tilemaps<Name extends string = string, Instanced extends string
 }
 
 /**
- * Makes a world take place on maps instead of the Earth. Pass `.tmj` files or plain grids by name. Call it once, and list
+ * Makes a world take place on maps instead of the Earth. Pass Tiled files or plain grids by name. Call it once, and list
  * the result among the parts of each regional feature that uses maps.
  */
 export function tilemaps<Name extends string, const Instanced extends NoInfer<Name> = never>(
@@ -65,17 +72,17 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
     names,
     options,
   );
-  // Releases before 0.3.0 refuse these options, so `publish` must wait for the last machine.
-  for (const option of ['shifted', 'acceptedEdits']) if (option in options) needApiLevel(NAMED_API_LEVEL, option);
+  for (const option of NEW_OPTIONS) if (option in options) needApiLevel(NAMED_API_LEVEL, option);
   const shifts = checkedShifts(names, shifted, metresPerTile);
   const renamed = checkedRenames(names, formerly, removed);
+  const [blocks, spawns] = [checkedBlocks(options.blocks), checkedSpawns(names, options.spawns)];
   const unitsPerTile = Math.round(metresPerTile * UNITS_PER_METRE);
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
-    const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift };
+    const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift, spawns };
     const given = maps[name as Name];
     if (isBlankMap(given)) return [name, blankBlueprintOf(given, use)] as const;
-    return [name, blueprintOf(mapDataOf(given, name), use)] as const;
+    return [name, blueprintOf(mapDataOf(withBlocks(given, blocks), name), use)] as const;
   });
   mustStayApart([...new Map(blueprints).values()], metresPerTile);
   return {
@@ -98,7 +105,10 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
 }
 
 /** Node runs world files without checking their types. */
-function checkedOptions(names: readonly string[], options: TilemapsOptions): Required<TilemapsOptions> {
+function checkedOptions(
+  names: readonly string[],
+  options: TilemapsOptions,
+): Required<Omit<TilemapsOptions, 'blocks' | 'spawns'>> {
   const {
     start,
     instanced = [],
@@ -130,6 +140,18 @@ function checkedOptions(names: readonly string[], options: TilemapsOptions): Req
       `got ${JSON.stringify(acceptedEdits)} for acceptedEdits: pass a list with the names that refusals have printed`,
     );
   return { start, instanced, metresPerTile, speed, formerly, removed, shifted, acceptedEdits };
+}
+
+function checkedSpawns(names: readonly string[], spawns: unknown): ReadonlyMap<string, Point> | undefined {
+  if (spawns === undefined) return undefined;
+  const points = Object.entries(Object(spawns) as Readonly<Record<string, unknown>>).map(([name, point]) => {
+    const { x, y } = Object(point) as Point;
+    if (!names.includes(name)) refuse(`got "${name}" under spawns: name one of ${names.join(', ')}`);
+    if (![x, y].every(Number.isFinite))
+      refuse(`got ${JSON.stringify(point)} for the spawn point of "${name}": pass { x, y } in tiles`);
+    return [name, { x, y }] as const;
+  });
+  return new Map(points);
 }
 
 function checkedShifts(names: readonly string[], shifted: unknown, metresPerTile: number): ReadonlyMap<string, Point> {

@@ -47,7 +47,7 @@ export async function readAsInWorld(
   file: string,
   absent?: string,
 ): Promise<WorldFile> {
-  return asKnown(world, await readWorldFile(file, absent, { apiLevel: (world && levelOf(world)) ?? API_LEVEL }));
+  return asKnown(world, await readAtLevel(file, world && levelOf(world), absent));
 }
 
 /**
@@ -59,12 +59,10 @@ export async function fileForStart(
   read: WorldFile,
   isAlone: boolean,
 ): Promise<WorldFile> {
+  refuseNewDoubts(world, read);
   if (world === undefined || read.code === undefined) return read;
   const apiLevel = levelForStart(world, read, isAlone);
-  return asKnown(
-    world,
-    apiLevel === read.code.apiLevel ? read : await readWorldFile(read.file, undefined, { apiLevel }),
-  );
+  return asKnown(world, apiLevel === read.code.apiLevel ? read : await readAtLevel(read.file, apiLevel));
 }
 
 /**
@@ -99,27 +97,41 @@ export async function fileForPublish(
  */
 export async function readAsDigest(file: string, digest: string | undefined): Promise<WorldFile> {
   if (digest === undefined) return readAsReleased(file, undefined);
-  const [newest] = await Promise.allSettled([readWorldFile(file)]);
+  const [newest] = await Promise.allSettled([readAtLevel(file)]);
   if (newest.status === 'rejected') return readAsReleased(file, digest);
   if (newest.value.digest === digest) return newest.value;
   const apiLevel = (newest.value.code?.digests.byLevel.indexOf(digest) ?? -1) + 1;
-  return apiLevel === 0 ? readAsReleased(file, digest) : readWorldFile(file, undefined, { apiLevel });
+  return apiLevel === 0 ? readAsReleased(file, digest) : readAtLevel(file, apiLevel);
 }
 
 /** Reads the file for a node that was given no digest. Uses the highest level at which the folder keeps this code. */
 export async function readAsKept(folder: string, file: string): Promise<WorldFile> {
   const [first] = await Promise.allSettled([readAsReleased(file, undefined)]);
   // A file with requests or compound indexes doesn't load at the first level, so no world ran it there.
-  if (first.status === 'rejected') return readWorldFile(file);
+  if (first.status === 'rejected') return readAtLevel(file);
   const released = first.value;
   const digest = released.code?.digests.byLevel.findLast((each) => isCodeKept(folder, each));
   return digest === undefined || digest === released.digest ? released : readAsDigest(file, digest);
 }
 
 async function readAsReleased(file: string, wanted: string | undefined): Promise<WorldFile> {
-  const read = await readWorldFile(file, undefined, { apiLevel: FIRST_API_LEVEL });
+  const read = await readAtLevel(file, FIRST_API_LEVEL);
   const digest = read.code?.digests.released.find((each) => wanted === undefined || each === wanted);
   return { ...read, digest: digest ?? read.digest };
+}
+
+/** Reads a file that a world may run already. */
+function readAtLevel(file: string, apiLevel: number = API_LEVEL, absent?: string): Promise<WorldFile> {
+  return readWorldFile(file, absent, { apiLevel, acceptsDoubts: true });
+}
+
+/** A world of 0.2.0 starts with the walls that it has. Only new or changed files must say what blocks. */
+function refuseNewDoubts(world: LevelledWorld | undefined, read: WorldFile): void {
+  const [doubt] = read.code?.doubts ?? [];
+  const hasFiles = ({ own }: LevelReport): boolean =>
+    world !== undefined && own !== undefined && isSameFiles(world.folder, read, own.digest);
+  if (doubt !== undefined && ![world ?? {}, ...(world?.others ?? [])].some(hasFiles))
+    throw new StartError(`${read.file} can't be loaded: ${doubt}`);
 }
 
 function levelForStart(world: LevelledWorld, read: WorldFile, isAlone: boolean): number {

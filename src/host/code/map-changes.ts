@@ -48,6 +48,6 @@ export function mapObstacles(before: readonly Feature[], after: readonly Feature
   });
 }
 
-function atlasOf(features: readonly Feature[]): Atlas | undefined {
+export function atlasOf(features: readonly Feature[]): Atlas | undefined {
   return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.atlas;
 }

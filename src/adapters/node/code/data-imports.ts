@@ -5,20 +5,18 @@
 // For the same reasons, it keeps the rows and objects of a map.
 import { readFileSync, statSync } from 'node:fs';
 import { registerHooks, type ResolveFnOutput, type ResolveHookContext } from 'node:module';
-import { relative, resolve, sep } from 'node:path';
+import { relative, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { CsvCells } from '../../../base/data-file.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
 import { tablesIn } from '../../csv/tables.ts';
 import { parseWithOrigins } from '../../json/json-origins.ts';
-import { readTiledMap } from '../../tiled/tiled-map.ts';
 import { plainText } from './code-digest.ts';
-import { decodeWestern } from '../files/text-files.ts';
+import { dataTextOf } from './data-text.ts';
+import { MapImport } from './map-import.ts';
 
 /** Machines send each other kept code in one message. The limit is for all data files of a world file together. */
 const DATA_BYTES_MAX: number = 16 * 1024 * 1024;
-/** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
-const MAP_FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 /** The resolve hook gives these formats to the load hook. */
 const [CSV, JSON_FILE, TILED] = ['bluemarble-csv', 'bluemarble-json', 'bluemarble-tiled'];
 /** A generated module calls the JSON parser under this global symbol, because a build has no path to import it by. */
@@ -27,18 +25,20 @@ const PARSER = 'bluemarble.parse-json';
 export interface DataModule {
   /** The text of an ES module. */
   readonly source: string;
-  /** The world stores this, and counts it in the digest. */
-  readonly kept: { readonly text: Uint8Array; readonly format: string };
+  /** The world stores this, and counts it in the digest. Read it after the load, because `tilemaps` adds to a map. */
+  readonly kept: { readonly text: Uint8Array; readonly format: string; readonly standIn?: string };
 }
 
 export class DataImports {
   readonly #folder: string;
   readonly #found: (path: string) => void;
+  readonly #doubted: ((sentence: string) => void) | undefined;
   #bytes = 0;
   #hasParsedFile = false;
 
   /** Messages name files by their path from `folder`. `found` gets each file that a map needs, also a missing one. */
-  constructor(folder: string, found: (path: string) => void) {
+  constructor(folder: string, found: (path: string) => void, doubted?: (sentence: string) => void) {
+    this.#doubted = doubted;
     this.#folder = folder;
     this.#found = found;
     Reflect.set(globalThis, Symbol.for(PARSER), parseWithOrigins);
@@ -50,13 +50,12 @@ export class DataImports {
     if (!url.startsWith('file:') || ![...context.conditions].includes('import')) return resolved;
     const { type } = context.importAttributes ?? {};
     if (/\.[ct]sv$/i.test(url) && type === undefined) return { ...resolved, format: CSV };
-    // A `.tmx` file is marked too, so that the reader can say how to convert it.
     if (/\.tm[jx]$/i.test(url) && type === undefined) {
       return { ...resolved, format: TILED };
     }
     // Node.js 24 passes on a `require` in an imported CommonJS module as the import of a URL.
     const isStudios = !url.includes('/node_modules/') && !specifier.startsWith('file:');
-    if (!url.endsWith('.json') || !isStudios || (type ?? 'json') !== 'json') return resolved;
+    if (!/\.json$/i.test(url) || !isStudios || (type ?? 'json') !== 'json') return resolved;
     // Without the attribute, Node caches this module apart from a `require` of the same file.
     return { ...resolved, format: JSON_FILE, importAttributes: {} };
   }
@@ -66,32 +65,34 @@ export class DataImports {
     if (format !== CSV && format !== JSON_FILE && format !== TILED) return undefined;
     const path = fileURLToPath(url);
     const file = relative(this.#folder, path).replaceAll(sep, '/');
-    if (format === TILED) return this.#mapModule(path, file);
+    if (format === TILED) return this.#mapModule(file);
     return format === CSV ? this.#csvModule(path, file) : this.#jsonModule(path, file);
   }
 
   #csvModule(path: string, file: string): DataModule {
     if (statSync(path).size > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
-    const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(textOf(path, file)) };
-    return this.#parsedModule(cells, file);
-  }
-
-  #mapModule(path: string, file: string): DataModule {
-    const map = readTiledMap(mapTextOf(path, file), file, (linked) => {
-      const linkedPath = resolve(this.#folder, linked);
-      this.#found(linkedPath);
-      return statSync(linkedPath, { throwIfNoEntry: false })?.isFile() ? mapTextOf(linkedPath, linked) : undefined;
-    });
-    return this.#parsedModule(map, file);
-  }
-
-  #parsedModule(parsed: object, file: string): DataModule {
-    this.#hasParsedFile = true;
-    const source = `export default ${JSON.stringify(parsed)};\n`;
+    const cells: CsvCells = { kind: 'csv', file, readings: tablesIn(dataTextOf(readFileSync(path), file)) };
+    const source = `export default ${JSON.stringify(cells)};\n`;
     const text = Buffer.from(source);
-    this.#bytes += text.length;
-    if (this.#bytes > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
+    this.#countParsed(text.length, file);
     return { source, kept: { text, format: 'module' } };
+  }
+
+  #mapModule(file: string): DataModule {
+    const kept: { text: Uint8Array; format: string; standIn?: string } = { text: new Uint8Array(), format: 'module' };
+    const keep = (text: Uint8Array): void => {
+      this.#countParsed(text.length - kept.text.length, file);
+      kept.text = text;
+    };
+    const { source } = new MapImport({ file, folder: this.#folder, found: this.#found, doubted: this.#doubted, keep });
+    kept.standIn = source;
+    return { source, kept };
+  }
+
+  #countParsed(bytes: number, file: string): void {
+    this.#hasParsedFile = true;
+    this.#bytes += bytes;
+    if (this.#bytes > DATA_BYTES_MAX) throw new InvalidInputError(tooLarge(file));
   }
 
   /** JSON has only one reading, so the world keeps the file itself, as releases before 0.2.0 did. */
@@ -134,23 +135,6 @@ export function registerDataImports(): void {
 /** `node --watch` learns of imported files by this message, and would only get the `data:` URL. */
 function reportToWatch(url: string): void {
   if (process.env['WATCH_REPORT_DEPENDENCIES']) process.send?.({ 'watch:import': [url] });
-}
-
-function mapTextOf(path: string, file: string): string {
-  if (statSync(path).size <= MAP_FILE_BYTES_MAX) return textOf(path, file);
-  throw new InvalidInputError(
-    `${file} exceeds ${MAP_FILE_BYTES_MAX / 1024 / 1024} MB. ` +
-      'In Tiled, choose a compressed Tile Layer Format under Map > Map Properties.',
-  );
-}
-
-function textOf(path: string, file: string): string {
-  try {
-    return decodeWestern(readFileSync(path));
-  } catch (cause) {
-    if (!(cause instanceof InvalidInputError)) throw cause;
-    throw new InvalidInputError(`${file} can't be read: ${cause.message}.`);
-  }
 }
 
 function tooLarge(file: string): string {

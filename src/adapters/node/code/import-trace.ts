@@ -7,7 +7,7 @@ import { createRequire, type LoadHookSync, Module, type ResolveHookSync } from '
 import { isAbsolute, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type CountSteps, stepCounter } from './counted-source.ts';
-import type { DataImports } from './data-imports.ts';
+import type { DataImports, DataModule } from './data-imports.ts';
 import { decodeUnicode, encodingOf } from '../files/text-files.ts';
 import { withReader } from './routed-reads.ts';
 
@@ -22,6 +22,8 @@ const { cache: commonJsCache } = createRequire(import.meta.url);
 export interface ModuleSource {
   readonly url: string;
   readonly text: Uint8Array;
+  /** A short module that exports the same as `text`, but only in this process. */
+  readonly standIn?: string;
   /** As Node found it: by its name, and by the package that it lay in. */
   readonly format: string | undefined;
   /** Where its imports lead, by what they say; those of Node's own modules are left out. */
@@ -29,6 +31,7 @@ export interface ModuleSource {
 }
 
 interface Traced {
+  data?: DataModule['kept'];
   text: Uint8Array | undefined;
   format: string | undefined;
   readonly imports: Map<string, string>;
@@ -114,7 +117,7 @@ export class ImportTrace {
       if (source === undefined) return next(address, context);
       const data = this.#data.load(url, context);
       if (data !== undefined) {
-        lastTraced.set(url, Object.assign(source, data.kept));
+        lastTraced.set(url, Object.assign(source, { data: data.kept }));
         return { format: 'module', source: data.source, shortCircuit: true };
       }
       const bytes = readFileSync(fileURLToPath(url));
@@ -155,8 +158,8 @@ export class ImportTrace {
     const urls = new Set(this.#theirs.keys());
     const sources: ModuleSource[] = [];
     for (const url of urls) {
-      const { text, format, imports } = lastTraced.get(url) ?? this.#theirs.get(url) ?? untraced();
-      sources.push({ url, text: text ?? readFileSync(fileURLToPath(url)), format, imports });
+      const { text, format, imports, data } = lastTraced.get(url) ?? this.#theirs.get(url) ?? untraced();
+      sources.push({ url, ...(data ?? { text: text ?? readFileSync(fileURLToPath(url)), format }), imports });
       for (const target of imports.values()) if (!target.startsWith(OURS)) urls.add(target);
     }
     return sources;

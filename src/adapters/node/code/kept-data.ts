@@ -19,7 +19,7 @@ export function keptDataTables(folder: string, digest: string): readonly ShownDa
   const root = posix.dirname(sources[0]?.place ?? '');
   // A kept JSON file doesn't mark its lists, so a list's file is found by its content.
   const jsonFiles = (tables.some(({ given }) => Array.isArray(given)) ? sources : [])
-    .filter(({ place }) => place.endsWith('.json'))
+    .filter(({ place }) => /\.json$/i.test(place))
     .map(({ place, path }) => ({ file: posix.relative(root, place), value: jsonIn(path) }));
   const fileOf = (given: unknown): string | null =>
     Array.isArray(given) ? (jsonFiles.find(({ value }) => has(value, given))?.file ?? null) : (given as CsvFile).file;

@@ -27,6 +27,8 @@ export interface ModuleCode {
   readonly digests: CodeDigests;
   /** Names what the code uses of a higher level than its own. Release 0.2.0 couldn't load it. */
   readonly tooNew: readonly string[];
+  /** Has a sentence for each map whose walls are in doubt. See `acceptsDoubts`. */
+  readonly doubts?: readonly string[];
 }
 
 export interface LoadedModule extends ModuleCode {
@@ -41,6 +43,8 @@ export interface LoadedModule extends ModuleCode {
 export interface LoadOptions {
   /** The newest, unless a world needs another. */
   readonly apiLevel?: number;
+  /** A map whose walls are in doubt loads as in 0.2.0, because a world may run it already. */
+  readonly acceptsDoubts?: boolean;
   /** Hears of each file that the module imports or reads, also where it can't be loaded. */
   found?(path: string): void;
 }
@@ -69,7 +73,9 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
   const { apiLevel = API_LEVEL, found = () => {} } = options;
   // Nodes run kept code, so they never need the readers of CSV files and maps.
   const { DataImports } = await import('./data-imports.ts');
-  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found));
+  const doubts: string[] = [];
+  const doubted = options.acceptsDoubts === true ? (sentence: string) => void doubts.push(sentence) : undefined;
+  const trace = new ImportTrace(pathToFileURL(path).href, found, new DataImports(dirname(path), found, doubted));
   const recorder = new ReadRecorder(found);
   const hooks = registerHooks({ resolve: trace.resolve, load: trace.load });
   const tooNew = new Set<string>();
@@ -92,6 +98,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
       apiLevel,
       digests,
       digest,
+      doubts,
       tooNew: [...tooNew],
       isAwaiting: trace.isFirst && isAwaiting(trace.entry),
     };

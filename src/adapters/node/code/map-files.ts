@@ -1,0 +1,98 @@
+// Reads Tiled maps from disk, and remembers each result until one of its files changes.
+//
+// `map-import.ts` calls it. So a save in `dev` parses only the changed maps, and all maps share a parsed tileset.
+import { readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { InvalidInputError } from '../../../base/errors.ts';
+import { parseTiled } from '../../tiled/linked-files.ts';
+import { openTiledMap, type TiledMap } from '../../tiled/tiled-map.ts';
+import type { TiledPart } from '../../tiled/tiled-part.ts';
+import { sha256 } from './code-digest.ts';
+import { dataTextOf } from './data-text.ts';
+
+/** A map's file is larger than what the world keeps of it, because it also has the layers that only clients draw. */
+const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
+/** Some file systems round times this much. A younger file may change again and keep its time. */
+const SETTLED_MS = 2_000;
+/** A full memory starts again empty. It fits the largest world several times. */
+const REMEMBERED_MAX = 4_096;
+const MISSING = '';
+
+interface Result {
+  readonly value: unknown;
+  /** The hash of each file that it came from, by path. */
+  readonly hashes: ReadonlyMap<string, string>;
+}
+
+const hashes = new Map<string, { readonly stamp: string; readonly hash: string }>();
+/** Parsed files are large, so they may go whenever memory is needed. */
+const parsed = new Map<string, WeakRef<TiledPart>>();
+const results = new Map<string, Result>();
+
+export interface MapFile {
+  /** The path from `folder`, with forward slashes. */
+  readonly file: string;
+  readonly folder: string;
+  /** Gets each file that the map needs, also a missing one. */
+  found(path: string): void;
+}
+
+/** Returns what `read` makes of the map. The same `purpose` must mean the same `read`. Throws `InvalidInputError`. */
+export function readMapFile<Value>(
+  { file, folder, found }: MapFile,
+  purpose: string,
+  read: (map: TiledMap) => Value,
+): Value {
+  const key = JSON.stringify([folder, file, purpose]);
+  const watchedHash = (path: string): string => {
+    found(path);
+    return hashOf(path);
+  };
+  const last = results.get(key);
+  if (last?.hashes.entries().every(([path, hash]) => watchedHash(path) === hash) === true) return last.value as Value;
+  const used = new Map<string, string>();
+  const map = openTiledMap(file, (name) => {
+    const path = resolve(folder, name);
+    const hash = watchedHash(path);
+    used.set(path, hash);
+    return hash === MISSING ? undefined : parsedFile(path, name, hash);
+  });
+  const value = read(map);
+  remember(results, key, { value, hashes: used });
+  return value;
+}
+
+function hashOf(path: string): string {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats?.isFile() !== true) return MISSING;
+  const stamp = `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`;
+  if (stats.size > FILE_BYTES_MAX) return stamp;
+  const last = hashes.get(path);
+  if (last?.stamp === stamp) return last.hash;
+  const isSettled = Date.now() - Math.max(stats.mtimeMs, stats.ctimeMs) > SETTLED_MS;
+  const hash = sha256(readFileSync(path));
+  if (isSettled) remember(hashes, path, { stamp, hash });
+  return hash;
+}
+
+function parsedFile(path: string, file: string, hash: string): TiledPart {
+  const key = `${hash} ${file}`;
+  const known = parsed.get(key)?.deref();
+  if (known !== undefined) return known;
+  if (statSync(path).size > FILE_BYTES_MAX) {
+    throw new InvalidInputError(
+      `${file} exceeds ${FILE_BYTES_MAX / 1024 / 1024} MB. ` +
+        'In Tiled, choose a compressed Tile Layer Format under Map > Map Properties.',
+    );
+  }
+  const bytes = readFileSync(path);
+  if (sha256(bytes) !== hash) throw new InvalidInputError(`${file} changed while it was read. Try again.`);
+  const part = parseTiled(dataTextOf(bytes, file), file);
+  remember(parsed, key, new WeakRef(part));
+  return part;
+}
+
+function remember<Value>(memory: Map<string, Value>, key: string, value: Value): void {
+  if (memory.size >= REMEMBERED_MAX) memory.clear();
+  memory.set(key, value);
+}

@@ -1,0 +1,157 @@
+// Paints the tiles and objects that a studio has picked into rows of ground, water and walls.
+//
+// Layers are painted from the bottom up. A wall wins over water, and ground frees all that lies below it.
+import type { Blocks, MapPick } from '../../base/map-blocks.ts';
+import { GROUND, objectLabel, TILE_LETTERS, WALL, WATER } from '../../base/tile-grid.ts';
+import { coveredTiles, runsBetweenTiles } from './covered-tiles.ts';
+import type { InheritedTile } from './linked-files.ts';
+import { propertiesOf } from './map-objects.ts';
+import { checkTileCount, forEachTile, PAINTED_TILES_MAX } from './tile-layers.ts';
+import type { DrawnLayer, TiledMap } from './tiled-map.ts';
+
+const UNPICKED = -1;
+
+/** A pick sees this much of a tile or an object. */
+export interface Traits {
+  readonly type: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+  readonly tile: InheritedTile | undefined;
+}
+
+/** The first pick that fits gives its value to the grid. */
+export interface ValuedPick extends MapPick {
+  readonly gives: number;
+}
+
+export interface Painting {
+  readonly rows: readonly string[];
+  /** The values of the picks that fit something. An empty layer counts for a pick that names it. */
+  readonly found: ReadonlySet<number>;
+}
+
+export function paintBlocks(map: TiledMap, { walls, water, ground }: Blocks): Painting {
+  const giving = (picks: readonly MapPick[], gives: number) => picks.map((pick) => ({ ...pick, gives }));
+  const picks = [...giving(ground, GROUND), ...giving(walls, WALL), ...giving(water, WATER)];
+  return paint(map, ({ path }) => picks.filter(({ layer }) => path.some((name) => isNamed(name, layer))));
+}
+
+/** `picksOf` returns the picks that apply to a layer. Throws `InvalidInputError`. */
+export function paint(map: TiledMap, picksOf: (layer: DrawnLayer) => readonly ValuedPick[]): Painting {
+  const painter = new Painter(map);
+  const all = map.layers.map((layer) => ({ layer, picks: picksOf(layer) }));
+  // Ground frees nothing below the first layer that blocks, so those layers stay packed.
+  const first = all.findIndex(({ picks }) => picks.some(({ gives }) => gives !== GROUND));
+  const picked = first < 0 ? [] : all.slice(first).filter(({ picks }) => picks.length > 0);
+  checkTileCount(
+    map.part,
+    picked.flatMap(({ layer }) => (layer.hasTiles ? layer.part : [])),
+  );
+  for (const { layer, picks } of picked) painter.paint(layer, picks);
+  return { rows: painter.rows(), found: painter.found };
+}
+
+export function traitsOf(tile: InheritedTile): Traits {
+  return { type: tile.tile.className(), properties: Object.fromEntries(propertiesOf(tile.tile)), tile };
+}
+
+export function fits(pick: MapPick, { type, properties, tile }: Traits): boolean {
+  const isWanted = ([name, value]: readonly [string, unknown]): boolean =>
+    isNamed(name, pick.property) &&
+    (pick.value === undefined ? !/^(?:false|0|)$/i.test(String(value)) : String(value) === String(pick.value));
+  return (
+    isNamed(type, pick.class) &&
+    (pick.property === undefined || Object.entries(properties).some(isWanted)) &&
+    (pick.tileset === undefined || (tile !== undefined && isNamed(tile.tileset.text('name'), pick.tileset))) &&
+    (pick.tile === undefined || pick.tile === tile?.id) &&
+    (pick.hasShape === undefined || pick.hasShape === hasShape(tile))
+  );
+}
+
+function hasShape(tile: InheritedTile | undefined): boolean {
+  return tile?.tile.has('objectgroup') === true && tile.tile.part('objectgroup').parts('objects', []).length > 0;
+}
+
+function isNamed(name: string, pattern: string | undefined): boolean {
+  if (pattern === undefined) return true;
+  if (!pattern.includes('*')) return name.trim().toLowerCase() === pattern.trim().toLowerCase();
+  const pieces = pattern.split('*').map((piece) => piece.replaceAll(/\W/g, '\\$&'));
+  return new RegExp(`^${pieces.join('.*')}$`, 'i').test(name.trim());
+}
+
+/** Such a pick needs no tileset. */
+function isWholeLayer(pick: ValuedPick): boolean {
+  return Object.keys(pick).every((field) => field === 'layer' || field === 'gives');
+}
+
+class Painter {
+  readonly found = new Set<number>();
+  readonly #map: TiledMap;
+  readonly #grid: Uint8Array;
+  #covered = 0;
+
+  constructor(map: TiledMap) {
+    this.#map = map;
+    this.#grid = new Uint8Array(map.size.width * map.size.height);
+  }
+
+  paint(layer: DrawnLayer, picks: readonly ValuedPick[]): void {
+    for (const pick of picks) if (pick.layer !== undefined) this.found.add(pick.gives);
+    if (layer.hasTiles) this.#paintTiles(layer, picks);
+    else this.#paintObjects(layer, picks);
+  }
+
+  rows(): readonly string[] {
+    const { width, height } = this.#map.size;
+    const letters = Buffer.from(this.#grid);
+    for (let at = 0; at < letters.length; at++) letters[at] = TILE_LETTERS.charCodeAt(letters[at] ?? GROUND);
+    return Array.from({ length: height }, (_, y) => letters.toString('latin1', y * width, (y + 1) * width));
+  }
+
+  #paintTiles({ part, offset }: DrawnLayer, picks: readonly ValuedPick[]): void {
+    const map = this.#map;
+    const values = new Map<number, number>();
+    forEachTile(map.part, part, (x, y, gid) => {
+      let value = values.get(gid);
+      if (value === undefined) {
+        value = this.#valueOf(picks, () => traitsOf(map.links.tileWith(gid, map, part)));
+        values.set(gid, value);
+      }
+      if (value !== UNPICKED) this.#put(y * map.size.width + x, value);
+    });
+    if ((offset.x === 0 && offset.y === 0) || values.values().every((value) => value === UNPICKED)) return;
+    throw part.refusal(
+      `it blocks, so it can't have an offset, but it has ${offset.x}, ${offset.y} pixels. ` +
+        'In Tiled, set the offsets of the layer and its groups to 0.',
+    );
+  }
+
+  #paintObjects({ part, objects }: DrawnLayer, picks: readonly ValuedPick[]): void {
+    const { size } = this.#map;
+    for (const { data, tile, shape } of objects) {
+      const value = this.#valueOf(picks, () => ({ ...data, tile }));
+      if (value === UNPICKED) continue;
+      if (value !== GROUND && runsBetweenTiles(shape, size)) {
+        throw part.refusal(
+          `${objectLabel(data)} is a line between tiles, but only whole tiles can block. ` +
+            'Move it onto tiles, or pick the other objects by their class under blocks.',
+        );
+      }
+      for (const [y, left, right] of coveredTiles(shape, size)) {
+        for (let x = left; x < right; x++) this.#put(y * size.width + x, value);
+        this.#covered += right - left;
+      }
+      if (this.#covered > PAINTED_TILES_MAX)
+        throw part.refusal(`its objects cover more than ${PAINTED_TILES_MAX} tiles. Remove those that overlap.`);
+    }
+  }
+
+  #valueOf(picks: readonly ValuedPick[], traits: () => Traits): number {
+    const value = picks.find((pick) => isWholeLayer(pick) || fits(pick, traits()))?.gives ?? UNPICKED;
+    this.found.add(value);
+    return value;
+  }
+
+  #put(tile: number, value: number): void {
+    this.#grid[tile] = value === GROUND ? GROUND : Math.max(this.#grid[tile] ?? GROUND, value);
+  }
+}

@@ -1,0 +1,50 @@
+// `bluemarble maps`: draws what blocks on a world's maps, or on one Tiled file.
+import { type Command, InvalidArgumentError } from 'commander';
+import { openTerminal } from '../adapters/node/terminal.ts';
+import { checkedBlocks } from '../base/blocks-option.ts';
+import { InvalidInputError } from '../base/errors.ts';
+import type { Blocks } from '../base/map-blocks.ts';
+import { folder, names, withJson } from './options.ts';
+
+interface MapsWords {
+  readonly only?: readonly string[];
+  readonly blocks?: Blocks;
+  readonly json: boolean;
+}
+
+export function mapsCommand(program: Command): void {
+  const command = program
+    .command('maps')
+    .summary('draw what blocks on your maps')
+    .description('Draws each map as servers see it: # is a wall, ~ water, . ground and @ the spawn point.')
+    .argument('[file]', 'a world file, or one .tmx or .tmj file', folder, folder('world.ts'))
+    .option('--only <maps>', 'only these maps of a world file, separated by commas', names)
+    .option('--blocks <picks>', "for a map file: a layer's name, or the option blocks of tilemaps() as JSON", blocksIn);
+  withJson(command)
+    .addHelpText(
+      'after',
+      `
+No world has to run. The drawing leaves out doors and the tiles that rules write.
+
+Examples:
+  bluemarble maps
+  bluemarble maps world.ts --only town,cave
+  bluemarble maps maps/town.tmx --blocks Collision
+
+Exit codes: 0 drawn; 1 the world has no maps; 2 wrong usage, or a file can't be used, as when its walls are in doubt.
+The message says which.`,
+    )
+    .action(async (file: string, { only, blocks, json: isJson }: MapsWords) => {
+      const { drawMaps } = await import('../host/code/draw-maps.ts');
+      process.exitCode = await drawMaps({ file, only, blocks, isJson }, openTerminal());
+    });
+}
+
+function blocksIn(text: string): Blocks | undefined {
+  try {
+    return checkedBlocks(/^\s*["[{]/.test(text) ? JSON.parse(text) : text);
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) throw new InvalidArgumentError(`${cause.message}.`);
+    throw new InvalidArgumentError(`It must be a layer's name, or JSON such as '{"property":"collides"}'.`);
+  }
+}
