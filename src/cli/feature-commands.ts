@@ -230,8 +230,8 @@ ${EXIT_HELP}`,
         const rehearse = (change: ChangeToTry): Promise<readonly string[]> => rehearseChange(change, trials);
         const { withWorldState } = await import('../host/publish/far-publish.ts');
         const ports = { terminal, clock, exit: () => process.exit(EXIT_STOPPED) };
-        process.exitCode = await withWorldState(data, ports, (state) =>
-          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse }, ports),
+        process.exitCode = await withWorldState(data, ports, (state, send) =>
+          publishFile({ folder: state, file, isDryRun, isJson, trialMs, rehearse, send }, ports),
         );
       },
     );

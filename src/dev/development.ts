@@ -6,6 +6,7 @@ import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';
 import { openSecrets, systemEntropy as entropy } from '../adapters/node/keys/secrets.ts';
 import { takenPort } from '../adapters/node/http/listen.ts';
+import { withStandIns } from '../adapters/node/code/kept-module.ts';
 import { studioSourceLocation } from '../adapters/node/code/module-file.ts';
 import { checkTypes, SavedFiles, type TypeCheck } from '../adapters/node/code/studio-project.ts';
 import { StartError } from '../adapters/node/start-error.ts';
@@ -184,7 +185,7 @@ export class Development {
     });
     this.#files.dropFolders();
     if (read.digest === this.#digest) return read;
-    await proveKept(read);
+    await proveKept({ ...read, ...(read.code && { code: withStandIns(read.code) }) });
     for (const text of unkeptNotes(read)) this.#o.notify({ kind: 'not-kept', text });
     for (const text of retiredNotes(this.#folder?.world, read)) this.#o.notify({ kind: 'warning', text });
     return read;

@@ -10,7 +10,6 @@ import type vendorWorld from '../../examples/vendor.ts';
 import { DataImports } from '../../src/adapters/node/code/data-imports.ts';
 import { keepModule, loadKept, packKept, unpackKept } from '../../src/adapters/node/code/kept-module.ts';
 import { loadModule } from '../../src/adapters/node/code/module-file.ts';
-import { codeQuestion } from '../../src/host/publish/far-publish.ts';
 import { simulate } from '../../src/sim/simulate/index.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 
@@ -105,12 +104,6 @@ test("JSON counts towards the limit of data, but a world without designers' data
   const columns = { weight: decimal() };
   assert.deepEqual([dataTable(within ?? [], columns).count, beyond], [0, []]);
   assert.throws(() => dataTable(beyond ?? [], columns), /With half\.json, .* exceed 16 MB/);
-});
-
-test("an operator's computer sends 3 MB, and names the size of more", () => {
-  const ofBytes = (bytes: number) => ({ digest: 'd', files: { '1.csv': Buffer.alloc(bytes).toString('base64') } });
-  assert.equal(codeQuestion(ofBytes(3_100_000)).files.length, 1);
-  assert.throws(() => codeQuestion(ofBytes(3_200_000)), /at most 3 MB of code and data\. .* take 3\.1 MB\. Run/);
 });
 
 for (const attribute of ['', " with { type: 'json' }"]) {

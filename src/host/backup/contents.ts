@@ -27,6 +27,8 @@ import { findWorld } from '../world-folder.ts';
 export const CONTENTS_FILE = 'backup.json';
 const FORMAT = 1;
 const FILES_MAX = 100_000;
+/** Each version of the code lists a file for each map. */
+const CONTENTS_BYTES_MAX: number = 400 * FILES_MAX;
 
 export interface BackupContents {
   readonly format: number;
@@ -58,7 +60,7 @@ const contents: Schema<BackupContents> = object({
 
 /** Throws `StartError` for a folder that is no whole backup. */
 export function readContents(folder: string): BackupContents {
-  const file = readJson(folder, CONTENTS_FILE);
+  const file = readJson(folder, CONTENTS_FILE, CONTENTS_BYTES_MAX);
   if (file.kind === 'absent') {
     throw new StartError(`${folder} is not a complete backup: it has no ${CONTENTS_FILE}, which is written last.`);
   }

@@ -2,15 +2,17 @@
 //
 // `run.ts` has one and hands it the questions of `take.ts`, from this machine or another. In order: `hold` stops the
 // nodes, `cut` sets their files apart, `release` lets the nodes go on, `read` gives the files away, `drop` forgets them.
-// Between these, `keep` says that the command is still alive.
+// Between these, `keep` says that the command is still alive, and `hash` names the contents of the code's files.
 // Invariants: nodes stand still for no longer than `HOLD_MS_MAX`, whoever dies meanwhile; a cut counts only if they stood
 // still all the time, which `release` returns.
+import { fileHasher } from '../../adapters/node/code/shared-files.ts';
 import { signalProcess } from '../../adapters/node/processes/children.ts';
 import { type CutFile, cutFolders, readPiece } from '../../adapters/node/files/backup-files.ts';
 import { guardPaused } from '../../adapters/node/processes/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/files/process-files.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import type { NodeFacts } from '../status/view.ts';
+import { waitFor } from '../waits.ts';
 
 /** Links are given up after a second of silence, and players notice each tenth. */
 export const HOLD_MS_MAX = 5_000;
@@ -23,10 +25,12 @@ export const PIECE_BYTES: number = 8 * 1024 * 1024;
 export const CODE = 'code';
 /** In the world's folder. */
 const SET_APART = '.backup';
+/** The supervisor answers others after this many files. */
+const HASHED_AT_ONCE = 64;
 
 export interface PartQuestion {
   readonly kind: 'backup';
-  readonly step: 'hold' | 'cut' | 'release' | 'read' | 'keep' | 'drop';
+  readonly step: 'hold' | 'cut' | 'release' | 'read' | 'keep' | 'hash' | 'drop';
   /** Of this backup: a second one that is started meanwhile has another. */
   readonly id: string;
   /** Of `read`: the file, and from which byte on. */
@@ -42,6 +46,8 @@ export type PartAnswer =
   | { readonly kind: 'released'; readonly heldMs: number }
   /** In base64; empty at the end. */
   | { readonly kind: 'piece'; readonly bytes: string }
+  /** It has the SHA-256 of each file of code, by path. Release 0.2.0 refuses the step. */
+  | { readonly kind: 'hashes'; readonly hashes: Readonly<Record<string, string>> }
   | { readonly kind: 'kept' }
   | { readonly kind: 'dropped' }
   | { readonly kind: 'refused'; readonly sentence: string };
@@ -90,6 +96,7 @@ export class BackupPart {
     if (step === 'cut' && this.#hold?.id === id) return this.#cut(id);
     if (step === 'release') return this.#release(id);
     if (step === 'read' && this.#kept?.id === id) return this.#read(path, from);
+    if (step === 'hash' && this.#kept?.id === id) return this.#hashCode(id, this.#kept.files);
     if (step === 'drop') return this.#drop(id);
     return refused('the nodes went on before their files were copied');
   }
@@ -168,6 +175,17 @@ export class BackupPart {
     return { kind: 'piece', bytes: readPiece(`${this.#folder}/${path}`, from, PIECE_BYTES).toString('base64') };
   }
 
+  async #hashCode(id: string, files: readonly CutFile[]): Promise<PartAnswer> {
+    const { clock } = this.#o;
+    const [hashOf, hashes] = [fileHasher(), new Map<string, string>()];
+    for (const { path } of files.filter(isCode)) {
+      if (hashes.size % HASHED_AT_ONCE === 0) await waitFor(clock, 0).over;
+      if (this.#kept?.id !== id) return refused('the backup has ended');
+      hashes.set(path, hashOf(`${this.#folder}/${path}`));
+    }
+    return { kind: 'hashes', hashes: Object.fromEntries(hashes) };
+  }
+
   #drop(id: string): PartAnswer {
     if (this.#kept?.id === id) {
       this.#forget();
@@ -176,6 +194,10 @@ export class BackupPart {
     }
     return { kind: 'dropped' };
   }
+}
+
+export function isCode({ path }: CutFile): boolean {
+  return path.split(/[/\\]/)[0] === CODE;
 }
 
 function refused(sentence: string): PartAnswer {

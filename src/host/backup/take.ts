@@ -28,8 +28,10 @@ import { pauseUntil, repeat, waitFor } from '../waits.ts';
 import { KEY_FILE, publishWorld } from '../world-folder.ts';
 import { CONTENTS_FILE, type BackupContents, readContents, whatLacks } from './contents.ts';
 import { type FetchedFile, openParts, type Parts } from './parts.ts';
-import { CODE, type PartAnswer } from './part.ts';
+import { CODE, isCode, type PartAnswer } from './part.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
+import type { CodeCache } from '../../adapters/node/code/code-cache.ts';
+import { fileHasher } from '../../adapters/node/code/shared-files.ts';
 import { renameKeptSources } from '../../adapters/node/code/kept-module.ts';
 
 /** A region whose primary has just died has another one by then. */
@@ -51,6 +53,8 @@ export interface TakeBackupOptions {
   /** The folder of the backup, which must not be there yet; absolute. */
   readonly into: string;
   readonly isJson: boolean;
+  /** The copy takes files of code from here, and adds those that it must fetch. */
+  readonly cache?: CodeCache;
 }
 
 /** The exit code. Throws `StartError` for what a person must change first; there is no backup then. */
@@ -79,7 +83,7 @@ interface StoppablePorts extends CommandPorts {
   readonly stopped: AbortSignal;
 }
 
-async function writeBackup({ folder, into, isJson }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
+async function writeBackup({ folder, into, isJson, cache }: TakeBackupOptions, ports: StoppablePorts): Promise<void> {
   const { clock, terminal } = ports;
   if (namesIn(into).length > 0) throw new StartError(`${into} is not empty: name a new folder for the backup.`);
   const draft = `${into}.partial`;
@@ -98,7 +102,10 @@ async function writeBackup({ folder, into, isJson }: TakeBackupOptions, ports: S
     makeFolder(draft);
     publishJson(draft, UNFINISHED_FILE, {});
     keepFolderOutOfGit(draft);
-    const files = [...(await fetchAll(parts, moment, draft, ports)), ...(await describe(parts, moment, draft))];
+    const files = [
+      ...(await fetchAll(parts, moment, { draft, cache }, ports)),
+      ...(await describe(parts, moment, draft)),
+    ];
     const { takenAtMs, heldMs, nodes, away } = moment;
     const contents: BackupContents = {
       format: 1,
@@ -203,7 +210,7 @@ function refuse(answers: ReadonlyMap<string, PartAnswer | undefined>): void {
 async function fetchAll(
   parts: Parts,
   { cuts }: Moment,
-  draft: string,
+  { draft, cache }: { readonly draft: string; readonly cache: CodeCache | undefined },
   { clock, stopped }: StoppablePorts,
 ): Promise<readonly ChecksummedFile[]> {
   const fetched = new Map<string, ChecksummedFile>();
@@ -216,10 +223,19 @@ async function fetchAll(
   const keeping = repeat(clock, KEEP_EVERY_MS, () => parts.askAll('keep', [...cuts.keys()]));
   try {
     for (const [host, cut] of cuts) {
+      const hasNewCode = cache !== undefined && cut.files.some((file) => isCode(file) && !fetched.has(file.path));
+      const hashed = hasNewCode ? (await parts.askAll('hash', [host])).get(host) : undefined;
       for (const file of cut.files) {
         // The code of a studio's features is the same on all machines.
         if (fetched.has(file.path)) continue;
-        fetched.set(file.path, await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from)));
+        const sha256 = hashed?.kind === 'hashes' ? hashed.hashes[file.path] : undefined;
+        const path = `${draft}/${file.path}`;
+        const isCached = sha256 !== undefined && cache?.copyTo(sha256, path) === true;
+        const copy = isCached
+          ? { ...file, sha256 }
+          : await writeWithChecksum(draft, file, (from) => read({ host, cut, file }, from));
+        if (isCode(file)) cache?.add(copy.sha256, path);
+        fetched.set(file.path, copy);
       }
     }
   } finally {
@@ -231,8 +247,9 @@ async function fetchAll(
 /** A world from before 0.3.0 keeps its code under names that a project's compiler would check. */
 function withRenamedCode(draft: string, files: readonly ChecksummedFile[]): readonly ChecksummedFile[] {
   renameKeptSources(`${draft}/${CODE}`);
-  const code = filesBelow(draft, CODE).map(({ path }) => withChecksum(draft, path));
-  return [...files.filter(({ path }) => path.split(/[/\\]/)[0] !== CODE), ...code];
+  const hashOf = fileHasher();
+  const code = filesBelow(draft, CODE).map((file) => ({ ...file, sha256: hashOf(`${draft}/${file.path}`) }));
+  return [...files.filter((file) => !isCode(file)), ...code];
 }
 
 /** What the world is, and its keys where it has one machine. */

@@ -183,12 +183,16 @@ export function knownCode(worldFolder: string): readonly string[] {
 }
 
 /** Returns one kept version that `known` lacks or describes differently, or `undefined` if none is left. */
-export function nextMissingCode(worldFolder: string, known: readonly string[]): PackedModule | undefined {
+export function nextMissingCode(
+  worldFolder: string,
+  known: readonly string[],
+  has: readonly string[] = [],
+): PackedModule | undefined {
   const folder = codeFolder(worldFolder);
   const digest = keptModules(folder).find(
     (each) => !known.includes(each) || !known.includes(descriptionMark(folder, each) ?? each),
   );
-  return digest === undefined ? undefined : packKept(folder, digest);
+  return digest === undefined ? undefined : packKept(folder, digest, new Set(has));
 }
 
 /** The last published code in a world on several machines. All machines use it, whatever their own files contain. */

@@ -3,7 +3,7 @@
 // `run.ts` owns a `TopologyAdopter`, which the machine that replaces a node notifies. `run.ts` calls `takeOver` when another
 // supervisor has new code. With each view, it calls `catchUp` and `keepUp`, in case this machine was cut off or
 // interrupted. A machine that was down catches up when it starts (`joining.ts`). `finishing.ts` notifies its nodes.
-import { unpackKept } from '../../adapters/node/code/kept-module.ts';
+import { recentFiles, unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { isAcrossRestore, lineageOf, withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Statuses } from '../status/awaited-members.ts';
@@ -59,6 +59,8 @@ export async function catchUp(world: ChangeableWorld, learner: TopologyAdopter):
 const REPORT_MS_MAX = 2_000;
 /** Code can be megabytes, and the connection may be slow. */
 const CODE_MS_MAX = 30_000;
+/** So many hashes fit into a request. Further files are sent again. */
+const HASHES_MAX = 20_000;
 
 /** Takes over the code published at `host`. Returns false if that isn't possible yet: a later poll retries. */
 export async function takeOver(
@@ -99,11 +101,13 @@ export async function takeOver(
 /** Fetches each kept version of the code that this machine lacks. Throws `StartError` if one can't be stored. */
 export async function fetchCode(worldFolder: string, machines: Pick<Machines, 'askOne'>, host: string): Promise<void> {
   for (;;) {
-    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder) }, CODE_MS_MAX)) as
+    const files = recentFiles(codeFolder(worldFolder));
+    const has = [...files.keys()].slice(0, HASHES_MAX);
+    const found = (await machines.askOne(host, { kind: 'code', known: knownCode(worldFolder), has }, CODE_MS_MAX)) as
       | MachineAnswer
       | undefined;
     if (found?.kind !== 'code' || found.code === undefined) return;
-    unpackKept(codeFolder(worldFolder), found.code);
+    unpackKept(codeFolder(worldFolder), found.code, files);
   }
 }
 

@@ -94,8 +94,8 @@ export type FolderQuestion =
   /** Reads the next lines of a group's audit log. */
   | LinesQuestion
   | LogFilesQuestion
-  /** Asks for one kept version of the code that isn't in `known`. */
-  | { readonly kind: 'code'; readonly known: readonly string[] };
+  /** Asks for one kept version of the code that isn't in `known`. The asker `has` the files with these hashes. */
+  | { readonly kind: 'code'; readonly known: readonly string[]; readonly has?: readonly string[] };
 
 /** The last entry of a machine's copies, and where their log would go on. Empty copies have neither. */
 interface CopyEnds {
@@ -250,7 +250,7 @@ async function found(folder: string, question: FolderQuestion): Promise<MachineA
       case 'log-files':
         return answerLogFiles(folder, question);
       case 'code':
-        return { kind: 'code', code: nextMissingCode(folder, question.known) };
+        return { kind: 'code', code: nextMissingCode(folder, question.known, [question.has ?? []].flat()) };
     }
   } catch (cause) {
     if (!(cause instanceof StartError || cause instanceof ForeignDataError)) throw cause;

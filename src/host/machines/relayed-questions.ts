@@ -1,6 +1,7 @@
 // Defines the requests that an operator's own computer sends to a supervisor, with their schemas.
 //
 // `operators-folder.ts` asks, and `relay.ts` answers. The two may run different releases, so only add fields.
+import type { CodeOffer } from '../../adapters/node/code/code-pieces.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 
 export const NODE_PAGES = ['/v1/status', '/v1/calls'] as const;
@@ -56,7 +57,25 @@ export interface RelayedCode {
   readonly files: readonly { readonly name: string; readonly base64: string }[];
 }
 
-export type RelayedQuestion = RelayedCode | RelayedCall | RelayedPage | RelayedServiceKey | RelayedCallerKey;
+/** Lists such code by its hashes. The answer names the pieces that the supervisor lacks. Release 0.2.0 refuses it. */
+export interface RelayedCodeOffer extends CodeOffer {
+  readonly kind: 'relay-code-offer';
+}
+
+export interface RelayedCodePieces {
+  readonly kind: 'relay-code-pieces';
+  /** Each is in Base64. */
+  readonly pieces: readonly string[];
+}
+
+export type RelayedQuestion =
+  | RelayedCode
+  | RelayedCodeOffer
+  | RelayedCodePieces
+  | RelayedCall
+  | RelayedPage
+  | RelayedServiceKey
+  | RelayedCallerKey;
 
 export type RelayedAnswer =
   | { readonly kind: 'relayed'; readonly value?: unknown }
@@ -87,6 +106,17 @@ export const relayedServiceKey: Schema<RelayedServiceKey> = object({
 });
 
 export const relayedCallerKey: Schema<RelayedCallerKey> = object({ kind: oneOf(['relay-caller-key']), name });
+
+export const relayedCodeOffer: Schema<RelayedCodeOffer> = object({
+  kind: oneOf(['relay-code-offer']),
+  digest: name,
+  files: list(object({ name, hash: name, pieces: list(name, FILES_MAX) }), FILES_MAX),
+});
+
+export const relayedCodePieces: Schema<RelayedCodePieces> = object({
+  kind: oneOf(['relay-code-pieces']),
+  pieces: list(text(0, TEXT_MAX), FILES_MAX),
+});
 
 export const relayedCode: Schema<RelayedCode> = object({
   kind: oneOf(['relay-code']),

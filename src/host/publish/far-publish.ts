@@ -3,8 +3,7 @@
 // The CLI calls it. It fetches a backup into a hidden folder, and the usual `publish` runs there. The project's tests
 // run on this computer. That folder's control socket forwards requests to the world, and sends the new code first.
 import { serveControl } from '../../adapters/node/processes/control.ts';
-import { type PackedModule, packKept } from '../../adapters/node/code/kept-module.ts';
-import { QUESTION_BYTES_MAX } from '../../adapters/node/http/machine-server.ts';
+import { CodeCache } from '../../adapters/node/code/code-cache.ts';
 import { removeFolder } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { ask, type CommandPorts, refuse } from '../ask.ts';
@@ -13,11 +12,16 @@ import { askRemoteSupervisor } from '../machines/far-world.ts';
 import { codeFolder } from '../code/kept-code.ts';
 import type { Answer, Question } from '../operator.ts';
 import { isOperatorsFolder, relay } from '../machines/operators-folder.ts';
-import type { RelayedCode } from '../machines/relayed-questions.ts';
+import { sendCode } from './send-code.ts';
 import { withWorkFolder } from './work-folder.ts';
 
-const SEND_MS_MAX = 10_000;
+/** A slow line needs this long for one request. */
+const SEND_MS_MAX = 30_000;
+const CACHE_FOLDER = '.code';
 const ON_A_MACHINE = 'You can also run `bluemarble publish` on a machine of the world.';
+
+/** `send` gives kept code to a remote world. It may take longer than a request to the control socket waits. */
+type Publish = (folder: string, send?: (digest: string) => Promise<void>) => Promise<number>;
 
 export interface StatePorts extends CommandPorts {
   /** Ends the process after Ctrl-C. */
@@ -25,11 +29,7 @@ export interface StatePorts extends CommandPorts {
 }
 
 /** Runs `publish` in a folder that has the world's state, and returns its exit code. A copy is removed afterwards. */
-export async function withWorldState(
-  folder: string,
-  ports: StatePorts,
-  publish: (folder: string) => Promise<number>,
-): Promise<number> {
+export async function withWorldState(folder: string, ports: StatePorts, publish: Publish): Promise<number> {
   if (!isOperatorsFolder(folder)) return publish(folder);
   const { terminal } = ports;
   const status = await ask({ folder, isJson: false }, { kind: 'status' }, terminal);
@@ -43,7 +43,11 @@ export async function withWorldState(
 async function fetchState(folder: string, into: string, { clock, terminal }: CommandPorts): Promise<number> {
   terminal.note("Fetching a copy of the world's state to try the change on …\n");
   try {
-    return await takeBackup({ folder, into, isJson: false }, { clock, terminal: { ...terminal, print: () => {} } });
+    const cache = new CodeCache(`${folder}/${CACHE_FOLDER}`);
+    return await takeBackup(
+      { folder, into, isJson: false, cache },
+      { clock, terminal: { ...terminal, print: () => {} } },
+    );
   } catch (cause) {
     if (!(cause instanceof StartError)) throw cause;
     throw new StartError(`Nothing was published, because the state can't be copied. ${cause.message} ${ON_A_MACHINE}`);
@@ -54,7 +58,7 @@ async function fetchState(folder: string, into: string, { clock, terminal }: Com
 async function publishIn(
   { state, folder, status }: { readonly state: string; readonly folder: string; readonly status: Answer },
   { terminal, exit }: StatePorts,
-  publish: (folder: string) => Promise<number>,
+  publish: Publish,
 ): Promise<number> {
   const inUse = `A world runs in ${state}. Stop it, and publish again.`;
   const server = await serveControl({ folder: state, inUse }, async (question) =>
@@ -66,7 +70,11 @@ async function publishIn(
     exit();
   });
   try {
-    return await publish(state);
+    return await publish(state, async (digest) => {
+      const bytes = await send(state, digest, folder);
+      terminal.note(`Sent ${Math.ceil(bytes / 1_000)} KB of code and data.\n`);
+      new CodeCache(`${folder}/${CACHE_FOLDER}`).addFolder(`${codeFolder(state)}/${digest}`);
+    });
   } finally {
     stopListening();
     await server.close();
@@ -75,7 +83,8 @@ async function publishIn(
 
 async function forward(question: Question, state: string, folder: string): Promise<Answer> {
   try {
-    if (question.kind === 'publish' || question.kind === 'load-code') await sendCode(state, question.digest, folder);
+    // Another machine may answer by now.
+    if (question.kind === 'publish' || question.kind === 'load-code') await send(state, question.digest, folder);
     const reply = await askRemoteSupervisor(folder, question);
     if (reply.kind === 'answered') return reply.answer as Answer;
     return {
@@ -89,24 +98,6 @@ async function forward(question: Question, state: string, folder: string): Promi
 }
 
 /** Sends the code to the first machine that answers. That machine then publishes, and passes the code on. */
-async function sendCode(state: string, digest: string, folder: string): Promise<void> {
-  const reply = await relay(folder, codeQuestion(packKept(codeFolder(state), digest)), SEND_MS_MAX);
-  if (reply.kind !== 'answered') throw new StartError('No machine of the world took the code. Publish it again.');
-}
-
-/** Returns the question that carries the code. Throws `StartError` if no machine would take one so long. */
-export function codeQuestion({ digest, files }: PackedModule): RelayedCode {
-  const packed = Object.entries(files).map(([name, base64]) => ({ name, base64 }));
-  const question = { kind: 'relay-code', digest, files: packed } as const;
-  const { length } = JSON.stringify(question);
-  if (length <= QUESTION_BYTES_MAX) return question;
-  throw new StartError(
-    `Nothing was published, because this computer can send at most ${megabytesIn(QUESTION_BYTES_MAX)} MB of code and data. ` +
-      `The world file and its imports take ${megabytesIn(length)} MB. Run \`bluemarble publish\` on a machine of the world.`,
-  );
-}
-
-/** Base64 takes four characters for three bytes. It rounds up, so an excess always shows. */
-function megabytesIn(characters: number): number {
-  return Math.ceil(((characters * 3) / 4 / 1024 / 1024) * 10) / 10;
+function send(state: string, digest: string, folder: string): Promise<number> {
+  return sendCode(codeFolder(state), digest, (question) => relay(folder, question, SEND_MS_MAX));
 }

@@ -6,6 +6,7 @@ import { askControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { API_LEVEL, supports } from '../../base/api-level.ts';
 import { worldFeatures } from '../../presets/registry.ts';
+import { forgetGrids } from '../../world/maps/known-grids.ts';
 import { holdersIn } from '../../world/removed-stock.ts';
 import { includesStock } from '../../world/stock-mark.ts';
 import { ask, type AskOptions, type CommandPorts, EXIT_NOT_DONE, refuse } from '../ask.ts';
@@ -46,6 +47,8 @@ export interface PublishOptions extends AskOptions {
   readonly file: string;
   readonly isDryRun: boolean;
   readonly trialMs: number | undefined;
+  /** Gives the kept code to a remote world. Throws `StartError`. */
+  readonly send?: ((digest: string) => Promise<void>) | undefined;
   /** Tests the change further after its trial has passed. Returns lines to print, or throws `StartError`. */
   readonly rehearse?: ((change: ChangeToTry) => Promise<readonly string[]>) | undefined;
 }
@@ -64,7 +67,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   }
   refuseWhileHanging(world, status.view);
   const read = await fileForPublish(world, file, status.apiLevel);
-  const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(read));
+  const { lines: loading, ...load } = forecastLoad(world.topology, await timedProof(world, read));
   const notes = [...unkeptNotes(read), ...retiredNotes(world, read), ...levelNotes(world, read)];
   for (const line of notes) terminal.note(`${line}\n`);
   const isWayBack = world.inForce?.some((digest) => isSameFiles(folder, read, digest)) === true;
@@ -102,7 +105,7 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
     notify();
     return 0;
   }
-  keepCode(folder, read);
+  await giveCode(read, options);
   if (loading.length > 0) await loadInSupervisor(read.digest, options);
   const answer = await askUntilDecided({ file, digest: read.digest, over: world.own?.digest ?? '' }, options, ports);
   if (answer?.kind !== 'published') return refuse(answer, terminal);
@@ -112,8 +115,16 @@ export async function publishFile(options: PublishOptions, ports: CommandPorts):
   return kind === 'in-force' ? 0 : EXIT_NOT_DONE;
 }
 
+async function giveCode(read: WorldFile, { folder, send }: PublishOptions): Promise<void> {
+  keepCode(folder, read);
+  await send?.(read.digest);
+}
+
 /** Loads the file as nodes will, and returns the milliseconds that it took. Throws like `proveKept`. */
-async function timedProof(read: WorldFile): Promise<number> {
+async function timedProof(world: World, read: WorldFile): Promise<number> {
+  // Nodes have prepared the maps of the former code, and not those of this file.
+  forgetGrids();
+  formerFeaturesOf(world);
   const elapsedMs = startLoadTimer();
   await proveKept(read);
   return elapsedMs();

@@ -2,6 +2,7 @@
 //
 // `run.ts` passes each question here. Only the holder of a certificate of the world, or the owner of its folder, can
 // ask. The supervisor contacts only nodes of its own topology.
+import { takeOffer, takePieces } from '../../adapters/node/code/code-pieces.ts';
 import { unpackKept } from '../../adapters/node/code/kept-module.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
@@ -16,6 +17,8 @@ import {
   relayedCall,
   relayedCallerKey,
   relayedCode,
+  relayedCodeOffer,
+  relayedCodePieces,
   relayedPage,
   relayedServiceKey,
 } from '../machines/relayed-questions.ts';
@@ -45,6 +48,13 @@ const ANSWERS: ReadonlyMap<unknown, Answering> = new Map(
       });
       return null;
     },
+    'relay-code-offer': async ({ folder }, question) =>
+      takeOffer(codeFolder(folder), relayedCodeOffer.parse(question, 'question')),
+    async 'relay-code-pieces'({ folder }, question) {
+      const pieces = relayedCodePieces.parse(question, 'question').pieces.map((piece) => Buffer.from(piece, 'base64'));
+      takePieces(codeFolder(folder), pieces);
+      return null;
+    },
     'relay-caller-key': async (world, question) => newKey(world, relayedCallerKey.parse(question, 'question').name),
   }),
 );
@@ -56,6 +66,9 @@ export async function answerRelayed(world: World, question: unknown, clock: Cloc
   try {
     return { kind: 'relayed', value: await answer(world, question, clock) };
   } catch (cause) {
+    // A full disk must not end the supervisor.
+    if (cause instanceof Error && 'syscall' in cause)
+      return { kind: 'refused', sentence: `A machine of the world can't do that: ${cause.message}.` };
     if (!(cause instanceof InvalidInputError || cause instanceof StartError)) throw cause;
     return { kind: 'refused', sentence: cause.message };
   }

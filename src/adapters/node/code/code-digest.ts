@@ -38,6 +38,7 @@ export function codeDigests(sources: readonly Source[], reads: string): CodeDige
 export function plainText(bytes: Uint8Array): Uint8Array {
   if (isBinary(bytes)) return bytes;
   const utf8 = encodingOf(bytes) === 'utf-8' ? bytes : Buffer.from(decodeUnicode(bytes));
+  if (utf8[0] !== 0xef && !Buffer.from(utf8.buffer, utf8.byteOffset, utf8.length).includes('\r')) return utf8;
   const text = Buffer.from(utf8).toString('latin1');
   return Buffer.from(text.replace(/^\xef\xbb\xbf/, '').replaceAll('\r\n', '\n'), 'latin1');
 }

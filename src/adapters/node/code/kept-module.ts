@@ -12,13 +12,14 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { API_LEVEL, atApiLevel, FIRST_API_LEVEL } from '../../../base/api-level.ts';
 import { collectDataTables, type MadeTable } from '../../../base/data-file.ts';
-import { plainText } from './code-digest.ts';
+import { plainText, sha256 } from './code-digest.ts';
 import { stepCounter } from './counted-source.ts';
 import { contentNames, portablePath, type ReadRecord, recordedReader } from './file-reads.ts';
 import { asHere, asKept } from './frozen/kept-paths.ts';
 import { OURS } from './import-trace.ts';
 import { guardRules, type ModuleCode } from './module-file.ts';
 import { makeWithParents, removeFolder, setAside } from '../files/process-files.ts';
+import { filesByHash, tryLink } from './shared-files.ts';
 import { withReader } from './routed-reads.ts';
 import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
@@ -31,6 +32,8 @@ const READS = 'reads.json';
 const ROOT = 'at';
 /** Says more of the module, and may come later than it, or anew. */
 export const DESCRIPTION = 'calls.json';
+/** New code shares files with this many versions. The second one covers an edit that is taken back. */
+const SHARED_VERSIONS = 2;
 const load: (path: string) => unknown = createRequire(import.meta.url);
 /** A process runs kept code only once, so the first load notes its data tables here, by the code's folder. */
 const dataTables = new Map<string, readonly MadeTable[]>();
@@ -43,6 +46,8 @@ export interface PackedModule {
   readonly digest: string;
   /** In Base64, by name. */
   readonly files: Readonly<Record<string, string>>;
+  /** The SHA-256 of each further file, by name. The receiver has said that it has their contents. */
+  readonly shared?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -79,6 +84,14 @@ function readFilesOf({ reads: { cwd, reads, isLate, contents } }: ModuleCode): r
   return reads.length === 0 ? [] : [...contents, [READS, `${JSON.stringify({ cwd, reads, isLate }, null, 2)}\n`]];
 }
 
+/** Returns code whose maps come from this process. A trial of it is quick, but doesn't show how long nodes would load. */
+export function withStandIns(code: ModuleCode): ModuleCode {
+  const sources = code.sources.map((each) =>
+    each.standIn === undefined ? each : { ...each, text: Buffer.from(each.standIn) },
+  );
+  return { ...code, sources };
+}
+
 /** Loads a copy of the code as nodes would, and keeps nothing. Throws whatever the code throws. */
 export async function tryKept(code: ModuleCode): Promise<Exports> {
   const home = realpathSync(mkdtempSync(join(tmpdir(), 'bluemarble-code-')));
@@ -109,11 +122,22 @@ export async function settleKept(folder: string): Promise<void> {
   if (late.length > 0) await nextTurn();
 }
 
-/** All files that are kept under a digest, in Base64, for another machine to keep. */
-export function packKept(folder: string, digest: string): PackedModule {
-  const home = join(folder, digest);
-  const files = readdirSync(home).map((name) => [name, readFileSync(join(home, name)).toString('base64')]);
-  return { digest, files: Object.fromEntries(files) as PackedModule['files'] };
+/** Packs all files of a version for another machine. That machine `has` the contents with these hashes already. */
+export function packKept(folder: string, digest: string, has: ReadonlySet<string> = new Set()): PackedModule {
+  const [files, shared] = [new Map<string, string>(), new Map<string, string>()];
+  for (const name of readdirSync(join(folder, digest))) {
+    const bytes = readFileSync(join(folder, digest, name));
+    const hash = sha256(bytes);
+    if (has.has(hash)) shared.set(name, hash);
+    else files.set(name, bytes.toString('base64'));
+  }
+  return { digest, files: Object.fromEntries(files), shared: Object.fromEntries(shared) };
+}
+
+/** Returns the paths of the newest versions' files, by their SHA-256. */
+export function recentFiles(folder: string): ReadonlyMap<string, string> {
+  const digests = newestModules(folder).slice(0, SHARED_VERSIONS);
+  return filesByHash(digests.toReversed().map((digest) => join(folder, digest)));
 }
 
 /** A mark of the description that lies beside a kept module: another one has another mark. `undefined` if there is none. */
@@ -122,29 +146,42 @@ export function descriptionMark(folder: string, digest: string): string | undefi
   return existsSync(path) ? createHash('sha256').update(readFileSync(path)).digest('hex') : undefined;
 }
 
-/** Keeps what another machine has packed, whole or not at all; of a module that is here, its description. Throws `StartError` for names that no module is kept by. */
-export function unpackKept(folder: string, { digest, files }: PackedModule): void {
-  const strange = [digest, ...Object.keys(files)].find((name) => !/^\w[\w.-]*$/.test(name));
+/** Keeps what another machine has packed. `known` has the files that it has left out. Throws like `keepReceived`. */
+export function unpackKept(
+  folder: string,
+  { digest, files, shared = {} }: PackedModule,
+  known?: ReadonlyMap<string, string>,
+): void {
+  const sent = Object.entries(files).map(([name, bytes]): NamedContent => [name, Buffer.from(bytes, 'base64')]);
+  const own = Object.entries(shared).map(([name, hash]): NamedContent => {
+    const path = known?.get(hash);
+    const bytes = path === undefined ? undefined : readFileSync(path);
+    if (bytes !== undefined && sha256(bytes) === hash) return [name, bytes];
+    throw new StartError(`Another machine has sent code without the file ${JSON.stringify(name)}: it is not kept.`);
+  });
+  keepReceived(folder, digest, [...sent, ...own]);
+}
+
+/** Keeps a version whole or not at all. A kept one gets only its description. Throws `StartError` for an invalid name. */
+export function keepReceived(folder: string, digest: string, files: readonly NamedContent[]): void {
+  const strange = [digest, ...files.map(([name]) => name)].find((name) => !/^\w[\w.-]*$/.test(name));
   if (strange !== undefined)
     throw new StartError(`Another machine has sent code under the name ${JSON.stringify(strange)}: it is not kept.`);
-  if (keptModules(folder).includes(digest)) {
-    const description = files[DESCRIPTION];
-    if (description !== undefined)
-      publishFile(join(folder, digest, DESCRIPTION), [Buffer.from(description, 'base64')], 0o600);
-    return;
-  }
-  keepWhole(
-    folder,
-    digest,
-    Object.entries(files).map(([name, bytes]) => [name, Buffer.from(bytes, 'base64')]),
-  );
+  if (!keptModules(folder).includes(digest)) return keepWhole(folder, digest, files);
+  const [, description] = files.find(([name]) => name === DESCRIPTION) ?? [];
+  if (description !== undefined) publishFile(join(folder, digest, DESCRIPTION), [description], 0o600);
 }
 
 function keepWhole(folder: string, digest: string, files: readonly NamedContent[]): void {
   const draft = `${digest}.draft`;
   removeFolder(join(folder, draft));
   makeWithParents(join(folder, draft));
-  for (const [name, content] of files) publishFile(join(folder, draft, name), [content], 0o600);
+  const known = recentFiles(folder);
+  for (const [name, content] of files) {
+    const path = join(folder, draft, name);
+    if (!tryLink(known.get(sha256(content)), path)) publishFile(path, [content], 0o600);
+  }
+  syncFolder(join(folder, draft));
   // A machine before 0.3.0 may have sent these files.
   renameSources(join(folder, draft), contentsOf);
   setAside(folder, draft, digest);

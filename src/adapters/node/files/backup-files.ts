@@ -220,8 +220,8 @@ async function copyUsed(folder: string, path: string, into: string): Promise<Cut
 export function readPiece(file: string, from: number, bytesMax: number): Buffer {
   const fd = fs.openSync(file, 'r');
   try {
-    const piece = Buffer.alloc(bytesMax);
-    return piece.subarray(0, fs.readSync(fd, piece, 0, bytesMax, from));
+    const piece = Buffer.alloc(Math.max(0, Math.min(bytesMax, fs.fstatSync(fd).size - from)));
+    return piece.subarray(0, fs.readSync(fd, piece, 0, piece.length, from));
   } finally {
     fs.closeSync(fd);
   }

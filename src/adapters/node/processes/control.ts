@@ -16,6 +16,8 @@ const CONTROL = 'control';
 /** The least that operating systems allow for the path of a socket is 104 bytes, with a final zero. */
 const SOCKET_PATH_BYTES_MAX = 100;
 const LINE_BYTES_MAX: number = 1024 * 1024;
+/** An answer may list all files of a backup. */
+const ANSWER_BYTES_MAX: number = 16 * 1024 * 1024;
 const CONNECTIONS_MAX = 32;
 /** Longer than any action takes: `restart` waits for a process to end. */
 const ANSWER_MS_MAX = 15_000;
@@ -102,7 +104,7 @@ export async function askControl(folder: string, question: object): Promise<Cont
     link.setTimeout(ANSWER_MS_MAX, () => settle({ kind: 'silent' }));
     link.on('error', () => settle({ kind: 'silent' }));
     link.on('close', () => settle({ kind: 'silent' }));
-    readLine(link, (line) => {
+    readLine(link, ANSWER_BYTES_MAX, (line) => {
       settle(line.kind === 'json' ? { kind: 'answered', answer: line.value } : { kind: 'silent' });
     });
     link.write(`${JSON.stringify(question)}\n`);
@@ -113,7 +115,7 @@ function serveOne(link: Socket, answer: (question: unknown) => Promise<unknown>)
   // A link that breaks has nobody left to tell.
   link.on('error', () => link.destroy());
   link.setTimeout(ANSWER_MS_MAX, () => link.destroy());
-  readLine(link, (line) => {
+  readLine(link, LINE_BYTES_MAX, (line) => {
     if (line.kind !== 'json') {
       link.destroy();
       return;
@@ -124,13 +126,13 @@ function serveOne(link: Socket, answer: (question: unknown) => Promise<unknown>)
 
 type Line = { readonly kind: 'json'; readonly value: unknown } | { readonly kind: 'unreadable' };
 
-function readLine(link: Socket, done: (line: Line) => void): void {
+function readLine(link: Socket, bytesMax: number, done: (line: Line) => void): void {
   let text = '';
   link.setEncoding('utf8');
   const read = (chunk: string): void => {
     text += chunk;
-    const end = text.indexOf('\n');
-    if (end < 0 && text.length <= LINE_BYTES_MAX) return;
+    const end = chunk.includes('\n') ? text.indexOf('\n') : -1;
+    if (end < 0 && text.length <= bytesMax) return;
     link.off('data', read);
     done(end < 0 ? { kind: 'unreadable' } : parseLine(text.slice(0, end)));
   };
