@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import { BLANK_SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Blueprint } from '../../world/maps/atlas.ts';
 import { LARGE_MAP_METRES_MAX, MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
-import { checkObjects, digestOf, type MapUse, spawnOf } from './blueprint.ts';
+import { checkObjects, digestOf, editionOf, type MapUse, spawnOf } from './blueprint.ts';
 import { checkedObjects, type PlainObject } from './map-data.ts';
 
 /** A map without a drawing. It's ground everywhere, until a `layer` blocks tiles. */
@@ -42,6 +42,7 @@ export function blankBlueprintOf({ width, height, objects: listed = [] }: BlankM
   const data = { kind: 'map', file, rows: [], objects } as const;
   checkObjects(data, grid, use);
   const hash = digestOf([width, height, metresPerTile, shift.x, shift.y]);
-  const [spawn, edition] = [spawnOf(data, grid, use), digestOf([hash, objects])];
+  const spawn = spawnOf(data, grid, use);
+  const edition = editionOf({ hash, objects, spawn }, use);
   return { name, isInstanced, isLarge: metres > MAP_METRES_MAX, grid, objects, spawn, shift, hash, edition };
 }

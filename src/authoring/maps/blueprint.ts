@@ -51,8 +51,13 @@ export function blueprintOf(data: MapData, use: MapUse): Blueprint {
     spawn,
     shift,
     hash,
-    edition: digestOf([hash, objects, ...(use.spawns === undefined ? [] : [spawn])]),
+    edition: editionOf({ hash, objects, spawn }, use),
   };
+}
+
+/** Without `spawns`, the objects imply the spawn point, and the edition stays as released. */
+export function editionOf(map: Pick<Blueprint, 'hash' | 'objects' | 'spawn'>, { spawns }: MapUse): string {
+  return digestOf([map.hash, map.objects, ...(spawns === undefined ? [] : [map.spawn])]);
 }
 
 /** Returns 16 hexadecimal digits that name a JSON value. */
