@@ -3,6 +3,7 @@
 // A column is a type, its check and its bytes at once (`schema.ts`), and a Standard Schema, so that web forms can use
 // it. Its traits, such as `key`, stand in its type: `authoring` derives tables from them, `offer.ts` what clients say.
 // Source: the interface of https://standardschema.dev, version 1.
+import { NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Place } from './calls/calls.ts';
 import { type Parcel, surveyedParcel } from './calls/land-calls.ts';
@@ -267,8 +268,13 @@ export const t = {
   }) as WholeColumn,
   /** A text. `t.text(max)` allows up to `max` characters, and `t.text(min, max)` also sets a minimum. */
   text: ((...bounds: readonly number[]) => column(text(bounds.at(-2) ?? 0, bounds.at(-1) ?? 0))) as TextColumn,
-  /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. */
+  /** An identifier in your rules, such as a quest's name. It has 1 to `max` characters: a to z, and hyphens. See also `t.identifier`. */
   slug: (max: number): Column<string> => column(text(1, max, /^[a-z-]+$/, 'a-z and -'), { kept: text(1, max) }),
+  /** A designer's key, such as `Iron_Sword2` or `mod:ore/tin`. It has 1 to `max` ASCII letters, digits, and `_ - . : /`. */
+  identifier(max: number): Column<string> {
+    needApiLevel(NAMED_API_LEVEL, 't.identifier');
+    return column(text(1, max, /^[\w.:/-]+$/, 'A-Z, a-z, 0-9 and _ - . : /'), { kept: text(1, max) });
+  },
   /**
    * A text that other players see, with up to `max` characters. It can't be blank, or have characters that hide or
    * distort the text around it. An erasure of its player blanks it.

@@ -10,7 +10,7 @@ import { type GivenRow, type GivenRows, quoted } from './given-rows.ts';
 export type DataRow = Readonly<Record<string, unknown>>;
 
 /** The check ends after this many mistakes. */
-const FAULTS_MAX = 10;
+export const FAULTS_MAX = 10;
 
 /** Returns frozen rows. Throws `InvalidInputError` with a line for each mistake. */
 export function checkedRows({ rows, titles }: GivenRows, columns: Columns, stated?: DecimalMark): readonly DataRow[] {
@@ -28,8 +28,13 @@ export function checkedRows({ rows, titles }: GivenRows, columns: Columns, state
     checked.push(read.row);
   }
   if (faults.length === 0) return frozen(checked);
+  throw mistakesError(faults);
+}
+
+/** Returns an error with a line for each of the first mistakes. */
+export function mistakesError(faults: readonly string[]): InvalidInputError {
   const more = faults.length > FAULTS_MAX ? ['The file has more mistakes.'] : [];
-  throw new InvalidInputError([...faults.slice(0, FAULTS_MAX), ...more].join('\n'));
+  return new InvalidInputError([...faults.slice(0, FAULTS_MAX), ...more].join('\n'));
 }
 
 export function namesWith(columns: Columns, trait: Trait): readonly string[] {

@@ -1,10 +1,13 @@
 // Designers' data as rules have it: frozen rows, found by key and by index.
 //
 // `data-table.ts` describes it to the compiler. The rows are part of the code, so no log or snapshot has them.
+import { NAMED_API_LEVEL, needApiLevel } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns } from '../../wire/columns.ts';
 import { RowKey } from '../../world/tables/compound-key.ts';
 import { type DataRow, namesWith } from './checked-rows.ts';
+import type { Atlas } from '../../world/maps/atlas.ts';
+import { type DataOrigin, type Reference, referencesInColumn, referencesOnMaps, refuseBroken } from './references.ts';
 
 const NONE: readonly DataRow[] = Object.freeze([]);
 
@@ -12,12 +15,14 @@ export class DataRows {
   readonly columns: Columns;
   readonly count: number;
   readonly #rows: readonly DataRow[];
+  readonly #origin: DataOrigin;
   readonly #keys: readonly string[];
   readonly #key: RowKey;
   readonly #byKey: ReadonlyMap<unknown, DataRow>;
   readonly #indexes = new Map<string, ReadonlyMap<unknown, readonly DataRow[]>>();
 
-  constructor(rows: readonly DataRow[], columns: Columns) {
+  constructor(rows: readonly DataRow[], columns: Columns, origin: DataOrigin) {
+    this.#origin = origin;
     this.columns = columns;
     this.count = rows.length;
     this.#rows = rows;
@@ -52,6 +57,35 @@ export class DataRows {
     const index = this.#indexes.get(column);
     if (index === undefined) throw new InvalidInputError(`"${column}" has no index: write .index behind the column`);
     return index.get(value) ?? NONE;
+  }
+
+  refersTo(target: unknown, column: string, options?: { readonly except?: readonly unknown[] }): this {
+    const { except = [], ...unknown } = options ?? {};
+    if (!(target instanceof DataRows) || !Array.isArray(except) || Object.keys(unknown).length > 0) {
+      throw new InvalidInputError(
+        "refersTo takes a dataTable and a column: write refersTo(ITEMS, 'kind'), perhaps with { except: ['gold'] }",
+      );
+    }
+    const table = { rows: this.#rows, columns: this.columns, origin: this.#origin };
+    target.#mustHave(referencesInColumn(column, table), except);
+    return this;
+  }
+
+  describes(maps: { readonly '~atlas'?: Atlas } | undefined, type: unknown): this {
+    if (maps?.['~atlas'] === undefined || typeof type !== 'string')
+      throw new InvalidInputError(
+        "describes takes the result of tilemaps() and a type: write describes(maps, 'monster')",
+      );
+    // An object's name is a text, even if the key is a number.
+    this.#mustHave(referencesOnMaps(maps['~atlas'], type), Array.from(this.#byKey.keys(), String));
+    return this;
+  }
+
+  #mustHave(references: readonly Reference[], further: readonly unknown[]): void {
+    needApiLevel(NAMED_API_LEVEL, 'a reference to a dataTable');
+    if (this.#keys.length !== 1)
+      throw new InvalidInputError(`nothing can refer to ${this.#origin.name}: write .key behind exactly one column`);
+    refuseBroken(references, new Set([...this.#byKey.keys(), ...further]), this.#origin);
   }
 
   [Symbol.iterator](): Iterator<DataRow> {

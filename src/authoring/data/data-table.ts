@@ -7,7 +7,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { Columns, Named, ValueOf } from '../../wire/columns.ts';
 import { type Impossible, type KeyOf, mustBeColumns } from '../table.ts';
 import type { DecimalMark } from './cell-numbers.ts';
-import { checkedRows } from './checked-rows.ts';
+import { checkedRows, namesWith } from './checked-rows.ts';
 import { csvRows } from './csv-rows.ts';
 import { DataRows } from './data-rows.ts';
 import type { GivenRows } from './given-rows.ts';
@@ -27,6 +27,17 @@ export interface DataTable<Row = unknown, Key = never, Found = never> extends It
   all(): readonly Readonly<Row>[];
   /** Returns the rows that have `value` in a column with `.index` or `.unique`. */
   by<Name extends Found & keyof Row>(column: Name, value: Row[Name]): readonly Readonly<Row>[];
+  /**
+   * Fails the load unless each value of `column` is a key of `target`, or is in `except`. It checks each value of a
+   * list, and skips empty cells. `'drops.kind'` names a field of objects. Returns this table.
+   */
+  refersTo(
+    target: Pick<DataTable, 'columns' | 'count'>,
+    column: (keyof Row & string) | `${keyof Row & string}.${string}`,
+    options?: { readonly except?: readonly (string | number)[] },
+  ): this;
+  /** Fails the load unless each object of this type on the maps has a key of this table as its name. Returns this table. */
+  describes(maps: { readonly '~atlas': unknown }, type: string): this;
 }
 
 /** The options of `dataTable`. */
@@ -53,14 +64,23 @@ export function dataTable<C extends Columns>(
   }
   const checked = checkedRows(givenIn(rows, columns), columns, decimalMark);
   noteDataTable({ given: rows, rows: checked });
-  return new DataRows(checked, columns) as never;
+  const name = 'file' in rows ? rows.file : `the table of ${Object.keys(columns).slice(0, 3).join(', ')}`;
+  return new DataRows(checked, columns, { name, given: () => givenIn(rows, columns) }) as never;
 }
 
 function givenIn(rows: unknown, columns: Columns): GivenRows {
   if (Array.isArray(rows)) return jsonRows(rows, columns);
   const fields: Readonly<Record<string, unknown>> = typeof rows === 'object' ? { ...rows } : {};
   if (fields['kind'] === 'csv' && Array.isArray(fields['readings'])) return csvRows(rows as CsvCells, columns);
-  const list = Object.keys(fields).find((name) => Array.isArray(fields[name]));
-  const advice = list === undefined ? "Write import rows from './items.csv'" : `Pass the list in its field "${list}"`;
+  const advice = adviceFor(fields, columns);
   throw new InvalidInputError(`dataTable takes an imported CSV file, or a list of objects. ${advice}.`);
+}
+
+function adviceFor(fields: Readonly<Record<string, unknown>>, columns: Columns): string {
+  const list = Object.keys(fields).find((name) => Array.isArray(fields[name]));
+  if (list !== undefined) return `Pass the list in its field "${list}"`;
+  const hasRows = Object.values(fields).some((row) => typeof row === 'object' && row !== null);
+  if (!hasRows) return "Write import rows from './items.csv'";
+  const [key = 'key'] = namesWith(columns, 'key');
+  return `For a row under each key, pass Object.entries(rows).map(([${key}, row]) => ({ ...row, ${key} }))`;
 }

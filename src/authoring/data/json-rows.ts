@@ -51,7 +51,7 @@ function faultIn(
 }
 
 /** Whether one letter was added, left out or changed, or two were swapped. */
-function isMisspelling(word: string, name: string): boolean {
+export function isMisspelling(word: string, name: string): boolean {
   if (name.length < MISSPELLED_LENGTH_MIN) return false;
   let same = 0;
   while (same < name.length && word[same] === name[same]) same++;

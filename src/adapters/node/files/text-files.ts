@@ -19,6 +19,8 @@ const FOREIGN_PAGES = [
   // Polish letters
   /[A-Za-z][³¹¿£¥¯][a-z]/,
 ];
+/** Windows-1252 has these characters for the bytes 0x80 to 0x9f. All others are those of Latin-1. */
+const WINDOWS_SIGNS = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
 /** The first bytes of .xlsx, .ods and .numbers, and those of .xls. */
 const WORKBOOKS = ['504b0304', 'd0cf11e0'];
 
@@ -45,7 +47,7 @@ export function decodeText(bytes: Uint8Array, firstLine: number = 1): string {
   }
   // A file with both UTF-8 and other bytes was joined from two, or has another code page. Any guess would spoil names.
   const isLegacy = encodingOf(bytes) === 'utf-8' && !isUtf8(bytes) && !UTF8_SEQUENCE.test(buffer.toString('latin1'));
-  const text = isLegacy ? new TextDecoder('windows-1252').decode(bytes) : decodeUnicode(bytes, firstLine);
+  const text = isLegacy ? decodeWindows1252(buffer) : decodeUnicode(bytes, firstLine);
   if (text.includes('\0')) throw unknownEncoding(text, '\0', firstLine);
   // A tool may add a second mark, and `copy` of Windows ends a joined file with Ctrl-Z.
   return (text.endsWith('\x1a') ? text.slice(0, -1) : text).replace(/^\ufeff+/, '');
@@ -75,6 +77,13 @@ export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || first === 0) return 'utf-16be';
   return 'utf-8';
+}
+
+/** In some supported versions of Node.js, `TextDecoder` reads this code page as Latin-1. */
+function decodeWindows1252(buffer: Buffer): string {
+  return buffer
+    .toString('latin1')
+    .replaceAll(/[\x80-\x9f]/g, (sign) => WINDOWS_SIGNS.charAt(sign.charCodeAt(0) - 0x80));
 }
 
 function unknownEncoding(text: string, wrong: string, firstLine: number): InvalidInputError {
