@@ -52,6 +52,8 @@ export { type Mirror, mirror, type MirrorStatus } from './authoring/mirrors/mirr
 export type { Mirrorable } from './authoring/mirrors/mirror-source.ts';
 export type { MirroredGoods } from './authoring/mirrors/mirrored-goods.ts';
 export type { MirroredTable } from './authoring/mirrors/mirrored-table.ts';
+export { playerStatus, type PlayerStatuses } from './authoring/player-status.ts';
+export type { PlayerStatus } from './world/player-status.ts';
 export { type PlayerNames, playerNames } from './authoring/player-names.ts';
 export { type Positions, positions } from './authoring/positions.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';

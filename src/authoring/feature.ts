@@ -2,7 +2,7 @@
 //
 // Each step returns a new feature. Arguments, results, refusals, rows, pushes and events are inferred, so that an
 // author writes no types. `world.ts` runs features.
-import { loadingApiLevel } from '../base/api-level.ts';
+import { loadingApiLevel, NAMED_API_LEVEL, needApiLevel } from '../base/api-level.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { Call, FeatureOffer, Rejection } from '../wire/calls/offer.ts';
@@ -42,6 +42,7 @@ import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } 
 import type { Marked, NumberColumn, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './takes.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
+import { checkStatus, type playerStatus } from './player-status.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -113,6 +114,10 @@ type FirstCommands<P> = [
 ] extends [never]
   ? None
   : { readonly '~joined': true };
+/** Names the parts that `.changed` can follow. */
+type Followed<P> = {
+  [Name in keyof P]: P[Name] extends { readonly '~source': unknown } | typeof playerStatus ? Name : never;
+}[keyof P];
 type ByOthers<K> = K extends Merging
   ? 'operators and services call linearizable and regional features only'
   : OutsideCaller;
@@ -194,6 +199,15 @@ export interface Feature<
    * later if a server failed. In a regional feature, it runs 5 seconds after the player has left the region.
    */
   left(run: Hearing<K, P>, options?: PerZone): Feature<K, P, C, Q>;
+  /**
+   * Adds a rule that runs when a mirror or `playerStatus` shows something new for `player`, who needn't act or be
+   * online. It may skip a value, but always runs for the last one. If it rejects, it runs again a minute later.
+   */
+  changed(
+    part: Followed<P>,
+    run: (context: DueContext<K, P> & { readonly player: number }) => Answer,
+    options?: PerZone,
+  ): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs once for each map and each new instance. Use it to turn the map's objects into rows. It runs
    * again when a publish changes the map, so write the rows with `put`.
@@ -284,6 +298,7 @@ export function feature<const K extends Guarantee, P extends Parts>(
   const calls = { commands: {}, queries: {}, callers: {}, left: [], due: [], taken: [] };
   if (guarantee !== 'regional') refuseSeen(guarantee, mustBeParts(parts));
   checkPositions(guarantee, mustBeParts(parts));
+  checkStatus(guarantee, mustBeParts(parts));
   // A copy tells features apart that are made of the same parts.
   const plan = {
     ...calls,
@@ -321,6 +336,7 @@ interface Steps extends SomeFeature {
   queriesBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
   joined(run: Run, options?: PerZone): Steps;
   left(run: Run, options?: PerZone): Steps;
+  changed(part: string, run: Run, options?: PerZone): Steps;
   opened(run: OpenedRun, options?: PerZone): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
@@ -343,6 +359,11 @@ function withMaxAge(plan: FeaturePlan, queries: Runs, maxAgeMs = 0): FeaturePlan
     throw new InvalidInputError(`maxAgeMs is ${String(maxAgeMs)}: give a whole number from 0 to ${AGE_MS_MAX}`);
   const ages = Object.keys(queries).map((call) => [call, maxAgeMs] as const);
   return { ...plan, maxAgesMs: new Map([...(plan.maxAgesMs ?? []), ...ages]) };
+}
+
+function withChanged(plan: FeaturePlan, part: string, run: Run): FeaturePlan {
+  needApiLevel(NAMED_API_LEVEL, '.changed');
+  return { ...plan, changed: [...(plan.changed ?? []), { part, run }] };
 }
 
 function built(plan: FeaturePlan): Steps {
@@ -372,6 +393,7 @@ function built(plan: FeaturePlan): Steps {
       built({ ...plan, ...by(caller, more), queries: { ...queries, ...allWithPerZone(more, options) } }),
     joined: (run, options) => built({ ...plan, joined: [...plan.joined, withPerZone(run, options)] }),
     left: (run, options) => built({ ...plan, left: [...plan.left, withPerZone(run, options)] }),
+    changed: (part, run, options) => built(withChanged(plan, part, withPerZone(run, options))),
     opened: (run, options) => built({ ...plan, opened: [...(plan.opened ?? []), withPerZone(run, options)] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),

@@ -27,6 +27,7 @@ import { pushesOf, type SentPushes, sentPushes } from './push.ts';
 import { tablesShown } from './shown-tables.ts';
 import type { Table } from './table.ts';
 import { watchedQueries } from './watched.ts';
+import { sanctionsLentTo } from '../world/player-status.ts';
 
 /** What changes or reads a copy: the view of its type. */
 interface View {
@@ -129,7 +130,7 @@ interface OpenedFeature extends Pick<Kept, 'opened'> {
 
 function commandOf(place: OpenedFeature, call: string, run: Run): Command<View> {
   const apply = (view: View, args: unknown, context: UpdateContext): Decision<unknown> => {
-    const given = { ...contextOf(place, view, context), player: context.player };
+    const given = { ...contextOf(place, view, context), player: context.player, ...sanctionsLentTo(context) };
     return answerOf(
       run,
       decide(`${place.name}.${call}`, () => run(given, args)),
@@ -171,9 +172,9 @@ function contextOf(
 }
 
 function queryOf({ name, opened }: OpenedFeature, call: string, run: Run): Query<View> {
-  const read = (view: View, args: unknown, { player, nowMs }: QueryContext): Decision<unknown> =>
+  const read = (view: View, args: unknown, asked: QueryContext): Decision<unknown> =>
     decide(`${name}.${call}`, () =>
-      answerOf(run, run({ ...opened(view), player, now: nowMs }, args)),
+      answerOf(run, run({ ...opened(view), player: asked.player, now: asked.nowMs, ...sanctionsLentTo(asked) }, args)),
     ) as Decision<unknown>;
   return asDescribed(run, query('player', shapeOf(run), read as never) as Query<View>);
 }

@@ -56,6 +56,12 @@ export interface RepliedRun {
   run(context: object, outcome: unknown, args: unknown): unknown;
 }
 
+/** A rule for each player of whom a part shows something new. */
+export interface ChangedRun {
+  readonly part: string;
+  readonly run: Run;
+}
+
 /** A rule for each map or instance that opens. */
 export type OpenedRun = (context: object, map: object) => unknown;
 
@@ -112,6 +118,7 @@ export interface FeaturePlan {
   /** The calls that regional commands make with `ask`. Absent in a feature without any. */
   readonly requests?: Runs;
   readonly replied?: readonly RepliedRun[];
+  readonly changed?: readonly ChangedRun[];
   readonly opened?: readonly OpenedRun[];
   /** `world()` sets it for the regional features of a world with maps. */
   readonly maps?: WorldMaps | undefined;

@@ -17,6 +17,7 @@ import { answerOf, shapeOf } from './arguments.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { FeaturePlan } from './plan.ts';
 import { decide } from './rule.ts';
+import { sanctionsLentTo } from '../world/player-status.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -48,7 +49,7 @@ export function watchedQueries<State extends object>(o: WatchedOptions<State>): 
       const guard = guardOf?.(state, context);
       const isOutsider = isOutside?.(state, request.player) === true;
       const begin = (): void => (o.begin === undefined ? reach.stop() : o.begin(state, context, request.call));
-      const looked = tracked(() => lookAt(o, state, { ...request, nowMs: context.nowMs, isOutsider }, begin));
+      const looked = tracked(() => lookAt(o, state, { ...request, context, isOutsider }, begin));
       // A shared result is the same for players outside the region.
       if (isOutside === undefined || looked.kind !== 'done' || !looked.value.isOwn) return looked;
       tracked(() => isOutside(state, request.player));
@@ -62,13 +63,21 @@ export function watchedQueries<State extends object>(o: WatchedOptions<State>): 
 function lookAt<State>(
   { name, plan, reading, isOutside }: WatchedOptions<State>,
   state: State,
-  { player, call, args, nowMs, isOutsider }: LookRequest & { readonly nowMs: number; readonly isOutsider: boolean },
+  {
+    player,
+    call,
+    args,
+    context,
+    isOutsider,
+  }: LookRequest & { readonly context: QueryContext; readonly isOutsider: boolean },
   begin: () => void,
 ): Decision<LookResult, never> {
   const run = plan.callers[call] === 'player' ? plan.queries[call] : undefined;
   if (run === undefined) return rejected('unknown-call' satisfies GroupRefusal) as Decision<never, never>;
   const read = new Set<string>();
-  const noted = noting({ ...reading(state), player, now: nowMs }, read);
+  const noted = noting({ ...reading(state), player, now: context.nowMs }, read);
+  // Only queries of the CRDT store lack surroundings.
+  if (context.here === undefined) Object.assign(noted, sanctionsLentTo(context));
   const shape = shapeOf(run);
   let said: unknown;
   try {

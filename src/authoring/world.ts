@@ -27,6 +27,7 @@ import { catalogueIn, isOptions, refuseMisplaced, setupBy, type WorldOptions } f
 import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaff } from './bags/bag-staff.ts';
+import { changedFeatures } from './changed/changed-feature.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -77,6 +78,7 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const maps = worldMapsOf(features);
   const whole = { features, names, requests, maps };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
+  all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
   if (all.some(({ bags }) => bags !== undefined)) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);

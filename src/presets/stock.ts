@@ -27,8 +27,11 @@ import { roster as rosterFeature } from '../stock/roster.ts';
 import { succession } from '../stock/succession.ts';
 import type { ListedFeature } from '../world/world-setup.ts';
 import { listed } from './listed.ts';
+import type { Mirrorable } from '../authoring/mirrors/mirror-source.ts';
+import { type GuildMirror, guildMirror } from '../stock/guild-mirror.ts';
 
 export { type Parties, parties, type PartyMirror } from '../stock/parties.ts';
+export type { GuildMembership, GuildMirror } from '../stock/guild-mirror.ts';
 export type { PartyOptions } from '../stock/party-options.ts';
 // A studio's declarations name the type of `party.nextAction`.
 export type { DrawDeed } from '../world/deed.ts';
@@ -45,8 +48,11 @@ export const chat: ListedFeature<'chat'> = listed('chat', [chatFeature]);
 /** Players keep lists of friends, and block other players. */
 export const friends: ListedFeature<'friends'> = listed('friends', [friendsFeature]);
 
-/** Players found guilds with ranks and a treasury. */
-export const guilds: ListedFeature<'guilds'> = listed('guilds', [guildsFeature, registrar, succession]);
+/** Players found guilds with ranks and a treasury. Regional rules read them by `mirror(guilds)`. */
+export const guilds: ListedFeature<'guilds'> & Mirrorable<GuildMirror> = {
+  ...listed('guilds', [guildsFeature, registrar, succession]),
+  '~mirror': guildMirror,
+};
 
 /** One player at a time holds a named lock, for a limited time. */
 export const locks: ListedFeature<'locks'> = listed('locks', [locksFeature]);

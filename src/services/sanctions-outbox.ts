@@ -7,9 +7,16 @@
 import type { Clock } from '../runtime/ports.ts';
 import type { Troubles } from '../runtime/troubles.ts';
 import { serviceRequest, serviceValue, type ServiceCall } from '../wire/calls/command.ts';
-import { decidedSanctions, learnSanctions, type Sanction, sanctionsKnown } from '../wire/staff/sanction-calls.ts';
+import {
+  addTombstones,
+  decidedSanctions,
+  learnSanctions,
+  type Sanction,
+  sanctionsKnown,
+} from '../wire/staff/sanction-calls.ts';
 import { ASK_DEADLINE_MS, type Route } from './calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from './dispatcher.ts';
+import { TombstoneSearch } from './tombstone-search.ts';
 
 const ASK_AGAIN_MS = 10_000;
 /** Elections are over by then. */
@@ -49,6 +56,7 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   #readers: ReadonlyMap<number, Reader> = new Map();
   /** The list that the readers were made for. */
   #logs: SanctionsOutboxOptions['logs'] = [];
+  #search = new TombstoneSearch();
 
   constructor(log: LedLog, options: SanctionsOutboxOptions) {
     this.log = log;
@@ -58,6 +66,7 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
   begin(): void {
     for (const { name } of this.#readers.values()) this.#o.troubles.end(aboutOf(name));
     this.#readers = new Map();
+    this.#search = new TombstoneSearch();
     this.#followLogs();
   }
 
@@ -79,6 +88,9 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     };
     const all = after(0);
     this.isIdle = all === undefined;
+    const players = this.isIdle ? undefined : this.#search.next(this.log, this.#o.clock.monotonicMs());
+    if (players !== undefined)
+      this.#ask('command', addTombstones, { to: this.log.number, args: { players } }, () => {});
     if (all === undefined || all.length === 0) {
       for (const reader of this.#readers.values()) this.#judge(reader, true, 0);
       return [];

@@ -37,6 +37,7 @@ import { isIntact, stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
+import { isGone } from '../world/player-status.ts';
 
 export const LOT_MS_MIN = 60_000;
 const LOT_MS_MAX = 7 * 86_400_000;
@@ -217,10 +218,10 @@ function callsOf(goods: CarriedGoods) {
     .at('lots.endsAtMs', ({ holdings, lots, now, tell, here }, ended) => {
       const { lot, seller, bidder, gold, items, stacks, roomUntilMs } = ended;
       const [bid, wares] = [bidOf(ended), waresOf(ended)];
-      const isFull =
-        bidder > 0 &&
-        (holdings.room(bidder, { items: items.length, stacks }) ?? holdings.room(seller, { gold })) !== undefined;
-      if (isFull && (roomUntilMs === 0 || now < roomUntilMs)) {
+      const isBidderFull = bidder > 0 && holdings.room(bidder, { items: items.length, stacks }) !== undefined;
+      const isFull = isBidderFull || (bidder > 0 && holdings.room(seller, { gold }) !== undefined);
+      // A deleted or erased player makes no room. Otherwise the sale stands, so that deleting withdraws no bid.
+      if (isFull && !isGone(here, isBidderFull ? bidder : seller) && (roomUntilMs === 0 || now < roomUntilMs)) {
         lots.update(lot, { roomUntilMs: roomUntilMs || now + ROOM_MS_MAX, endsAtMs: now + RETRY_END_MS });
         return;
       }

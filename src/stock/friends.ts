@@ -19,6 +19,7 @@ import {
 } from '../authoring/index.ts';
 import { mapOf, type ORMap } from '../protocols/crdt/or-map.ts';
 import { LWWRegister } from '../protocols/crdt/registers.ts';
+import { isGone } from '../world/player-status.ts';
 
 /** A player can have this many friends and sent requests together. */
 export const FRIENDS_MAX = 1_000;
@@ -110,20 +111,32 @@ const calls = circle
 
 export const friends: StockFeature<typeof calls> = stockFeature('friends', calls);
 
-function add({ all, player, replica, now, tell }: Circle, { player: asked }: Other) {
+function add(state: Circle, { player: asked }: Other) {
+  const { all, player, replica, now, tell } = state;
   if (asked === player) return reject('oneself');
   const [mine, theirs] = [all.at(player), all.at(asked)];
   if (mine.at('blocks').has(asked)) return reject('blocked');
+  if (isGone(state, asked)) return reject('blocked', 'this player is deleted or erased');
   // Don't write a request twice. The new write would override a concurrent removal.
   if (mine.at('wants').has(asked)) return { isFriend: areFriends(all, player, asked) };
-  if (mine.at('wants').size >= FRIENDS_MAX) return reject('too-many-friends');
+  if (!makeRoom(state, player, 'wants', FRIENDS_MAX)) return reject('too-many-friends');
   const isAnswer = mine.at('wantedBy').has(asked);
-  if (!isAnswer && theirs.at('wantedBy').size >= WANTED_MAX) return reject('too-many-requests');
+  if (!isAnswer && !makeRoom(state, asked, 'wantedBy', WANTED_MAX)) return reject('too-many-requests');
   mine.at('wants').at(asked).set(replica, now, now);
   theirs.at('wantedBy').at(player).set(replica, now, now);
   const isFriend = areFriends(all, player, asked);
   if (neitherBlocks(all, player, asked)) tell(asked, isFriend ? 'accepted' : 'requested', { player });
   return { isFriend };
+}
+
+/** Returns whether a list has room. A full one first loses a deleted character, whom its owner can't see. */
+function makeRoom(state: Circle, player: number, name: ListName, max: number): boolean {
+  const { all, replica } = state;
+  const list = all.at(player).at(name);
+  if (list.size < max) return true;
+  const gone = list.keys().find((each) => isGone(state, each));
+  if (gone !== undefined) removeRequests({ all, replica, player }, { player: gone });
+  return gone !== undefined;
 }
 
 /** Removes the requests in both directions. */
@@ -172,10 +185,13 @@ function neitherBlocks(all: Friends, one: number, two: number): boolean {
 
 /** Builds a query for a page of one of the player's lists, filtered by `isWanted`. */
 function pageQuery(isWanted: (all: Friends, player: number, other: number) => boolean, saying: ListName = 'wants') {
-  return ({ all, player }: Pick<Circle, 'all' | 'player'>, { after }: { readonly after: number }): Acquaintances => {
+  return (state: Pick<Circle, 'all' | 'player'>, { after }: { readonly after: number }): Acquaintances => {
+    const { all, player } = state;
     const players: Acquaintance[] = [];
     for (const each of all.at(player).at(saying).keys()) {
       if (each <= after || !isWanted(all, player, each)) continue;
+      // A deleted character is only hidden, so a restored one has its friends again.
+      if (saying !== 'blocks' && isGone(state, each)) continue;
       if (players.length === FRIENDS_PER_PAGE) return { players, more: true };
       players.push(seenBy(all, player, each));
     }

@@ -32,6 +32,8 @@ import { countGuilds, guildTotals, sumOf, treasury, type Treasury } from './guil
 import { GONE, guildRanks, memberChanged, type Membership } from './roster-events.ts';
 import { type AnsweredGold, collectGold, goldCollected, goldPaid, payGold } from '../system/events/treasury-events.ts';
 import { guildTraits } from './guild-traits.ts';
+import { isActive, isGone } from '../world/player-status.ts';
+import { hasForfeited, heirOf } from './guild-heirs.ts';
 
 const name = t.text(NAME_BYTES_MAX);
 /** `name` is `null` if the player has none. */
@@ -148,13 +150,11 @@ export const rules = {
   /** The leader becomes an officer. */
   handOver: call(
     { takes: other, returns: guild, refuses: onMember },
-    outranking('leader', (state, { player, guild }) => {
-      const both = [state.player, player];
-      for (const each of both) state.members.update(each, { isOfficer: true, order: state.order });
-      const led = state.guilds.update(guild, { leader: player });
-      for (const each of both) notify(state, guild, each);
-      return shown(state, led);
-    }),
+    outranking('leader', (state, { player, of }) =>
+      isActive(state, player)
+        ? shown(state, makeLeader(state, of, player))
+        : reject('not-a-member', "a banned or deleted member can't lead"),
+    ),
   ),
   promote: call(
     { takes: other, returns: member, refuses: [...onMember, 'already-officer'] },
@@ -189,6 +189,7 @@ export const rules = {
       const { invitations, now, player: by } = state;
       if (state.members.get(player)) return reject('in-a-guild');
       if (of.banned.includes(player)) return reject('banned');
+      if (isGone(state.here, player)) return reject('banned', 'this player is deleted or erased');
       if (invitationOf(state, guild, player)) return reject('already-invited');
       const isFull =
         invitations.countBy('guild', guild) >= GUILD_INVITATIONS_MAX ||
@@ -214,7 +215,7 @@ export const rules = {
       if (members.countBy('guild', guild) >= GUILD_MEMBERS_MAX) return reject('guild-full');
       uninvite(state, guild, player);
       join(state, guild);
-      return shown(state, joined);
+      return shown(state, callerOf(state)?.of ?? joined);
     },
   ),
   decline: call({ takes: numbered, refuses: ['not-invited'] }, (state: Guilds, { guild }) =>
@@ -355,7 +356,7 @@ export const guilds: StockFeature<typeof calls> = {
 /** Wraps a rule that needs at least the rank `least`. */
 function requiringRank<Args, Result>(least: GuildRank, run: (state: Guilds, asker: Member, args: Args) => Result) {
   return (state: Guilds, args: Args): Result | Rejection<'no-guild'> | Rejection<'rank-too-low'> => {
-    const asker = memberOf(state, state.player);
+    const asker = callerOf(state);
     if (asker === undefined) return reject('no-guild');
     return heightOf(asker.rank) >= heightOf(least) ? run(state, asker, args) : reject('rank-too-low');
   };
@@ -367,7 +368,7 @@ function outranking<Result>(least: GuildRank, run: (state: Guilds, member: Membe
     state: Guilds,
     { player }: { readonly player: number },
   ): Result | Rejection<'no-guild'> | Rejection<'not-a-member'> | Rejection<'rank-too-low'> => {
-    const [asker, acted] = [memberOf(state, state.player), memberOf(state, player)];
+    const [asker, acted] = [callerOf(state), memberOf(state, player)];
     if (asker === undefined) return reject('no-guild');
     if (acted?.guild !== asker.guild) return reject('not-a-member');
     return isAbove(asker, acted) && heightOf(asker.rank) >= heightOf(least)
@@ -398,6 +399,28 @@ export function memberOf({ guilds, members }: Pick<Seen, 'guilds' | 'members'>, 
   const found = members.get(player);
   const of = found && guilds.get(found.guild);
   return of && { ...found, of, rank: of.leader === player ? 'leader' : found.isOfficer ? 'officer' : 'member' };
+}
+
+/**
+ * Returns the caller's membership. First it replaces a leader who has forfeited the guild, because `succession` may
+ * have found no heir at its time.
+ */
+function callerOf(state: Guilds): Member | undefined {
+  const caller = memberOf(state, state.player);
+  if (caller === undefined || !hasForfeited(state, caller.of.leader)) return caller;
+  const leader = { guild: caller.guild, player: caller.of.leader, rank: 'leader' };
+  const heir = heirOf(state, leader, (other) => isActive(state, other));
+  if (heir !== undefined) makeLeader(state, caller.of, heir);
+  return memberOf(state, state.player);
+}
+
+/** The former leader becomes an officer. */
+export function makeLeader(state: Guilds, { guild, leader }: Row<'guilds'>, heir: number): Row<'guilds'> {
+  const both = [leader, heir];
+  for (const each of both) state.members.update(each, { isOfficer: true, order: state.order });
+  const led = state.guilds.update(guild, { leader: heir });
+  for (const each of both) notify(state, guild, each);
+  return led;
 }
 
 function join(state: Guilds, guild: number): void {

@@ -19,6 +19,7 @@ import {
   t,
   table,
 } from '../authoring/index.ts';
+import { isActive } from '../world/player-status.ts';
 
 /** One lock can cover this many names. */
 const LOCK_NAMES_MAX = 8;
@@ -71,7 +72,7 @@ const keeper = feature('linearizable', {
   asked: { name: 'locks', told: [], ordered: [], timer: { column: 'endsAtMs', of: 'lock' } },
 });
 
-type Keeper = Pick<ContextOf<typeof keeper>, 'last' | 'asked' | 'now' | 'tell'>;
+type Keeper = Pick<ContextOf<typeof keeper>, 'last' | 'asked' | 'now' | 'tell' | 'here'>;
 type LockRow = ReturnType<Keeper['asked']['insert']>;
 /** Queries can read this part of the context too. */
 interface Seen {
@@ -175,7 +176,10 @@ function passOn(state: Keeper, { lock, names }: LockRow): void {
   state.asked.delete(lock);
   for (const next of new Set(names.flatMap((name) => firstFor(state, name) ?? []))) {
     const granted = grantIfFirst(state, next);
-    if (granted !== undefined) state.tell(next.player, 'granted', shown(state, granted));
+    if (granted === undefined) continue;
+    // A player who is out of the game can't use or release the lock, so its timer ends it at once.
+    if (!isActive(state, next.player)) state.asked.update(next.lock, { endsAtMs: state.now });
+    else state.tell(next.player, 'granted', shown(state, granted));
   }
 }
 

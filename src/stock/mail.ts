@@ -28,6 +28,7 @@ import { stillLocked } from '../world/ledger/locks.ts';
 import type { Lock } from '../world/ledger/stake.ts';
 import { PLAYER_MARK, TEXT_MARK } from '../world/personal/personal-rules.ts';
 import { goodsInRows } from './held-goods.ts';
+import { isGone } from '../world/player-status.ts';
 
 export const TEXT_MAX = 400;
 /** A letterbox holds this many letters, and a player can have as many sent letters waiting. */
@@ -100,10 +101,10 @@ function callsOf(goods: CarriedGoods) {
           ],
           spends: ({ gold, items, stacks }) => ({ gold, items, stacks }),
         },
-        ({ holdings, letters, player, now, tell }, { to, text, gold, items, stacks }) => {
+        ({ holdings, letters, player, now, tell, here }, { to, text, gold, items, stacks }) => {
           if (!holdings.has(player)) return reject('not-open');
           if (to === player) return reject('same-player');
-          if (!holdings.has(to)) return reject('no-such-player');
+          if (!holdings.has(to) || isGone(here, to)) return reject('no-such-player');
           if (letters.by('from', player).length >= LETTERS_MAX || letters.by('to', to).length >= LETTERS_MAX)
             return reject('letterbox-full');
           const refused = holdings.hold(player, { gold, items, stacks });

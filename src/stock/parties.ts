@@ -3,7 +3,7 @@
 // A world file calls `parties()`, and lists the result in `stock`. Guarantee: linearizable, because parties cross regions.
 // 1. A player has one party and one ticket at most.
 // 2. A ticket is matched once, whichever server dies, and is never split.
-// Kept code runs today's version of these rules. So a correction must check the API level: `base/api-level.ts`.
+// Kept code runs today's version of these rules. So a correction must check the API level or the log's revision.
 import type { OfferedBy, Offers } from '../authoring/feature.ts';
 import { call, t } from '../authoring/index.ts';
 import type { MadeStock } from '../authoring/made-stock.ts';
@@ -15,7 +15,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Call, FeatureOffer } from '../wire/calls/offer.ts';
 import type { DrawDeed } from '../world/deed.ts';
 import { partyDeeds } from './party-deeds.ts';
-import { isOpen, memberCommands, noteAbsence, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
+import { isOpen, memberCommands, noteAbsence, noteReturn, RECEIVED_MAX, SENT_MAX } from './party-members.ts';
 import { type PartyOptions, type PartySizes, readPartyOptions } from './party-options.ts';
 import { checkTicket, queueCommands } from './party-queue.ts';
 import { leaderOf, partyDefinition, partyOf, playerList, queueName, removeMember } from './party-tables.ts';
@@ -96,7 +96,7 @@ function partyFeature(sizes: PartySizes) {
         };
       }),
     })
-    .joined(({ absent, player }) => void absent.delete(player))
+    .joined(noteReturn)
     .left(noteAbsence)
     .at('absent.leavesAt', (state, { player }) => removeMember(state, player))
     .at('invitations.expiresAt', ({ invitations }, { id }) => void invitations.delete(id))

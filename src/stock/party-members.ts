@@ -3,7 +3,8 @@
 // An invitation keeps its row until it's accepted or expires, even if it's declined. So nobody can repeat it sooner.
 import { call, reject, t } from '../authoring/index.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes } from './party-options.ts';
-import { formParty, leaderOf, type PartyContext, partyOf, removeMember } from './party-tables.ts';
+import { formParty, leaderOf, type PartyContext, partyOf, removeMember, reviewLeader } from './party-tables.ts';
+import { isActive } from '../world/player-status.ts';
 
 const INVITATION_OPEN_MS = 60_000;
 /** A player sees at most this many invitations. Declining one makes room. */
@@ -77,7 +78,15 @@ export function noteAbsence(state: PartyContext): void {
   const { members, absent, invitations, tickets, player, now } = state;
   tickets.delete(leaderOf(state, player));
   for (const { id } of invitations.by('from', player)) invitations.update(id, { isDeclined: true });
-  if (members.get(player)) absent.put({ player, leavesAt: now + ABSENT_MS_MAX });
+  if (!members.get(player)) return;
+  if (!isActive(state, player)) return removeMember(state, player);
+  absent.put({ player, leavesAt: now + ABSENT_MS_MAX });
+  reviewLeader(state, player);
+}
+
+/** Runs when a player enters the world. They lead their party if all others are away. */
+export function noteReturn(state: PartyContext): void {
+  if (state.absent.delete(state.player)) reviewLeader(state, state.player);
 }
 
 function invitationFrom(state: PartyContext, from: number): Invitation | undefined {

@@ -5,6 +5,7 @@
 import { type ContextOf, event, feature, t, table } from '../authoring/index.ts';
 import type { Column } from '../wire/columns.ts';
 import { PARTY_MEMBERS_MAX, type PartySizes, QUEUE_NAME_MAX } from './party-options.ts';
+import { isRevised } from '../world/revision.ts';
 
 export const playerList = t.list(t.player, PARTY_MEMBERS_MAX);
 export const queueName = t.text(1, QUEUE_NAME_MAX);
@@ -65,7 +66,9 @@ export function leaderOf(state: Members, player: number): number {
 }
 
 /** Makes these players one party, and cancels their tickets. Pass whole parties, or what remains of one. */
-export function formParty({ members, absent, tickets }: PartyState, party: readonly number[]): void {
+export function formParty(state: PartyState, players: readonly number[]): void {
+  const { members, absent, tickets } = state;
+  const party = withPresentLeader(state, players);
   for (const player of party) {
     tickets.delete(player);
     if (party.length > 1) members.put({ player, party });
@@ -73,7 +76,19 @@ export function formParty({ members, absent, tickets }: PartyState, party: reado
   }
 }
 
-/** If the player was the leader, the next member leads. */
+/** Gives the lead of a player's party to a member who is in the world, if its leader isn't. */
+export function reviewLeader(state: PartyState, player: number): void {
+  const party = partyOf(state, player);
+  if (withPresentLeader(state, party) !== party) formParty(state, party);
+}
+
+/** Before its log's revision, a party kept an absent leader. */
+function withPresentLeader({ absent, here }: PartyState, party: readonly number[]): readonly number[] {
+  const leader = isRevised(here) ? party.find((player) => !absent.get(player)) : undefined;
+  return leader === undefined || leader === party[0] ? party : [leader, ...party.filter((each) => each !== leader)];
+}
+
+/** If the player was the leader, the next member who is in the world leads. */
 export function removeMember(state: PartyState, player: number): void {
   const others = partyOf(state, player).filter((each) => each !== player);
   formParty(state, others);

@@ -12,7 +12,7 @@ import { serviceCommand } from '../wire/calls/command.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import type { PersonalRow } from '../wire/personal.ts';
 import { nothing } from '../wire/schema.ts';
-import { type Guilds, guildsDefinition, invitationOf, type Member, memberOf, membershipNow, rules } from './guilds.ts';
+import { type Guilds, guildsDefinition, invitationOf, makeLeader, memberOf, membershipNow, rules } from './guilds.ts';
 import {
   COUNTED_AT_ONCE,
   decided,
@@ -23,6 +23,8 @@ import {
   type WishToDecide,
   wishToDecide,
 } from './roster-events.ts';
+import { isActive } from '../world/player-status.ts';
+import { heirOf } from './guild-heirs.ts';
 
 const calls = feature('linearizable', {
   ...guildsDefinition.parts,
@@ -98,8 +100,8 @@ function applyRequest(state: Guilds, { guild, joined, kind, order, player, expir
   if (kind === 'kick') return isSame ? reasonOf(rules.kick(state, { player })) : '';
   if (kind === 'leave') {
     if (!isSame) return '';
-    const heir = heirOf(state, member);
-    if (heir !== undefined) rules.handOver(state, { player: heir });
+    const heir = heirOf(state, member, (other) => isActive(state, other)) ?? heirOf(state, member);
+    if (heir !== undefined) makeLeader(state, member.of, heir);
     return reasonOf(rules.leave(state));
   }
   if (!isSame) return 'not-a-member';
@@ -110,15 +112,4 @@ function applyRequest(state: Guilds, { guild, joined, kind, order, player, expir
 /** A guild rule rejects before it changes anything. */
 function reasonOf(result: unknown): string {
   return isRejection(result) ? result.reason : '';
-}
-
-/** Returns a leader's successor: the officer who joined first, or else the member who joined first. */
-export function heirOf(
-  { members }: Guilds,
-  { guild, player, rank }: Member,
-  mayLead: (player: number) => boolean = () => true,
-): number | undefined {
-  if (rank !== 'leader') return undefined;
-  const others = members.by('guild', guild).filter((each) => each.player !== player && mayLead(each.player));
-  return (others.find(({ isOfficer }) => isOfficer) ?? others[0])?.player;
 }

@@ -1,8 +1,8 @@
-// Succession: hands a guild over when its leader has been banned for a long time.
+// Succession: hands a guild over when its leader has been banned or deleted for a long time.
 //
 // `moderation` sends an event about such a ban. This feature uses the tables of `guilds`, in the same log. Guarantee:
-// linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. The former
-// leader stays as an officer.
+// linearizable. It picks the successor as `registrar` does when a leader leaves, but skips banned players. A banned
+// leader stays as an officer, and a deleted character leaves the guild.
 import { feature, stockFeature } from '../authoring/index.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
@@ -10,8 +10,9 @@ import { bannedForLong } from '../system/events/succession-events.ts';
 import { SANCTIONS } from '../wire/staff/sanction-calls.ts';
 import type { Feature, NeededStates } from '../world/feature.ts';
 import { inForce, type SanctionList } from '../world/sanctions.ts';
-import { type Guilds, guildsDefinition, memberOf, rules } from './guilds.ts';
-import { heirOf } from './registrar.ts';
+import { type Guilds, guildsDefinition, makeLeader, memberOf, rules } from './guilds.ts';
+import { heirOf } from './guild-heirs.ts';
+import { isGone } from '../world/player-status.ts';
 
 interface State {
   readonly guilds: FeatureState;
@@ -32,8 +33,11 @@ const [taker] =
       const leader = memberOf(state, player);
       // The context has all that the guild rules need. Only its extra pushes and events make the types differ.
       const asLeader = { ...state, player } as unknown as Guilds;
-      const heir = leader && isBanned(player) ? heirOf(asLeader, leader, (other) => !isBanned(other)) : undefined;
-      if (heir !== undefined) rules.handOver(asLeader, { player: heir });
+      const mayLead = (other: number): boolean => !isBanned(other) && !isGone(state.here, other);
+      if (leader === undefined || mayLead(player)) return;
+      const heir = heirOf(asLeader, leader, mayLead);
+      if (heir !== undefined) makeLeader(asLeader, leader.of, heir);
+      if (isGone(state.here, player)) rules.leave(asLeader);
     }),
   ).events ?? [];
 

@@ -6,7 +6,7 @@ import type { Call } from '../authoring/entry.ts';
 import type { FeatureState } from '../authoring/feature-state.ts';
 import { isInForce, MODERATION, type Sanction } from '../wire/staff/sanction-calls.ts';
 import type { AccountBook } from './accounts.ts';
-import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER } from './moderation.ts';
+import { type Desk, imposeAlone, maySignOut, signOutAlone, THE_PLAYER, updateTombstone } from './moderation.ts';
 import { sessionOf } from './proofs.ts';
 
 export interface CharacterSanctions {
@@ -16,6 +16,8 @@ export interface CharacterSanctions {
   copy(account: number, character: number): void;
   /** Ends the sessions of this character, and of no other. */
   signOutAlone(character: number): void;
+  /** Lets all logs know that this character is deleted, or restored. */
+  announce(character: number): void;
 }
 
 export const characterSanctions: Capability<CharacterSanctions, 'linearizable'> = {
@@ -39,6 +41,7 @@ export const characterSanctions: Capability<CharacterSanctions, 'linearizable'> 
           imposeAlone(desk(), { kind, player, reason, by, note, report, forMs: untilMs && untilMs - now });
         }
       },
+      announce: (character) => updateTombstone(desk(), character),
       signOutAlone(character) {
         if (maySignOut(desk())) signOutAlone(desk(), character, THE_PLAYER);
       },

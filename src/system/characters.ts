@@ -103,6 +103,7 @@ const calls = desk
       const refused = refusalOfChoice(state, asked);
       if (refused !== undefined || isDeleted(state, asked.player)) return refused;
       state.members.update(asked.player, { deletedAtMs: state.now });
+      state.sanctions.announce(asked.player);
       state.sanctions.signOutAlone(asked.player);
     }),
     /** The session is a guest's, or bound, if a new session of the account would be. */
@@ -121,6 +122,7 @@ const calls = desk
       if (!countsAgainstLimit(known, state.now) && countedCharacters(state, known.account) >= characterLimitIn(state))
         return reject('too-many-characters');
       state.members.update(known.player, { deletedAtMs: null });
+      state.sanctions.announce(known.player);
     }),
   })
   .queriesBy('service', {

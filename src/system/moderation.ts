@@ -25,7 +25,12 @@ import { sessionPlace } from '../wire/calls/command.ts';
 import {
   ABOUT_MAX,
   sanctionKeyOf,
+  gonePlayers,
   isInForce,
+  isTombstone,
+  searchedPage,
+  searchStart,
+  TOMBSTONE_SESSION,
   MODERATION,
   type Sanction,
   sanctionColumns,
@@ -38,13 +43,14 @@ import { staffName } from '../wire/staff/staff-calls.ts';
 import { describedVersion } from '../world/feature-versions.ts';
 import { isRevised } from '../world/revision.ts';
 import { hasEnded, inForce } from '../world/sanctions.ts';
-import { otherCharacters } from './account-characters.ts';
+import { type InLog, otherCharacters } from './account-characters.ts';
 import { type AccountBook, accountBook, SESSION_OPEN_MS } from './accounts.ts';
 import { appealCommands, appealParts, appealQueries, decideAppeal, decision, ownAppeals } from './appeals.ts';
 import { changesAfter, lastChange } from './sanctions.ts';
 import { type PersonalRules, PLAYER_MARK } from '../world/personal/personal-rules.ts';
 import { bannedForLong, SUCCESSION } from './events/succession-events.ts';
 import { isBagNumber } from '../wire/economy/bags.ts';
+import { departureOf, searchGone } from './gone-players.ts';
 
 const DAY_MS = 86_400_000;
 /** Only a lead can decide longer bans. */
@@ -53,6 +59,10 @@ export const BAN_MS_MAX: number = 30 * DAY_MS;
 export const SANCTIONS_MAX = 1_000_000;
 /** After a ban of this length, the player's guild gets a new leader. */
 export const GUILD_KEPT_MS: number = 14 * DAY_MS;
+/** A deleted character keeps its guild this long, so that support can still restore it with its rank. */
+export const DELETED_GUILD_KEPT_MS: number = 7 * DAY_MS;
+/** The guilds' log normally has a tombstone by this time. */
+const SPREAD_MS = 60_000;
 const NOTE_MAX = 400;
 export const THE_PLAYER = 'the player';
 const LISTED_MAX = 100;
@@ -72,7 +82,7 @@ const imposed = {
   note: t.text(NOTE_MAX),
   /** This case led to the sanction. */
   report: t.int.optional,
-  /** A banned leader's guild gets a new leader at this time. */
+  /** A banned or deleted leader's guild gets a new leader at this time. */
   guildKeptUntilMs: t.time.optional,
 };
 
@@ -145,6 +155,26 @@ function liftAlone({ list, now, tell }: Desk, of: Lifted): boolean {
   const lifted = list.update(about, { untilMs: 0, change: nextChange(list, now) });
   if (isPushedToPlayer(row.kind)) tell(row.player, 'changed', lifted);
   return true;
+}
+
+/** Adds, changes or lifts a player's tombstone, so that it says whether they are deleted or erased. */
+export function updateTombstone(state: Desk, player: number): void {
+  if (!isRevised(state.here) || hasRightTombstone(state, player)) return;
+  const departure = departureOf(state, player);
+  if (departure === undefined) return void liftAlone(state, tombstoneOf(player));
+  const { reason, atMs } = departure;
+  const { about } = imposeAlone(state, { ...tombstoneOf(player), reason, by: THE_PLAYER, forMs: null });
+  const keptUntilMs = Math.max(atMs + DELETED_GUILD_KEPT_MS, state.now + SPREAD_MS);
+  state.list.update(about, { atMs, guildKeptUntilMs: reason === 'deleted' ? keptUntilMs : null });
+}
+
+function hasRightTombstone(state: InLog & { readonly list: Pick<Desk['list'], 'get'> }, player: number): boolean {
+  const row = state.list.get(sanctionKeyOf(tombstoneOf(player)));
+  return (row?.untilMs === null ? row.reason : undefined) === departureOf(state, player)?.reason;
+}
+
+function tombstoneOf(player: number): Required<Lifted> {
+  return { kind: 'ended', player, session: TOMBSTONE_SESSION, call: '' };
 }
 
 type SigningOut = Desk & { readonly accounts: AccountBook };
@@ -335,10 +365,14 @@ const firstCalls = moderationDefinition
       { takes: { ...who, by: staffName }, refuses: ['no-such-player', 'too-many'] },
       (state, { player, by }) => {
         if (state.accounts.of(player) === undefined) return reject('no-such-player');
-        if (state.list.count >= SANCTIONS_MAX) return reject('too-many');
+        if (!maySignOut(state)) return reject('too-many');
+        updateTombstone(state, player);
         signOut(state, player, by);
       },
     ),
+    addTombstones: call({ takes: gonePlayers }, (state, { players }) => {
+      for (const player of players) updateTombstone(state, player);
+    }),
   })
   .queriesBy('operator', {
     ...appealQueries,
@@ -349,7 +383,7 @@ const firstCalls = moderationDefinition
     list: call(
       { takes: { player: t.player.optional }, returns: t.list(t.object(listed), LISTED_MAX) },
       ({ list, now }, { player }) => {
-        if (player !== null) return listable(list.by('player', player));
+        if (player !== null) return listable(list.by('player', player).filter((each) => !isTombstone(each)));
         const [closed, ...others] = LISTED.map((kind) => list.by('kind', kind).filter((each) => isInForce(each, now)));
         const newest = others.flat().sort((a, b) => b.change - a.change);
         return firstWithin([...(closed ?? []), ...newest], LISTED_MAX, 'listed-rows', MODERATION);
@@ -360,6 +394,13 @@ const firstCalls = moderationDefinition
     changes: call({ takes: sanctionsAfter, returns: sanctionsPage }, ({ list }, { after }) => ({
       list: changesAfter(list, after),
     })),
+    /** The search stays at its start until the log is revised, because nodes of 0.2.0 lack `addTombstones`. */
+    missingTombstones: call({ takes: searchStart, returns: searchedPage }, (state, start) => {
+      const log: InLog & typeof state = state;
+      if (!isRevised(log.here)) return { players: [], next: start };
+      const { players, next } = searchGone(log, start);
+      return { players: players.filter((player) => !hasRightTombstone(log, player)), next };
+    }),
   })
   .queries({
     ...ownAppeals,

@@ -49,6 +49,7 @@ import type { Lock } from '../world/ledger/stake.ts';
 import { isRevised } from '../world/revision.ts';
 import { forgetOffer, isHere, offerSlots } from './offer-slots.ts';
 import type { Guests, Withdrawal } from '../world/stock-traits.ts';
+import { isGone } from '../world/player-status.ts';
 
 /** An offer stays open this long, by the log's time. */
 export const OFFER_OPEN_MS = 60_000;
@@ -138,6 +139,7 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
   const { to, gold, items } = stake;
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
+  if (isGone(here, to)) return rejected('no-such-player');
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake) ?? terms.roomRefusal(taker, stake, NOTHING);
   if (refusal !== undefined) return rejected(refusal);
@@ -152,10 +154,11 @@ export const applyGive: Rule<typeof give> = ({ ledger, terms }, stake: Gift & St
 export const applyOffer: Rule<typeof makeOffer> = (
   { ledger, offers, terms },
   { to, give: stake, want },
-  { player, order, nowMs, tell },
+  { player, order, nowMs, tell, here },
 ) => {
   const partners = partnersOf(ledger, player, to, stake);
   if (typeof partners === 'string') return rejected(partners);
+  if (isGone(here, to)) return rejected('no-such-player');
   const { giver, taker } = partners;
   const refusal = terms.stakeRefusal(giver, stake);
   if (refusal !== undefined) return rejected(refusal);

@@ -45,6 +45,7 @@ import { HOMES } from '../wire/economy/homes.ts';
 import { type TriedOut, type TriedCommand, unhindered, triedOut, triedInVain } from './tried-command.ts';
 import { isAllowed, isForOthers, refusalBySanctions } from './command-rights.ts';
 import { finish, applyCall } from './budgeted-calls.ts';
+import { StepSanctions } from './step-sanctions.ts';
 
 /** Names a feature's exception and where it happened, such as `feature.call`, an event or `advance`. */
 export interface Fault {
@@ -79,7 +80,8 @@ export class EntryWork {
   /** How many rows the last scope with edits has changed. */
   edited = 0;
   readonly #blame: Blame;
-  readonly #restrictions = new OwnerRestrictions(() => this.#o.sanctions());
+  readonly #restrictions = new OwnerRestrictions(() => this.sanctions());
+  readonly #stepSanctions = new StepSanctions(() => this.#o.sanctions());
   readonly #marks = new EntryMarks(this.effects);
   readonly #limits = new ReducingLimits();
   #step: Step | undefined;
@@ -148,6 +150,11 @@ export class EntryWork {
     this.#o = options;
     this.#limits.isLacking = () => options.homes.hooks?.isLacking === true;
     this.#blame = new Blame({ faults: options.faults, report: (at, cause) => this.#report(at, cause) });
+  }
+
+  /** Returns the sanctions as the step under way has found them. Queries must not ask here. */
+  sanctions(): SanctionList | undefined {
+    return this.#scope?.isReloaded === true ? this.#stepSanctions.of(this.#step as Step) : this.#o.sanctions();
   }
 
   /** Returns the reply; empty where nothing was asked of this rollback scope. */
@@ -484,7 +491,7 @@ export class EntryWork {
     const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
-    const list = player > 0 ? this.#o.sanctions() : undefined;
+    const list = player > 0 ? this.sanctions() : undefined;
     const barred = list && refusalBySanctions(list, asked, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
     if (call.travels !== undefined && this.#isLater(step, asked, command, args))

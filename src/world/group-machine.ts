@@ -88,6 +88,7 @@ import { needsSwitch, waitsForSwitch } from './homes/switching.ts';
 import { checkOwnedChange } from './homes/owned-changes.ts';
 import { inPlaceOfEdits } from './homes/edits.ts';
 import { savedHead, headOf } from './snapshot-head.ts';
+import { lendSanctions } from './player-status.ts';
 
 export interface VersionedMachine {
   /** Returns the revision that decides the next entry. */
@@ -228,7 +229,8 @@ class FeatureMachine implements StateMachine {
     const homeOf: Surroundings['homeOf'] = (feature, own = this.#own) => here.homeOf(feature, own);
     this.#foundingRevision = rules.foundingRevision ?? REVISION;
     this.#revision = this.#foundingRevision;
-    const revised = withRevision({ ...here, homeOf }, () => this.#revision);
+    const lent = lendSanctions(() => this.#work.sanctions());
+    const revised = withRevision({ ...here, homeOf, ...lent }, () => this.#revision);
     const decided = withRunningFeatures(
       withHomeHooks(withGuard(revised, this.#zones), this.#homes),
       () => this.#parts.all,

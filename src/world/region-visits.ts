@@ -94,7 +94,7 @@ export const regionVisits: Feature<Visitors> = vouched<Feature<Visitors>>({
       for (const { player, isHere } of changes) {
         if (room === 0) break;
         if (!isHere) miss(state, player, context);
-        if (!isHere || orNothing(JOINED, player, context, () => arrive(state, player, hearers, context))) room -= 1;
+        if (!isHere || withPlayer(JOINED, player, context, () => arrive(state, player, hearers, context))) room -= 1;
         else absent += 1;
       }
       sendNews(state, context);
@@ -182,7 +182,7 @@ function isAmong(told: readonly string[], { name, formerly }: Named): boolean {
  * Runs `work` for a player. Returns `false`, and leaves nothing of it, if another zone has rows that it needs. The log
  * then fetches them.
  */
-function orNothing(rule: string, player: number, context: EntryContext, work: () => boolean): boolean {
+export function withPlayer(rule: string, player: number, context: EntryContext, work: () => boolean): boolean {
   const guard = zoneGuardOf(context);
   if (guard === undefined) return work();
   guard.touches(player);
@@ -235,7 +235,7 @@ function letGo({ players, unsent }: Visitors, context: EntryContext): void {
       if (zoneGuardOf(context) !== undefined) unsent.put({ player, atMs: nowMs });
       return hearers.every(({ feature }) => !isAmong(told, feature) || notify(feature, LEFT, player, context));
     };
-    if (!orNothing(LEFT, player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
+    if (!withPlayer(LEFT, player, context, leave)) players.update(player, { leavesAtMs: nowMs + ABSENT_MS });
   }
 }
 

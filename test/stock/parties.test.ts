@@ -123,7 +123,7 @@ for (const how of ['logs out', 'is banned'] as const) {
     else await game.call('moderation.ban', { player: ann.session.player, ...BAN }).orThrow();
     await game.pass('20 s');
     const { members, ticket } = await ben.parties.mine().orThrow();
-    assert.deepEqual([members, ticket], [[h, b], null]);
+    assert.deepEqual([members, ticket], [how === 'logs out' ? [b, h] : [b], null]);
     await game.pass('10 min');
     assert.deepEqual((await ben.parties.mine().orThrow()).members, [b]);
     const counts = { members: 0, absent: 0, invitations: 0, tickets: 0 };

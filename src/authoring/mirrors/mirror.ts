@@ -27,8 +27,8 @@ export interface Mirror<Api> extends Capability<Api & MirrorStatus, 'regional'> 
 type RowOf<Part> = Part extends Table<infer Row, unknown, unknown, unknown, unknown> ? Row : never;
 
 /**
- * Gives a regional feature a read-only copy of its players' equipment or parties. Pass the result of `holdings.with()`
- * or `parties()`. Reading never waits for the economy, so the copy can be stale.
+ * Gives a regional feature a read-only copy of its players' equipment, names or groups. Pass `playerNames`, the result
+ * of `holdings.with()`, or a stock feature that has a mirror. Reading never waits for another log, so the copy can be stale.
  */
 export function mirror<Api>(source: Mirrorable<Api>): Mirror<Api>;
 /** Gives a regional feature a read-only copy of its players' rows in a table. The table's key must be `t.player.key`. */

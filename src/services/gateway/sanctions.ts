@@ -10,6 +10,7 @@ import { serviceQuery } from '../../wire/calls/command.ts';
 import { type CloseName, SIGNED_OUT } from '../../wire/clients/player.ts';
 import {
   sanctionKeyOf,
+  isTombstone,
   knownSanctions,
   MODERATION,
   type Sanction,
@@ -181,25 +182,34 @@ export class Sanctions {
 
 class KnownSanctions implements SanctionList {
   readonly #byPlayer = new Map<number, Map<string, Sanction>>();
+  /** Tombstones never expire, so `forget` needn't read them. */
+  readonly #tombstones = new Map<number, Sanction>();
   #count = 0;
 
   of(player: number): readonly Sanction[] {
     const own = this.#byPlayer.get(player);
+    const tombstone = this.#tombstones.get(player);
+    if (tombstone !== undefined) return [...(own?.values() ?? NONE), tombstone];
     return own === undefined ? NONE : [...own.values()];
   }
 
   count(): number {
-    return this.#count;
+    return this.#count + this.#tombstones.size;
   }
 
   countOf(kind: SanctionKind): number {
-    let count = 0;
+    let count = kind === 'ended' ? this.#tombstones.size : 0;
     for (const own of this.#byPlayer.values()) for (const each of own.values()) count += Number(each.kind === kind);
     return count;
   }
 
   /** False for what is no news. */
   take(sanction: Sanction): boolean {
+    if (isTombstone(sanction)) {
+      const isNews = sanction.change > (this.#tombstones.get(sanction.player)?.change ?? 0);
+      if (isNews) this.#tombstones.set(sanction.player, sanction);
+      return isNews;
+    }
     const own = this.#byPlayer.get(sanction.player) ?? new Map<string, Sanction>();
     const about = sanctionKeyOf(sanction);
     const known = own.get(about);

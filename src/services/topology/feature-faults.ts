@@ -130,7 +130,7 @@ function needFaults(
       if (unlisted !== undefined) return [`"${name}" needs "${need}", ${unlisted}`];
       return [`"${name}" needs "${need}", which there is not: add it to the list, or take it out of needs`];
     }
-    if (needed.promise === promise) return [];
+    if (needed.promise === promise || (promise === 'regional' && needed.isEverywhere === true)) return [];
     return [
       `"${name}" is ${promise} and needs "${need}", which is ${needed.promise} and in another log: ` +
         `make "${name}" ${needed.promise} too, or take "${need}" out of needs and send it events`,

@@ -26,13 +26,18 @@ export function withOwnFeatures(topology: Topology, features: readonly Feature[]
   const generated = regional.filter((name) => name.startsWith('$'));
   const everywhere = features.filter(({ isEverywhere }) => isEverywhere === true).map(({ name }) => name);
   const grouped = promising('linearizable').filter(({ name }) => !everywhere.includes(name));
-  const groups = topology.groups.map((group) => withFeatures(withoutOthers(group, features), everywhere));
+  const groups = topology.groups.map((group) =>
+    everywhere.reduce(
+      (plan, name) => withFirst(plan, name, features),
+      withFeatures(withoutOthers(group, features), everywhere),
+    ),
+  );
   return {
     ...topology,
     groups: grouped.reduce<readonly GroupPlan[]>((all, feature) => withFeature(all, feature, features), groups),
     regions: topology.regions.map((region) =>
       region.zoneOf === undefined
-        ? generated.reduceRight(
+        ? [...everywhere, ...generated].reduceRight(
             (plan, name) => withFirst(plan, name, features),
             withFeatures(region, [...everywhere, ...regional]),
           )
@@ -46,12 +51,12 @@ function withFeatures<Plan extends GroupPlan | RegionPlan>(plan: Plan, names: re
   return further.length === 0 ? plan : { ...plan, features: [...plan.features, ...further] };
 }
 
-/** A publish can make an existing feature need one that `world()` adds. That one then moves before it. */
-function withFirst(region: RegionPlan, name: string, all: readonly Feature[]): RegionPlan {
-  const before = region.features.slice(0, region.features.indexOf(name));
+/** A publish can make an existing feature need a generated one, or one that every log has. That one then moves before it. */
+function withFirst<Plan extends GroupPlan | RegionPlan>(plan: Plan, name: string, all: readonly Feature[]): Plan {
+  const before = plan.features.slice(0, plan.features.indexOf(name));
   const first = before.findIndex((other) => all.some((each) => each.name === other && each.needs.includes(name)));
-  if (first < 0) return region;
-  return { ...region, features: region.features.filter((each) => each !== name).toSpliced(first, 0, name) };
+  if (first < 0) return plan;
+  return { ...plan, features: plan.features.filter((each) => each !== name).toSpliced(first, 0, name) };
 }
 
 /** Topologies of the first release don't name the stock features that came later, so a topology may lack them. */

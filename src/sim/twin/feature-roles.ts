@@ -13,9 +13,10 @@ import type { Feature } from '../../world/feature.ts';
 import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
+import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
-const SURROUNDINGS: ReadonlySet<string> = new Set([PLOTS, MIRRORS, REGION_VISITS, REPLIES, WHEREABOUTS]);
+const SURROUNDINGS: ReadonlySet<string> = new Set([SANCTIONS, PLOTS, MIRRORS, REGION_VISITS, REPLIES, WHEREABOUTS]);
 
 interface Part {
   readonly feature: Feature;

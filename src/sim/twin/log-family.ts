@@ -16,6 +16,7 @@ import { surroundingTables } from './feature-roles.ts';
 import type { RuleRun } from './rule-run.ts';
 import { TimerLine } from './timer-line.ts';
 import { WholeLog } from './whole-log.ts';
+import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 
 type Plan = GroupPlan | RegionPlan;
 
@@ -60,7 +61,9 @@ export class LogFamily {
       return [plan.number, new DividedLog(logRules(plan, world), here, () => this.#surroundings(plan.number))] as const;
     });
     this.logs = new Map(logs);
-    const divided = plans.length === 1 ? [] : this.isEconomy ? this.features : zonedFeatures(this.features).zoned;
+    const sanctions = this.features.filter(({ name, isEverywhere }) => name === SANCTIONS && isEverywhere === true);
+    const spread = this.isEconomy ? this.features : [...sanctions, ...zonedFeatures(this.features).zoned];
+    const divided = plans.length === 1 ? [] : spread;
     this.whole = new WholeLog(
       divided.filter(({ name }) => name !== HOMES),
       surroundingsOf(world.topology, first.number),

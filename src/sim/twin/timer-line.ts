@@ -78,7 +78,7 @@ export class TimerLine {
 
   #take(nowMs: number): void {
     for (const { feature, state } of this.#whole.features.all) {
-      if (!isAuthored(state) || state.timers === undefined) continue;
+      if (!isAuthored(state) || state.timers === undefined || feature.isEverywhere === true) continue;
       for (let due = state.due.take(nowMs); due !== undefined; due = state.due.take(nowMs)) {
         const [part, column = ''] = due.at.split('.');
         const rule = `${feature.name}.${due.at}`;

@@ -20,6 +20,9 @@ import { type Effects, EffectWatch, noEffects, type WrittenRow } from './effects
 import { isAuthored, surroundingTables, writtenTables } from './feature-roles.ts';
 import { intercept } from './intercept.ts';
 import { chanceBy, type Choices, noChoices, type RuleContext, type RuleRun } from './rule-run.ts';
+import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import { lendSanctions } from '../../world/player-status.ts';
+import type { SanctionList } from '../../world/sanctions.ts';
 
 /** A rule that makes more rows than its divided run gets IDs from here on, which no log of a test reaches. */
 const SPARE_IDS = 1_000_000;
@@ -40,8 +43,9 @@ export class WholeLog {
   constructor(features: readonly Feature[], { shard: _shard, hub: _hub, ...here }: Surroundings) {
     this.features = RunningFeatures.founded(onlyThese(features), here.number);
     const { all } = this.features;
+    const sanctions = all.find(({ feature }) => feature.stockName === SANCTIONS)?.state as SanctionList | undefined;
     this.#here = withRunningFeatures(
-      withRevision(here, () => REVISION),
+      withRevision({ ...here, ...lendSanctions(() => sanctions) }, () => REVISION),
       () => all,
     );
     this.tables = new Map(all.flatMap(writtenTables).map((table) => [table.name, table]));

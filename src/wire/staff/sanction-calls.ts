@@ -6,6 +6,7 @@ import { shape } from '../calls/call-shape.ts';
 import { type ObjectOf, schemaOf, t } from '../columns.ts';
 import type { GroupRefusal } from '../calls/command.ts';
 import type { ServiceCall } from '../calls/command.ts';
+import { nothing } from '../schema.ts';
 
 export const SANCTIONS = 'sanctions';
 export const MODERATION = 'moderation';
@@ -98,3 +99,28 @@ export type SanctionRefusal =
   | 'may-not-give'
   | 'call-closed'
   | Extract<GroupRefusal, 'session-expired'>;
+
+/** No session has this number. A sanction that ends it is a tombstone: its `reason` is `deleted` or `erased`. */
+export const TOMBSTONE_SESSION: number = Number.MAX_SAFE_INTEGER;
+
+export function isTombstone({ kind, session }: Pick<Sanction, 'kind' | 'session'>): boolean {
+  return kind === 'ended' && session === TOMBSTONE_SESSION;
+}
+
+/** One search for missing tombstones reads this many erasures, and as many characters. */
+export const SEARCHED_AT_ONCE = 512;
+/** A search begins at this erasure's number, and at this account. */
+export const searchStart = { erasure: t.int, account: t.int };
+export const gonePlayers = { players: t.list(t.player, 2 * SEARCHED_AT_ONCE) };
+/** `next` is `null` after the last page. */
+export const searchedPage = { ...gonePlayers, next: t.object(searchStart).optional };
+
+/** Finds the deleted and erased players who have no tombstone. */
+export const missingTombstones = {
+  name: `${MODERATION}.missingTombstones`,
+  shape: shape(schemaOf(searchStart), schemaOf(searchedPage), []),
+} satisfies ServiceCall<unknown, unknown>;
+export const addTombstones = {
+  name: `${MODERATION}.addTombstones`,
+  shape: shape(schemaOf(gonePlayers), nothing, []),
+} satisfies ServiceCall<unknown, unknown>;

@@ -45,6 +45,7 @@ import type { ConvergentFeature, UpdateContext, UpdateEventContext } from './fea
 import { type Holding, Holdings } from './holdings.ts';
 import { featureAsked, isAboutPlayers, mergedReply } from './personal-rows.ts';
 import { decodeRecord, encodeRecord, encodeUpdate, type StoreRecord } from './records.ts';
+import { lendSanctions } from '../player-status.ts';
 
 const FORMAT = 1;
 const DELIVER = 'events.deliver';
@@ -147,7 +148,12 @@ export class ConvergentStates implements StateMachine {
     // The supervisor skips a hanging query by itself, and knows one by its log's number.
     beginRun(this.#o.here.number, 0, 0, 0);
     try {
-      const context = { player: playerId(query.player), nowMs: timeMs, order: index };
+      const context = {
+        player: playerId(query.player),
+        nowMs: timeMs,
+        order: index,
+        ...lendSanctions(this.#o.sanctions),
+      };
       const caller = callerOf(query);
       enterCall(caller.call, caller.player, 0);
       const decision = this.#run(caller, timeMs, () => runQueryRule(caller, () => call.read(part.view, args, context)));
@@ -318,7 +324,11 @@ export class ConvergentStates implements StateMachine {
     const barred = this.#barredBy(found, { ...command, nowMs: timeMs }, args);
     if (barred !== undefined) return refused(barred.reason, index, barred.detail);
     const notices: Notice[] = [];
-    const context = { ...this.#contextOf({ index, timeMs }, notices, false), player: playerId(command.player) };
+    const context = {
+      ...this.#contextOf({ index, timeMs }, notices, false),
+      player: playerId(command.player),
+      ...lendSanctions(this.#o.sanctions),
+    };
     try {
       const reply = this.#change(part, () => {
         const decision = this.#run(command, timeMs, () => call.apply(part.view, args, context));

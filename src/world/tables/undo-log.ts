@@ -156,6 +156,16 @@ export class UndoLog {
     return [...changed.values()].flatMap((rows) => [...rows.values()]);
   }
 
+  /** Returns the rows of a table that the entry under way has replaced, as they were before each change. */
+  replacedIn(table: string): readonly AnyRow[] {
+    const rows: AnyRow[] = [];
+    for (let at = 0; at < this.#count; at += STRIDE) {
+      const [{ followed }, before] = [this.#changes[at] as Undoable, this.#changes[at + 2]];
+      if (followed?.name === table && before !== INSERTED && before !== DELETED) rows.push(before as AnyRow);
+    }
+    return rows;
+  }
+
   /** This moment, for `undo`. It is one of the entry under way. */
   mark(): number {
     return this.#count;
