@@ -1,10 +1,11 @@
 // Stock features meet banned, deleted and erased players, before and after their log's revision.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, playerStatus, reject, t, table, world } from 'bluemarble';
+import { feature, holdings as goods, playerStatus, reject, t, table, world } from 'bluemarble';
 import { parties } from 'bluemarble/stock';
 import { done } from '../../src/base/errors.ts';
 import { TombstoneSearch } from '../../src/services/tombstone-search.ts';
+import { auctions } from '../../src/stock/auctions.ts';
 import { guilds } from '../../src/stock/guilds.ts';
 import { locks } from '../../src/stock/locks.ts';
 import { mail } from '../../src/stock/mail.ts';
@@ -14,6 +15,7 @@ import { holdings } from '../../src/system/holdings.ts';
 import { moderation } from '../../src/system/moderation.ts';
 import { names } from '../../src/system/names.ts';
 import { sanctions } from '../../src/system/sanctions.ts';
+import { GOLD_MAX } from '../../src/wire/calls/calls.ts';
 import { nothing } from '../../src/wire/schema.ts';
 import { TOMBSTONE_SESSION } from '../../src/wire/staff/sanction-calls.ts';
 import { onlyThese } from '../../src/world/feature-versions.ts';
@@ -106,6 +108,26 @@ test("a member who returns from a ban gets a deleted leader's guild, but only af
   log.pass(1_000);
   assert.equal(valueOf<{ members: number }>(log.ask(BEN, 'guilds.kick', { player: ANN })).members, 1);
   assert.equal(log.ask(BEN, 'guilds.invite', { player: ANN }).kind, 'rejected');
+});
+
+test("a lot doesn't wait for a deleted seller to make room", () => {
+  const mint = feature('linearizable', { goods }).commands({
+    fill({ goods, player }) {
+      goods.earn(player, GOLD_MAX - (goods.of(player)?.gold ?? 0));
+      return goods.make(player, 'axe');
+    },
+  });
+  const log = new Log([holdings, auctions, ...world({ mint })]);
+  for (const player of [ANN, BEN]) log.ask(player, 'holdings.open');
+  const before = valueOf(log.query(BEN, 'holdings.mine'));
+  const items = [valueOf(log.ask(ANN, 'mint.fill'))];
+  const { lot } = valueOf<{ lot: number }>(log.ask(ANN, 'auctions.open', { items, gold: 1, forMs: 120_000 }));
+  valueOf(log.ask(BEN, 'auctions.bid', { lot, gold: 1 }));
+  log.pass(120_000);
+  assert.equal(log.query(BEN, 'auctions.lot', { lot }).kind, 'done');
+  log.learn(ANN, 'deleted');
+  log.pass(60_000);
+  assert.deepEqual(valueOf(log.query(BEN, 'holdings.mine')), before);
 });
 
 test('players who were erased before the revision get their tombstones after it', () => {
