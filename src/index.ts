@@ -5,6 +5,7 @@
 /// <reference path="./data-files.d.ts" />
 export { steamLogIn, type SteamOptions } from './adapters/issuers/steam.ts';
 export type { Capability } from './authoring/capability.ts';
+export type { PlayerGroups, SightContext } from './authoring/audiences/audience-types.ts';
 export type {
   Chance,
   CommandContext,

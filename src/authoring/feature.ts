@@ -23,6 +23,7 @@ import type {
 import type { RowLooks } from './look-types.ts';
 import { dueLooks, type LookOptions } from './looks.ts';
 import type { GameMap } from './maps/maps-api.ts';
+import type { PlayerGroups, SightContext, ThingsIn } from './audiences/audience-types.ts';
 import { mirroredIn } from './mirrors/mirror-source.ts';
 import type {
   DueRun,
@@ -133,7 +134,9 @@ export interface Feature<
   readonly guarantee: K;
   /** The parts that you passed to `feature()`. */
   readonly parts: P;
-  readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>>;
+  readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>> & {
+    readonly things: ThingsIn<P>;
+  };
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
@@ -218,6 +221,15 @@ export interface Feature<
       : 'maps lie in a region: make the feature regional',
     options?: PerZone,
   ): Feature<K, P, C, Q>;
+  /**
+   * Says which groups a player belongs to, and which groups see the player. It reads only that player's rows and mirrors,
+   * and runs again when they change. Players' calls wait as for `joined`. A world has one such rule, from API level 3.
+   */
+  sight(
+    run: K extends 'regional'
+      ? (context: SightContext<P>) => PlayerGroups
+      : 'players stand in regions: make the feature regional',
+  ): Feature<K, P, C & { readonly '~joined': true }, Q>;
   /** Names the feature's former name. The feature keeps its tables, and calls under the former name still work. */
   was(
     name: K extends Merging ? 'copies that change apart find a feature by its name alone' : string,
@@ -338,6 +350,7 @@ interface Steps extends SomeFeature {
   left(run: Run, options?: PerZone): Steps;
   changed(part: string, run: Run, options?: PerZone): Steps;
   opened(run: OpenedRun, options?: PerZone): Steps;
+  sight(run: Run): Steps;
   was(name: string): Steps;
   savedAs(version: number, tables: SavedState['tables'], duePerEntry?: number): Steps;
   at(at: string, run: DueRun['run'], options?: LookOptions & PerZone): Steps;
@@ -395,6 +408,8 @@ function built(plan: FeaturePlan): Steps {
     left: (run, options) => built({ ...plan, left: [...plan.left, withPerZone(run, options)] }),
     changed: (part, run, options) => built(withChanged(plan, part, withPerZone(run, options))),
     opened: (run, options) => built({ ...plan, opened: [...(plan.opened ?? []), withPerZone(run, options)] }),
+    // An empty `joined` makes the log track its players, and keep their rows in the zone where they stand.
+    sight: (run) => built({ ...plan, sight: [...(plan.sight ?? []), run], joined: [...plan.joined, () => {}] }),
     was: (formerly) => built({ ...plan, formerly }),
     savedAs: (version, tables, duePerEntry) => built({ ...plan, saved: { version, tables, duePerEntry } }),
     at: (at, run, options = {}) =>

@@ -23,6 +23,7 @@ import {
 } from './logged-calls.ts';
 import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './push.ts';
+import { sightHooks } from './audiences/sight-rule.ts';
 import { asRequest } from './requests-feature.ts';
 import { editFaultIn, playersIn } from './row-edits.ts';
 import { rowKeeping } from './row-keeping.ts';
@@ -106,6 +107,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored, removed) } : {}),
     due: ({ due: rows }) => rows.nextMs,
     [isIdle]: () => true,
+    ...sightHooks(name, plan, shown.isEmpty ? undefined : showing(shown).after),
     facts({ undoLog, tables: all, last }) {
       if (!undoLog.hasFollowed) return NONE;
       // Nobody else writes into its undo log, so all that has changed is its own.

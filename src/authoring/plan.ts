@@ -120,6 +120,8 @@ export interface FeaturePlan {
   readonly replied?: readonly RepliedRun[];
   readonly changed?: readonly ChangedRun[];
   readonly opened?: readonly OpenedRun[];
+  /** It holds the rules of `.sight`. `world()` refuses more than one. */
+  readonly sight?: readonly Run[];
   /** `world()` sets it for the regional features of a world with maps. */
   readonly maps?: WorldMaps | undefined;
   /** `world()` sets it for a studio's features, unless the world has `divisible: false`. */

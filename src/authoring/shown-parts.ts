@@ -10,6 +10,7 @@ import { SEEN_ROW_MAX } from '../wire/space/things.ts';
 import type { ShownRow } from '../world/shown-rows.ts';
 import type { Changed } from '../world/tables/undo-log.ts';
 import type { Table as Stored } from '../world/tables/table.ts';
+import type { Audience } from '../wire/space/audiences.ts';
 import type { Parts } from './context.ts';
 import { asksForPlayers } from './looks.ts';
 import { atlasesIn } from './maps/world-maps.ts';
@@ -24,6 +25,8 @@ interface ShownTable {
   readonly of: string;
   readonly place: string;
   readonly columns: readonly string[];
+  /** This column says who sees a row. */
+  readonly audience: string | undefined;
 }
 
 export class ShownParts {
@@ -109,9 +112,17 @@ function keyIn(table: Stored, key: Parameters<Stored['factOf']>[0]): unknown {
   return table.factOf(key, undefined).key;
 }
 
-function shownRow({ of, place, columns }: ShownTable, key: unknown, row: Row | undefined): ShownRow {
+function shownRow({ of, place, columns, audience }: ShownTable, key: unknown, row: Row | undefined): ShownRow {
   const at = row?.[place] as Spot | number | null | undefined;
-  return { of, key, place: at ?? null, row: Object.fromEntries(columns.map((name) => [name, row?.[name] ?? null])) };
+  const shown = {
+    of,
+    key,
+    place: at ?? null,
+    row: Object.fromEntries(columns.map((name) => [name, row?.[name] ?? null])),
+  };
+  if (audience === undefined) return shown;
+  const to = (row?.[audience] ?? null) as Audience | Audience[number] | null;
+  return { ...shown, shownTo: typeof to === 'object' ? to : [to] };
 }
 
 function shownTable(of: string, table: Table): ShownTable | undefined {
@@ -134,11 +145,11 @@ function shownTable(of: string, table: Table): ShownTable | undefined {
       `what players see of a row has at most ${SEEN_ROW_MAX} characters, and one of ${of} can have ${characters}: make texts shorter, or show fewer columns`,
     );
   }
-  return { of, place, columns };
+  return { of, place, columns, audience: table.audience };
 }
 
 /** A row with a player for its key is where the player is. */
-function ofPlayer(table: Table): string | undefined {
+export function ofPlayer(table: Table): string | undefined {
   const keys = columnsOf(table, 'key');
   return keys.length === 1 && keys[0] === 'player' ? keys[0] : undefined;
 }

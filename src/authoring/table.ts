@@ -36,6 +36,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly zoned?: { readonly column: string; readonly of: string | undefined };
   /** The column with the player who owns a row, which `ownedBy` sets. */
   readonly owner?: string;
+  /** The column that says who sees a row, which `shownTo` sets. */
+  readonly audience?: string;
   readonly [SHAPE]?: [Row, Key, Free, Found, Marks];
   /** Names the table's former name in its feature. The table keeps its rows. */
   was(name: string): Table<Row, Key, Free, Found, Marks>;
@@ -68,6 +70,11 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
    * maps, the key is the ID of a map's object, and the row stays with that map: `.zonedBy('id', { of: 'maps' })`.
    */
   zonedBy(column: Extract<keyof Row, string>, options?: { readonly of: string }): Table<Row, Key, Free, Found, Marks>;
+  /**
+   * Shows each row only to the audience in this column: a `t.player`, a group's name, or a list of either. `null` means
+   * everybody, and `[]` nobody. A feature's `.sight` says which groups a player belongs to. It needs API level 3.
+   */
+  shownTo(column: Extract<keyof Row, string>): Table<Row, Key, Free, Found, Marks>;
   /**
    * Gives each row to the player in a `t.player.key` column. With shards, the rows then live in that player's home.
    * Every read must name the owner: by the key, with `by('player', player)`, or in `where`. A player can own 1,000 rows
@@ -105,7 +112,7 @@ export function table<C extends Columns>(
 }
 
 function described(
-  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned' | 'owner'>,
+  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned' | 'owner' | 'audience'>,
 ): Table<never, never, never, never, never> {
   return {
     kind: 'table',
@@ -115,6 +122,7 @@ function described(
     foundBy: (found) => described({ ...facts, found: budgeted(found) }),
     checkedBy: (check) =>
       described({ ...facts, check: (before, after) => withinBudget('checkedBy', () => check(before, after)) }),
+    shownTo: (audience) => described({ ...facts, audience: String(audience) }),
     ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),
   };

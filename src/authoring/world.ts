@@ -13,6 +13,7 @@ import { loggedFeature } from './logged-feature.ts';
 import { refuseLooks } from './looks.ts';
 import { type MadeStock, takeMadeStock, type WithMadeStock } from './made-stock.ts';
 import { plotsFeature } from './maps/plots-feature.ts';
+import { refuseAudiences } from './audiences/refuse-audiences.ts';
 import { worldMapsOf } from './maps/world-maps.ts';
 import { mergingFeature } from './merging-feature.ts';
 import { mirrorFeatures } from './mirrors/mirror-features.ts';
@@ -73,6 +74,7 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const catalogue = catalogueIn(parts as readonly object[], hasOptions);
   const setup = hasOptions ? [setupBy(options, own, catalogue)] : [];
   const names = new Names(features);
+  refuseAudiences(features);
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);

@@ -80,6 +80,8 @@ export const FIRST_LEVELS = {
   'own-locks': 3,
   /** Tables and event handlers may name an owner. */
   owners: 3,
+  /** Rows and players may be shown only to some groups. */
+  audiences: 3,
   /** Rows may own goods, rules have `move` and `try`, and kinds may be untradeable. */
   bags: 3,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */

@@ -29,10 +29,11 @@ export type { ByCode, EnterOptions, EnterRefusal, Entering, Entrance } from './e
 export type { Seen } from './motion.ts';
 export type { WalkProgress } from './gait.ts';
 export type { MapPlayer, MapThing, PlayerMap } from './player-map.ts';
-export type { Player, Position, Session } from './player.ts';
+export type { Player, Position, Session, ThingInSight } from './player.ts';
 export type { ClientState, StoredSession } from './session-terms.ts';
 export type { StockCalls } from './stock-world.ts';
 export type { ThingChange } from './things.ts';
+export type { ThingOf, ThingTable, TypedThings } from './typed-things.ts';
 export type { Pending, Pushed, WorldCalls } from './world-calls.ts';
 export type { OwnCall, OwnCalls } from '../wire/calls/feature-calls.ts';
 export type { RegionLost, StatedBound } from '../wire/clients/player.ts';

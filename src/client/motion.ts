@@ -23,6 +23,7 @@ import {
   encodeUpdate,
   FORGET_AFTER_MS,
   HEARTBEAT_MS,
+  VANISHED,
 } from '../wire/space/motion.ts';
 
 const SEQUENCE_END: number = 2 ** 32;
@@ -255,7 +256,8 @@ export class Others {
   ): number {
     const atMs = this.#clock.localMs(stampMs, nowMs);
     for (const { player, lat, lon, north, east } of avatars) {
-      if (player !== self) this.#told.set(player, { lat, lon, north, east, atMs, seenAtMs: nowMs });
+      if (lat === VANISHED.lat && north === VANISHED.north) this.#told.delete(player);
+      else if (player !== self) this.#told.set(player, { lat, lon, north, east, atMs, seenAtMs: nowMs });
     }
     return atMs;
   }

@@ -14,6 +14,7 @@ import type { HeardCalls } from './known-calls.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
+import { type TypedThings, typedThings } from './typed-things.ts';
 import type { ThingChange } from './things.ts';
 import { Watches } from './watches.ts';
 import type { Pending, Stop, WorldCalls } from './world-calls.ts';
@@ -94,11 +95,17 @@ export interface Position {
   on(listener: (motion: Motion) => void): Stop;
 }
 
+/** A thing as `position.thingsOf` returns it. */
+export interface ThingInSight extends SeenThing {
+  /** The thing's position in tiles. It's `undefined` unless the player is on a map. */
+  readonly point: Point | undefined;
+}
+
 interface Own<World> {
   /** The player's log-in and connection. */
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
-  readonly position: Position;
+  readonly position: Position & TypedThings<World, ThingInSight>;
   /** The ways in which the player logs in, and the account's characters. All characters share it. */
   readonly account: Account<World, Player<World>>;
 }
@@ -155,7 +162,7 @@ export function playerOf<World>(client: Client, calls: HeardCalls, owner: Owner<
   };
   return facing<World, Own<World>>(carrier, {
     session: sessionOf(client),
-    position: positionOf(client, carrier),
+    position: positionOf(client, carrier) as Own<World>['position'],
     account: 'account' in owner ? owner.account : accountOf<World, Player<World>>(client, carrier),
   });
 }
@@ -248,6 +255,10 @@ export function positionOf(client: Client, carrier: Carrier): Position {
   const part = <Name extends 'enter' | 'leave' | 'of'>(name: Name): Position[Name] =>
     partOf(carrier, `position.${name}`) as Position[Name];
   return {
+    ...typedThings(
+      () => client.things.values(),
+      (thing) => ({ ...thing, point: client.map?.pointOf(thing.place) }),
+    ),
     enter: part('enter'),
     leave: part('leave'),
     of: part('of'),

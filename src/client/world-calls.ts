@@ -92,7 +92,7 @@ type CallsTo<Feature, IsLive = true> =
 /** `World` may be the type of a whole module, with its `logIns`. The features are then its default export. */
 type Features<World> = World extends { readonly default: infer File } ? File : World;
 /** A world file without types offers nothing that is known here. */
-type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : OfferOf<Features<World>>;
+export type KnownOffer<World> = [OfferOf<Features<World>>] extends [never] ? unknown : OfferOf<Features<World>>;
 
 /** A world without options has all stock features, and so does one whose type isn't known. */
 type StockName<World> = SystemName | Extract<keyof StockWorld, StockOf<Features<World>>>;

@@ -50,6 +50,7 @@ export function featureClass(named: NamedFeature, namespace: string): readonly s
       pushMethod(open, push, sentAs, value),
     ),
   ];
+  for (const [table, shown] of Object.entries(feature.tables ?? {})) types.declareThing(name, table, shown);
   const usesClient = calls.length + pushes.length > 0;
   return block(
     [docLine(`The feature ${name}. Its guarantee is ${feature.guarantee}.`), `public sealed partial class ${type}`],

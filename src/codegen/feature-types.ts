@@ -21,6 +21,7 @@ import {
 } from './held-value.ts';
 import { joinedForm } from './joined-form.ts';
 import { block, docLine, indented, INHERITED, literal, pascalCase, Scope } from './spelling.ts';
+import { thingClass } from './thing-class.ts';
 
 export type ObjectForm = Extract<ShownForm, { readonly kind: 'object' }>;
 
@@ -45,6 +46,8 @@ export class FeatureTypes {
   readonly #scope: Scope;
   readonly #declarations: (readonly string[])[] = [];
   readonly #rows = new Map<string, CSharpType>();
+  /** It holds the fields of each declared class, by the class's name. */
+  readonly #fields = new Map<string, readonly Field[]>();
 
   /** `path` is the full name of the feature's class. `scope` holds the names of its members. */
   constructor(path: string, scope: Scope) {
@@ -68,6 +71,15 @@ export class FeatureTypes {
       `public const string Table = ${literal(`${feature}.${name}`)};`,
     ];
     this.#rows.set(name, this.#class({ kind: 'object', fields: columns }, `${pascalCase(name)}Row`, { about, table }));
+  }
+
+  /** Declare things last, so that they take no name which a released program uses. */
+  declareThing(feature: string, name: string, table: ShownTable): void {
+    const fields = this.#fields.get(this.#rows.get(name)?.type ?? '');
+    if (table.seen === undefined || fields === undefined) return;
+    this.#declarations.push(
+      thingClass(this.#scope.claim(`${pascalCase(name)}Thing`), `${feature}.${name}`, table, fields),
+    );
   }
 
   /** Returns the C# type for a form. `name` names the enum or class, if the form needs one. */
@@ -200,6 +212,7 @@ export class FeatureTypes {
       ...(row === undefined ? [] : ['Table']),
     ]);
     const fields = this.fields(form, type).map((field) => ({ ...field, name: scope.claim(pascalCase(field.key)) }));
+    this.#fields.set(type, fields);
     const properties = fields.map(({ held, name, preset = held.empty, limits }) => [
       ...(limits === '' ? [] : [docLine(limits)]),
       `public ${held.type} ${name} { get; set; }${preset === undefined || preset === 'null' ? '' : ` = ${preset};`}`,

@@ -119,6 +119,8 @@ export class ReplicaSet implements Group, RuledLog {
   #nextTicket = 1;
   /** The epoch as whose primary this copy has said what there is to be seen. */
   #shownIn = 0;
+  /** The log ended here at that time. */
+  #inherited = 0;
   /** What was last told of a folder that went back in time. */
   #reportedBack = '';
   #reportedStanding: CopySummary | undefined;
@@ -322,6 +324,13 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#copy.standing;
   }
 
+  /** It's `true` once this copy is primary, and has applied and reported all entries of former primaries. */
+  get hasTakenOver(): boolean {
+    const copy = this.#copy;
+    if (!copy.isPrimary || this.#shownIn !== copy.promised) return false;
+    return Math.min(this.#state.applied, copy.reached('quorum')) >= this.#inherited;
+  }
+
   status(): CopyStatus {
     return copyStatus(this.#options.self, this.#copy.status, {
       region: this.name,
@@ -426,6 +435,7 @@ export class ReplicaSet implements Group, RuledLog {
     const { promised, isPrimary } = this.#copy;
     if (shown === undefined || !isPrimary || this.#shownIn === promised || this.#notices.isFull) return;
     this.#shownIn = promised;
+    this.#inherited = this.#copy.last;
     this.#notices.hold(this.#state.applied, shown());
   }
 

@@ -30,6 +30,7 @@ import { traitsOf } from '../world/stock-mark.ts';
 import { letterCountsIn } from '../world/zones/lost-moves.ts';
 import { ownersNotice } from '../world/zones/owner-notices.ts';
 import { Auditor } from './auditor.ts';
+import type { LogSight } from '../world/player-sight.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
 import { LostAnswers } from './events/lost-answers.ts';
@@ -154,6 +155,11 @@ export class RegionCopies {
   spawnFor(region: number, place: Place): Place | undefined {
     const set = this.sets.get(region);
     return (set && serviceValue(appearsAt, set.read(serviceQuery(appearsAt, { place })))) ?? undefined;
+  }
+
+  /** Returns `undefined` unless the log's rules have `.sight`. */
+  sightIn(log: number): LogSight | undefined {
+    return this.#machines.get(log)?.space.sight;
   }
 
   lacksRowsOf(log: number, player: PlayerId): boolean {

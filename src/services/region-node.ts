@@ -26,6 +26,7 @@ import { openSurvey } from './gateway/survey.ts';
 import { Visits } from './gateway/visits.ts';
 import { type AskingRoute, GroupCalls } from './calls/group-calls.ts';
 import { hearRefusal } from './cluster-join.ts';
+import { failedFeatures } from './failed-features.ts';
 import type { ProbedRegionParts, RegionProbe } from './node-probe.ts';
 import type { NodeRole, NodeSetting } from './node-role.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
@@ -245,6 +246,10 @@ function openSpaces(
       const set = copies.sets.get(log);
       return set === undefined ? done(false) : claimIn(set)(players, done);
     },
+    hasSight: () => featuresNow(setting).some(({ sight }) => sight !== undefined),
+    sightIn: (log) => copies.sightIn(log),
+    hasTakenOver: (log) => copies.sets.get(log)?.hasTakenOver === true,
+    failed: failedFeatures(setting),
     hasMaps: () => hasMaps(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
     workTimes: ports.machine.workTimes,
@@ -284,7 +289,7 @@ function openGateway(
   const home = (regions.find(({ copies }) => copies[0] === self) ?? regions[0])?.name ?? '';
   const shards = knownShards(setting, asked);
   const cache = ports.cache ?? new MemoryCache(clock);
-  const profiles = new Profiles({ cache, clock, calls, presences });
+  const profiles = new Profiles({ cache, clock, calls, presences, isHidden: (player) => o.spaces.isHidden(player) });
   const { identities, browser } = openIdentities(setting, cache);
   const accounts = openAccounts(setting, { cache, calls, region: home, shards, identities });
   const standsIn = (player: PlayerId): string | undefined => (presences.mapsRegion ?? presences.regionOf(player))?.name;

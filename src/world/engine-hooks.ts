@@ -9,6 +9,7 @@ import type { ShownRow } from './shown-rows.ts';
 import type { GoodsRecord } from './held-rows.ts';
 import type { RowKeeping } from './row-keeping.ts';
 import type { Renaming } from './tables/renaming.ts';
+import type { SightRule } from './player-sight.ts';
 import type { Table } from './tables/table.ts';
 import type { UndoLog } from './tables/undo-log.ts';
 import type { StockTraits } from './stock-traits.ts';
@@ -50,6 +51,8 @@ export interface EngineHooks<State> {
   readonly asksLogs?: { readonly bytesMax: number };
   /** Returns the rows that players in sight can see. */
   shown?(state: State): Iterable<ShownRow>;
+  /** Says which groups each player belongs to, and which groups see them. */
+  readonly sight?: SightRule<State>;
   /**
    * The features in other logs that a stock feature sends events or background tasks to. It can't work without them.
    */

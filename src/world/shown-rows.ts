@@ -4,6 +4,7 @@
 // becomes primary, one notice holds all rows. `services/space/sights.ts` takes these notices; no player gets them as they are.
 import type { Notice } from '../protocols/state-machine.ts';
 import type { Spot } from '../wire/spot.ts';
+import type { Audience } from '../wire/space/audiences.ts';
 
 /** No push of a feature has this name. */
 export const SHOWN_PUSH = '$shown';
@@ -18,6 +19,8 @@ export interface ShownRow {
   readonly place: Spot | number | null;
   /** The columns that players see. */
   readonly row: Readonly<Record<string, unknown>>;
+  /** Only a table with `.shownTo` has it. It's `null` if everybody sees the row. */
+  readonly shownTo?: Audience | null;
   /** The row is gone because it moved to this other log of the region, which shows it soon. */
   readonly movedTo?: number;
 }

@@ -8,6 +8,7 @@ import type { Feature } from './feature.ts';
 import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
+import { type LogSight, logSightOf } from './player-sight.ts';
 import type { RunningFeatures } from './running-features.ts';
 import { argsOf, mayCommand, readable } from './replies.ts';
 import type { ShownRow } from './shown-rows.ts';
@@ -30,6 +31,8 @@ export function lookMetresOf(features: readonly Feature[]): number {
 }
 
 export class SpaceRules {
+  /** It's `undefined` unless a feature of the log has `.sight`. */
+  sight: LogSight | undefined;
   readonly #parts: () => RunningFeatures;
   readonly #zones: Pick<GuardHolder, 'hooks'>;
   #seesPlaces = false;
@@ -45,6 +48,10 @@ export class SpaceRules {
     const features = this.#parts().all.map(({ feature }) => feature);
     this.#seesPlaces = features.some(({ seesPlaces }) => seesPlaces === true);
     this.#looksAround = features.some(({ looking }) => looking !== undefined);
+    this.sight = logSightOf(
+      () => this.#parts().all,
+      (player) => this.zone?.has(player) !== false,
+    );
   }
 
   /** Whether any feature has rules that look around. */

@@ -1,8 +1,12 @@
 // Which methods and types the generated C# has. `test/processes/csharp-types.test.ts` compiles and runs it.
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import test from 'node:test';
 import { readDescription } from '../../src/codegen/read-description.ts';
 import { worldSource } from '../../src/codegen/world-source.ts';
+import { compileCSharp, librarySources, withoutMono } from '../support/mono.ts';
+import { studioFolder } from '../support/studio-folder.ts';
 
 const nothing = { kind: 'nothing' };
 const query = { kind: 'query', args: nothing, value: nothing, refusals: [] };
@@ -40,4 +44,19 @@ test('a feature named like a class of the library or an engine keeps its propert
     sourceOf({ camera: feature, client: feature }),
     /public CameraFeature Camera \{[^]*public ClientFeature Client \{/,
   );
+});
+
+test("a thing's class has its key and its seen columns, and compiles", { skip: withoutMono }, async (t) => {
+  const number = { kind: 'integer', min: 0, max: 9 };
+  const columns = { id: number, kind: { kind: 'word', words: ['pit', 'net'] }, thing: number, damage: number };
+  const tables = { traps: { columns, key: ['id'], seen: ['kind', 'thing'] }, scores: { columns, key: ['id'] } };
+  const source = sourceOf({ field: { guarantee: 'regional', calls: {}, tables } });
+  assert.doesNotMatch(source, /ScoresThing|Row\["damage"\]/);
+  const game = `class Play { public static long Pit(BlueMarble.Thing thing) {
+    var trap = Game.Field.TrapsThing.From(thing);
+    return trap?.Kind == Game.Field.TrapsRowKind.Pit ? trap.Key : 0;
+  } }`;
+  const file = join(studioFolder(t), 'World.cs');
+  writeFileSync(file, source + game);
+  await compileCSharp(t, 'game.dll', [...librarySources(), file]);
 });

@@ -63,6 +63,19 @@ test('a healer blesses a friend within 30 metres, and counts the players around'
   assert.partialDeepStrictEqual(await ann['healers']?.['count']?.({}), { value: 2 });
 });
 
+test('only the clan sees a trap and a cloaked scout', async (t) => {
+  const game = await simulate(await listedFeatures(t, 'build/places.md', 'scouts.ts'));
+  const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];
+  await game.call('clans.assign', { player: ann.session.player, clan: 'red' }).orThrow();
+  for (const each of [ann, bob]) each.position.enter(PARIS);
+  for (const call of ['hide', 'lay']) await ann['scouts']?.[call]?.().orThrow();
+  for (const [count, clan] of ['blue', 'red'].entries()) {
+    await game.call('clans.assign', { player: bob.session.player, clan }).orThrow();
+    await game.pass('1 s');
+    assert.deepEqual([bob.position.things.length, bob.position.others.size], [count, count]);
+  }
+});
+
 test('a hound runs around the wall to its player, also when the primary dies', { skip: untilNight }, async (t) => {
   const game = await simulate(await listedFeatures(t, 'build/maps.md', 'hounds.ts'), { shards: 3 });
   const [ann, bob] = [await game.player<Player>('ann'), await game.player<Player>('bob')];

@@ -36,6 +36,8 @@ export interface ProfilesOptions {
   readonly clock: Clock;
   readonly calls: GroupCalls;
   readonly presences: Pick<Presences, 'regions' | 'regionOf'>;
+  /** A hidden player looks like one who isn't in the world. */
+  isHidden?(player: PlayerId): boolean;
 }
 
 export class Profiles {
@@ -88,7 +90,8 @@ export class Profiles {
       players.map(async (player, at) => {
         const kept = known[2 * at] ?? ((lookUps += 1) <= LOOK_UPS_MAX ? await this.#lookUp(player) : undefined);
         const name = kept === undefined || kept === NAMELESS ? null : kept;
-        return { player, name, region: presences.regionOf(playerId(player))?.name ?? known[2 * at + 1] ?? null };
+        const region = this.#o.isHidden?.(playerId(player)) === true ? undefined : presences.regionOf(playerId(player));
+        return { player, name, region: region?.name ?? known[2 * at + 1] ?? null };
       }),
     );
   }
@@ -115,7 +118,8 @@ export class Profiles {
 
   #sendPresent(): void {
     const place = this.#o.clock.wallMs();
-    const present = Array.from(this.#o.presences.regions(), ([player, value]): CachedValue => {
+    const shown = [...this.#o.presences.regions()].filter(([player]) => this.#o.isHidden?.(playerId(player)) !== true);
+    const present = shown.map(([player, value]): CachedValue => {
       return { key: regionKey(player), value, place, forMs: PRESENT_MS };
     });
     if (present.length > 0) this.#keep(present);

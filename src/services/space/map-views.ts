@@ -1,7 +1,7 @@
 // Makes the dashboard's views of a world's maps: the list with its counts, and the scene of one map.
 //
 // The primary of the maps' region answers a supervisor with it. It keeps nothing, so it costs nothing while no page asks.
-// A scene holds only what players on that map could see.
+// A scene holds only what all players on that map could see.
 import { toBase64Url } from '../../base/base64url.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
@@ -44,6 +44,7 @@ export interface WatchedMaps {
   readonly terrain: Terrain;
   readonly players: Iterable<Standing>;
   readonly things: PlacedThings;
+  isHidden?(player: PlayerId): boolean;
   /** Things walk by this time, in Unix milliseconds. */
   readonly wallMs: number;
 }
@@ -59,7 +60,9 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQu
   const open = [...terrain.all()];
   const scenes = requests.map((request) => {
     const map = request.map === null ? terrain.stayOf(request.player).map : open.find(({ id }) => id === request.map);
-    const scene = map === undefined ? null : sceneOf(map, playersOn.get(map.id) ?? [], request, watched);
+    const isSecret =
+      request.map === null && request.player > 0 && watched.isHidden?.(playerId(request.player)) === true;
+    const scene = map === undefined || isSecret ? null : sceneOf(map, playersOn.get(map.id) ?? [], request, watched);
     return { kind: 'scene', wish: request, map: scene } as const;
   });
   return { list: wantsList ? listOf(open, playersOn, watched) : undefined, scenes };

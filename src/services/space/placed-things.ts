@@ -4,7 +4,7 @@
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { type Thing, thingId } from '../../wire/space/things.ts';
-import type { Things } from '../../world/space/things.ts';
+import { isPublic, type Things } from '../../world/space/things.ts';
 
 type PlayerRow = Omit<Thing, 'place'>;
 
@@ -25,7 +25,7 @@ export class PlacedThings {
   constructor(shown: ShownThings | undefined) {
     this.#shown = shown;
     const rows = [...(shown?.here ?? [])].flatMap((player) => this.movingWith(player));
-    this.#carried = new Set(rows.flatMap((row) => shown?.things.get(thingId(row)) ?? []));
+    this.#carried = new Set(rows.flatMap((row) => shown?.things.get(thingId(row)) ?? []).filter(isPublic));
   }
 
   /** The counts at the places of one map add up to its number of things. The work grows with cells, not with things. */
@@ -36,7 +36,9 @@ export class PlacedThings {
 
   /** Returns the things within so many metres north, south, east or west of the place, and perhaps some beyond. */
   within(place: Place, metres: number): readonly Thing[] {
-    return this.#shown?.things.within(place, metres).filter((thing) => !this.#carried.has(thing)) ?? [];
+    return (
+      this.#shown?.things.within(place, metres).filter((thing) => isPublic(thing) && !this.#carried.has(thing)) ?? []
+    );
   }
 
   movingWith(player: PlayerId): readonly PlayerRow[] {

@@ -13,10 +13,12 @@ import type { SharedFrame, SpaceMessage } from '../../wire/space/space.ts';
 import { encodeThings, type Thing, thingId } from '../../wire/space/things.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { nearestFirst, type SceneFrames } from '../../world/space/nearest-frames.ts';
+import type { PlayerAudience } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
-import { type ThingSearch, Things } from '../../world/space/things.ts';
+import { type ThingSearch, Things, isPublic } from '../../world/space/things.ts';
+import type { Membership } from '../../world/space/hidden-things.ts';
 import { PlacedThings } from './placed-things.ts';
 import { ThingsOutbox } from './things-outbox.ts';
 import type { RegionPlan } from '../topology/topology.ts';
@@ -58,6 +60,12 @@ export interface SightsOptions {
   toGateway(gateway: NodeId, region: number, message: SpaceMessage): void;
   /** Where a player stands in a log of this node, or in a zone next to it; `undefined` if that is elsewhere. */
   standsIn(region: number, player: PlayerId): Place | undefined;
+  /** Returns who sees a player, by the rows of a log here. */
+  audienceOf?(region: number, player: PlayerId): PlayerAudience;
+  /** Returns the groups of a player of this gateway. */
+  readonly membershipOf?: (player: PlayerId) => Membership;
+  /** Returns whether a new primary has yet to report entries of the former one. */
+  isBehind?(region: number): boolean;
   /** Names at least the players for whom `standsIn` has a place. */
   playersIn(region: number): Iterable<PlayerId>;
   /** Where a player of this gateway stands; `undefined` while in no region. */
@@ -79,6 +87,8 @@ interface OwnRegion {
   /** Rows that are to be shown, the next one first. */
   rows: ShownRow[];
   expiredAtMs: number;
+  /** It's `true` once a table with `.shownTo` has reported a row. */
+  hasAudiences: boolean;
   /** Rows that are wherever their players are. */
   readonly avatars: Map<PlayerId, Omit<Thing, 'place'>[]>;
   /** Players whose rows are shown: most of those who have some were here long ago. */
@@ -100,7 +110,7 @@ export class Sights {
 
   constructor(options: SightsOptions) {
     this.#o = options;
-    this.#scenes = new Scenes(options.regions, options.territory);
+    this.#scenes = new Scenes(options.regions, options.territory, options.membershipOf);
   }
 
   /** Tiles have other owners. Views follow when they are shown next. */
@@ -166,6 +176,15 @@ export class Sights {
       for (const player of players) this.#sendAll(this.#scenes.takeWithMotion(playerId(player), nowMs));
   }
 
+  /** The player's audience may have changed, and with it that of the rows that move with them. */
+  showAgain(region: number, player: PlayerId): void {
+    const own = this.#own.get(region);
+    const rows = own?.avatars.get(player);
+    if (own === undefined || rows === undefined) return;
+    for (const row of rows) this.#putWith(own, player, row);
+    this.#gather(own);
+  }
+
   /** Another node has the region now. */
   closed(region: number): void {
     this.#own.get(region)?.outbox.stop();
@@ -179,14 +198,20 @@ export class Sights {
 
   /** All that a region here shows, for the dashboard. */
   placedIn(region: number): PlacedThings {
-    return new PlacedThings(this.#own.get(region));
+    return new PlacedThings(this.#isOutdated(region) ? undefined : this.#own.get(region));
   }
 
   /** One frame of what is near a player of a region here, for somebody who looks on. */
   lookAt(region: number, player: PlayerId): readonly Uint8Array[] {
+    if (this.#o.audienceOf?.(region, player) !== undefined || this.#isOutdated(region)) return [];
     const place = this.#o.standsIn(region, player);
     const nowMs = this.#o.clock.wallMs();
-    const all = place === undefined ? [] : this.around(region, place).map((thing, at) => ({ number: at + 1, thing }));
+    const all =
+      place === undefined
+        ? []
+        : this.around(region, place)
+            .filter(isPublic)
+            .map((thing, at) => ({ number: at + 1, thing }));
     const nearest = place === undefined ? [] : nearestFirst(all, place, nowMs);
     const put = firstWithin(nearest, LOOKED_AT_MAX, 'listed-rows', 'the dashboard');
     return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);
@@ -197,6 +222,7 @@ export class Sights {
     const own = this.#own.get(region);
     // Until all rows are there a gateway gets no answer, and asks again.
     if (message.kind !== 'watch-things' || own === undefined || own.rows.length > 0) return;
+    if (this.#isOutdated(region)) return;
     if (own.outbox.isBusy(from)) own.things.stillWatched(from, message.cells, this.#nowMs);
     else own.things.watched(from, message.cells, this.#nowMs);
     this.#send(region, own);
@@ -209,6 +235,11 @@ export class Sights {
     for (const cancel of this.#gathering.values()) cancel();
   }
 
+  /** The last entries of a former primary may have hidden some of the rows that are shown here. */
+  #isOutdated(region: number): boolean {
+    return this.#own.get(region)?.hasAudiences === true && this.#o.isBehind?.(region) === true;
+  }
+
   #begun(number: number): OwnRegion {
     const { clock, regions, territory } = this.#o;
     const named = territory?.regionOf(number)?.number ?? number;
@@ -219,6 +250,7 @@ export class Sights {
       things: new Things(sightMetres, clock.wallMs() * 1_000),
       outbox: new ThingsOutbox(clock, (gateway, message) => this.#o.toGateway(gateway, number, message)),
       rows: [],
+      hasAudiences: false,
       expiredAtMs: this.#nowMs,
       avatars: new Map(),
       here: new Set(),
@@ -228,17 +260,36 @@ export class Sights {
   #takeRows(region: number): void {
     const own = this.#own.get(region);
     if (own === undefined) return;
-    for (const { of, key, place: at, row, movedTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
+    for (const { of, key, place: at, row, movedTo, shownTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
       const thing = { of, key: JSON.stringify(key) };
       const place = typeof at === 'number' ? this.#with(own, { ...thing, row: JSON.stringify(row) }, playerId(at)) : at;
       if (at === null) this.#forget(own, thing, key);
       if (place === null) own.things.remove(thingId(thing), movedTo !== undefined);
-      else own.things.put({ ...thing, place, row: JSON.stringify(row) }, this.#o.clock.wallMs());
+      else if (typeof at === 'number') this.#putWith(own, playerId(at), { ...thing, row: JSON.stringify(row) });
+      else
+        own.things.put(
+          { ...thing, place, row: JSON.stringify(row), ...(shownTo && { shownTo }) },
+          this.#o.clock.wallMs(),
+        );
+      own.hasAudiences ||= shownTo !== undefined;
     }
     if (own.rows.length > 0) return this.#o.clock.defer(() => this.#takeRows(region));
-    if (!own.things.hasNews || this.#gathering.has(region)) return;
+    this.#gather(own);
+  }
+
+  #gather({ region, things }: OwnRegion): void {
+    if (!things.hasNews || this.#gathering.has(region)) return;
     const cancel = this.#o.clock.wakeAt(this.#nowMs + GATHER_MS, () => this.sendGathered(region));
     this.#gathering.set(region, cancel);
+  }
+
+  /** Shows a player's row to that player and their audience. While the audience is unknown, the row stays as it was. */
+  #putWith(own: OwnRegion, player: PlayerId, row: Omit<Thing, 'place'>): void {
+    const place = this.#o.standsIn(own.region, player);
+    const audience = place && this.#o.audienceOf?.(own.region, player);
+    if (place === undefined || audience === 'unknown') return;
+    own.here.add(player);
+    own.things.put({ ...row, place, ...(audience && { shownTo: [player, ...audience] }) }, this.#o.clock.wallMs());
   }
 
   /** Remembers a player's row; returns where it is by now. */
@@ -271,8 +322,7 @@ export class Sights {
       const [rows, place] = [own.avatars.get(player), this.#o.standsIn(region, player)];
       if (rows === undefined || place === undefined) continue;
       own.here.add(player);
-      for (const row of rows)
-        if (!own.things.isIn(thingId(row), place)) own.things.put({ ...row, place }, this.#o.clock.wallMs());
+      for (const row of rows) if (!own.things.isIn(thingId(row), place)) this.#putWith(own, player, row);
     }
   }
 

@@ -19,6 +19,8 @@ import { FRAMES_MAX, type SharedFrame, type SpaceMessage } from '../../wire/spac
 import type { SpaceStatus } from '../../wire/status/status.ts';
 import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { type Found, PHASES, Region, type SeenPerson, type TickFrame } from '../../world/space/region.ts';
+import type { PlayerAudience } from '../../wire/space/audiences.ts';
+import { type LogSight, OPEN_SIGHT } from '../../world/player-sight.ts';
 import { Residents, UNNAMED_MS_MAX } from '../../world/space/residents.ts';
 import type { Territory } from '../../world/space/territory.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
@@ -26,6 +28,7 @@ import { ZoneEdges } from '../../world/space/zone-edges.ts';
 import { type MapLog, MapSpace } from './map-space.ts';
 import { type Claim, NewcomerClaims } from './newcomer-claims.ts';
 import { Overload, type OverloadOptions, SLOW_TICK_MS } from './overload.ts';
+import { ResidentSights } from './resident-sights.ts';
 import { TickBursts } from './tick-bursts.ts';
 import { RecentMax } from '../../base/recent-max.ts';
 import { nextTickMs } from '../../base/ticks.ts';
@@ -39,6 +42,8 @@ const SHOWN_MS = 50;
 const GATHERED_MS = 1_500;
 /** How often an empty region turns. Its node wakes so often anyway. */
 const REST_MS = 100;
+/** Hidden players can give each viewer frames of their own, so a message also ends after this many bytes. */
+const FRAMES_BYTES_MAX = 1_000_000;
 
 export interface SpaceOptions {
   readonly plan: RegionPlan;
@@ -54,6 +59,11 @@ export interface SpaceOptions {
   readonly claim?: Claim;
   /** Whether another log has this player's rows. */
   lacksRowsOf?(player: PlayerId): boolean;
+  /** Returns `undefined` in a world without `.sight`. */
+  sight?(): LogSight | undefined;
+  audienceChanged?(player: PlayerId): void;
+  /** The rule of `.sight` has thrown. */
+  failed?(at: string, cause: unknown): void;
   /** Without it, the space doesn't know its load, and never degrades. */
   readonly meter?: Pick<OverloadOptions, 'name' | 'workTimes'>;
   readonly clock: Clock;
@@ -82,6 +92,7 @@ export class Space {
   #edges: ZoneEdges | undefined;
   readonly #claims: NewcomerClaims;
   #overload: Overload | undefined;
+  #sights: ResidentSights | undefined;
   #phases = 0;
   #openedAtMs = 0;
   /** While the region rests: when its next phase was due. */
@@ -144,6 +155,33 @@ export class Space {
   /** Returns where rules still see a player who has quit beyond the edge of a zone. */
   quitBeyond(player: PlayerId): Place | undefined {
     return this.#edges?.quitters.placeOf(player, this.#nowMs);
+  }
+
+  /** Returns who sees the player, by this log's rows. */
+  audienceOf(player: PlayerId): PlayerAudience {
+    const log = this.#options.sight?.();
+    if (log === undefined) return undefined;
+    const sight = log.of(player, (at, cause) => this.#options.failed?.(at, cause));
+    return sight === undefined ? 'unknown' : sight.shownTo;
+  }
+
+  /** Hides and shows players as the log says now. */
+  reviewSights(): void {
+    const log = this.#options.sight?.();
+    if ((log ?? this.#sights) === undefined || !this.isOpen) return;
+    this.#sights ??= new ResidentSights({
+      region: this.#region,
+      residents: this.#residents,
+      toGateway: this.#options.toGateway,
+      placed: () => this.placed(),
+      failed: (at, cause) => this.#options.failed?.(at, cause),
+      changed: (player) => {
+        this.#edges?.showAgain(player);
+        this.#options.audienceChanged?.(player);
+      },
+    });
+    this.#sights.review(log ?? OPEN_SIGHT, this.#nowMs);
+    if (log === undefined) this.#sights = undefined;
   }
 
   /** Zones or tiles have changed, or the world's rules. `news` go on to the gateways. */
@@ -226,6 +264,7 @@ export class Space {
     this.#maps?.close();
     this.#maps = undefined;
     this.#overload = undefined;
+    this.#sights = undefined;
     this.#edges = undefined;
     this.#region = this.#newRegion();
     this.#residents = new Residents(this.#region);
@@ -329,6 +368,7 @@ export class Space {
     // An entry that is repeated says nothing new, and the player may have walked on.
     const isRepeated = this.#residents.isUnder(message);
     const reply = this.#residents.enter(gateway, message, this.#nowMs, found);
+    if (reply.kind === 'entered' && !isRepeated) this.#sights?.entered(playerId(player));
     // A client learns its map before its call is answered.
     if (reply.kind === 'entered') this.#maps?.tell(playerId(player), this.#nowMs);
     if (reply.kind === 'entered' && !isRepeated)
@@ -403,6 +443,7 @@ export class Space {
     // A burst ends early once if that makes the next tick begin with a burst.
     const due = Math.min(PHASES, passed) - ((this.#maps?.region.nextPhase ?? 0) % phases);
     const frames: TickFrame[] = [];
+    this.reviewSights();
     if ((this.#phases % PHASES) + due >= PHASES) this.#residents.expire(startMs);
     for (let turn = 0; turn < due; turn++) this.#region.turn(startMs, (frame) => frames.push(frame));
     this.#show(frames);
@@ -437,16 +478,19 @@ export class Space {
       }
     }
     for (const [gateway, shared] of byGateway) {
-      for (let at = 0; at < shared.length; at += FRAMES_MAX)
-        this.#options.toGateway(gateway, { kind: 'frames', frames: shared.slice(at, at + FRAMES_MAX) });
+      for (let from = 0, to = 0; from < shared.length; from = to) {
+        const end = Math.min(shared.length, from + FRAMES_MAX);
+        for (let bytes = 0; to < end && bytes < FRAMES_BYTES_MAX; to++) bytes += shared[to]?.bytes.length ?? 0;
+        this.#options.toGateway(gateway, { kind: 'frames', frames: shared.slice(from, to) });
+      }
     }
   }
 
   #showGhosts(): void {
     const { plan, toRegion } = this.#options;
     if (!(this.#region instanceof Region)) return;
-    for (const { to, bytes } of this.#region.takeGhosts()) {
-      toRegion(to, { kind: 'ghosts', from: plan.number, bytes });
+    for (const { to, ...ghosts } of this.#region.takeGhosts()) {
+      toRegion(to, { kind: 'ghosts', from: plan.number, ...ghosts });
     }
   }
 

@@ -21,12 +21,15 @@ import { regionAt } from '../../world/space/region-map.ts';
 import { Region } from '../../world/space/region.ts';
 import type { Residents } from '../../world/space/residents.ts';
 import { Territory } from '../../world/space/territory.ts';
+import type { Fault } from '../../world/entry-work.ts';
+import { type LogSight, OPEN_SIGHT, UNKNOWN_SIGHT } from '../../world/player-sight.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 import { OWNERS_PUSH, ownersIn } from '../../world/zones/owner-notices.ts';
 import type { BatchedSender } from '../calls/batched-sender.ts';
 import { Connections, type ConnectionsOptions } from './connections.ts';
 import type { MapLog } from './map-space.ts';
 import { instancesIn, mapViewsOf } from './map-views.ts';
+import { Memberships } from './memberships.ts';
 import type { Claim } from './newcomer-claims.ts';
 import type { OverloadOptions } from './overload.ts';
 import { Presences } from './presences.ts';
@@ -73,6 +76,13 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   hasMaps?(): boolean;
   /** Returns the log of a region that has a copy here. */
   mapLog?(region: number): MapLog | undefined;
+  /** Returns whether the world's code has `.sight`. Call `codeChanged` when the answer may differ. */
+  hasSight?(): boolean;
+  /** Returns `undefined` unless the log's rules have `.sight`. They may be ahead of the code, or behind it. */
+  sightIn?(log: number): LogSight | undefined;
+  /** See `ReplicaSet.hasTakenOver`. */
+  hasTakenOver?(log: number): boolean;
+  failed?(fault: Fault): void;
   /** Without it, no space degrades under load. */
   readonly workTimes?: OverloadOptions['workTimes'] | undefined;
   /** Returns why the features of a region can't be zoned, if they can't. */
@@ -92,6 +102,8 @@ export class Spaces {
   /** The tiles that each log here has reported as its own. They count once the map has the region's zones. */
   readonly #served = new Map<number, readonly TileOwner[]>();
   #isStarted = false;
+  readonly #memberships: Memberships;
+  #hasSight: boolean;
 
   constructor(options: SpacesOptions) {
     this.#options = options;
@@ -99,13 +111,18 @@ export class Spaces {
     const { clock, regions, tiles } = options;
     const territory = new Territory(regions, tiles);
     this.#territory = territory;
+    this.#hasSight = options.hasSight?.() === true;
+    this.#memberships = new Memberships(clock, (player) => this.presences.presenceOf(player)?.stays.at(-1)?.epoch);
     this.presences = new Presences({
       clock,
       regions,
       territory,
       send: (region, message) => this.#toPrimary(region, message),
       settled: (player) => this.connections.settled(player),
-      leaving: (player) => this.connections.leaving(player),
+      leaving: (player) => {
+        this.#memberships.forget(player);
+        this.connections.leaving(player);
+      },
     });
     this.presences.mapsRegion = this.#mapsRegion;
     this.connections = new Connections(options, this);
@@ -119,6 +136,9 @@ export class Spaces {
       },
       toGateway: (gateway, region, message) => this.#send(gateway, region, message),
       standsIn: (region, player) => this.#spaces.get(region)?.placeOf(player),
+      audienceOf: (log, player) => this.#spaces.get(log)?.audienceOf(player),
+      membershipOf: (player) => this.#memberships.of(player),
+      isBehind: (log) => options.hasTakenOver?.(log) === false,
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
     });
@@ -146,6 +166,7 @@ export class Spaces {
   ofLog(log: number, notices: readonly Notice[]): readonly Notice[] {
     const notice = notices.findLast(({ push }) => push === OWNERS_PUSH);
     const owners = notice && ownersIn(notice);
+    this.#spaces.get(log)?.reviewSights();
     const rest = this.sights.ofLog(log, notices);
     if (owners === undefined) return rest;
     // What a log says of other logs may be ahead of them: it has sealed a tile that they have yet to open.
@@ -172,6 +193,11 @@ export class Spaces {
     return this.connections.quitAt(log, player) ?? this.#spaces.get(log)?.quitBeyond(player);
   }
 
+  /** Returns whether a player of this gateway may be hidden from somebody. */
+  isHidden(player: PlayerId): boolean {
+    return this.#hasSight && !this.#memberships.isPublic(player);
+  }
+
   /** The node that is believed to have the region. */
   primaryOf(region: number): NodeId | undefined {
     return this.#primaries.get(region);
@@ -194,6 +220,7 @@ export class Spaces {
 
   /** Returns true if the world has gained or lost its maps. Then all players must enter again. */
   codeChanged(): boolean {
+    this.#hasSight = this.#options.hasSight?.() === true;
     this.#territoryChanged([]);
     const region = this.#mapsRegion;
     if (region === this.presences.mapsRegion) return false;
@@ -248,6 +275,7 @@ export class Spaces {
     for (const [at, plan] of this.#regions.entries()) {
       const region = this.#spaces.get(plan.number)?.region;
       if (region === undefined) continue;
+      this.#spaces.get(plan.number)?.reviewSights();
       const regionAt = this.#regions.findIndex(({ number }) => number === (plan.zoneOf ?? plan.number));
       yield { at, regionAt, plan, region };
     }
@@ -264,10 +292,13 @@ export class Spaces {
     if (terrain === undefined || space?.region === undefined) return undefined;
     const players = Array.from(space.region.standing()).flatMap((player) => {
       const place = space.seenAt(player);
-      return place === undefined || 'inMs' in place ? [] : [{ player, place }];
+      return place === undefined || 'inMs' in place || space.audienceOf(player) !== undefined
+        ? []
+        : [{ player, place }];
     });
     const wallMs = this.#options.clock.wallMs();
-    return mapViewsOf({ terrain, players, things: this.sights.placedIn(number), wallMs }, question);
+    const isHidden = (player: PlayerId): boolean => space.audienceOf(player) !== undefined;
+    return mapViewsOf({ terrain, isHidden, players, things: this.sights.placedIn(number), wallMs }, question);
   }
 
   stop(): void {
@@ -350,6 +381,12 @@ export class Spaces {
       lookMetres: () => options.lookMetres?.() ?? 0,
       lacksRowsOf: (player) => options.lacksRowsOf?.(number, player) === true,
       claim: (players, done) => (options.claim === undefined ? done(true) : options.claim(number, players, done)),
+      sight: () => {
+        const sight = options.sightIn?.(number) ?? (this.#hasSight ? OPEN_SIGHT : undefined);
+        return sight && (options.hasTakenOver?.(number) === true ? sight : UNKNOWN_SIGHT);
+      },
+      audienceChanged: (player) => this.sights.showAgain(number, player),
+      failed: (at, cause) => options.failed?.({ log: plan.name, at, cause }),
       quitAt: (player) => this.connections.quitAt(number, player),
       ...(options.workTimes && { meter: { name: plan.name, workTimes: options.workTimes } }),
       clock: options.clock,
@@ -383,6 +420,7 @@ export class Spaces {
     }
     if (message.kind === 'watch-things') return this.sights.received(from, region, message);
     if (this.#primaries.get(region) !== from) return;
+    if (message.kind === 'viewers') return this.#memberships.received(message);
     if (message.kind === 'hand-over' && message.owner !== null) this.#learn([message.owner]);
     if (message.kind === 'things') this.sights.received(from, region, message);
     else this.presences.received(region, message);

@@ -17,6 +17,7 @@ import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
 import type { ThingSearch } from '../../world/space/things.ts';
 import type { Cluster } from './cluster.ts';
+import { shownToViewer } from './virtual-sight.ts';
 import { VirtualStays } from './virtual-stays.ts';
 import { isInRegionOf, logAt, type ZonedTopology } from './virtual-zones.ts';
 
@@ -29,6 +30,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   protected topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
   #stays: VirtualStays | undefined;
+  #cluster: Cluster | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
   readonly #loggedOut = new Set<PlayerId>();
   /** By region, and by table and key. */
@@ -46,6 +48,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     this.topology = cluster.world.topology;
     cluster.watch((later) => (this.topology = later));
     this.#stays = new VirtualStays(cluster);
+    this.#cluster = cluster;
   }
 
   /** It's `undefined` in a world without maps. */
@@ -97,7 +100,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   }
 
   logOfThing(player: PlayerId, key: number | string): number | undefined {
-    const row = this.seenBy(player).find((seen) => seen.key === key);
+    const row = this.#rowsAround(player).find((seen) => seen.key === key);
     const place = row && this.placeIn(row);
     return place && logAt(this.topology, place);
   }
@@ -109,6 +112,24 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
 
   /** The rows that the player sees. */
   seenBy(player: PlayerId): readonly ShownRow[] {
+    return this.#rowsAround(player).filter(this.#shownTo(player));
+  }
+
+  /** Returns the other players whom the player sees, without those who have quit. */
+  othersSeenBy(player: PlayerId): ReadonlyMap<PlayerId, Place> {
+    const place = this.placeOf(player);
+    if (place === undefined) return new Map();
+    const [isInSight, isShown] = [this.sightFrom(place), this.#shownTo(player)];
+    return new Map(
+      [...this.#places].filter(([other, at]) => other !== player && isInSight(at) && isShown({ place: other })),
+    );
+  }
+
+  #shownTo(viewer: PlayerId): ReturnType<typeof shownToViewer> {
+    return shownToViewer(this.#cluster, viewer, (player) => this.placeIn({ place: player }));
+  }
+
+  #rowsAround(player: PlayerId): readonly ShownRow[] {
     const place = this.placeOf(player);
     if (place === undefined) return [];
     const isInSight = this.sightFrom(place);
@@ -177,7 +198,7 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
   }
 
   /** Returns where a row is now. */
-  placeIn({ place }: ShownRow): Place | undefined {
+  placeIn({ place }: Pick<ShownRow, 'place'>): Place | undefined {
     if (typeof place === 'number') return this.placeOf(place as PlayerId);
     return place === null ? undefined : placeAt(place, this.nowMs());
   }

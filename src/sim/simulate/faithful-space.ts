@@ -80,7 +80,7 @@ export class FaithfulSpace extends VirtualSpace {
     return this.#quitters.among(near, place, metres, this.nowMs());
   }
 
-  override placeIn(row: ShownRow): Place | undefined {
+  override placeIn(row: Pick<ShownRow, 'place'>): Place | undefined {
     return super.placeIn(row) ?? (typeof row.place === 'number' ? this.#lingersAt(row.place) : undefined);
   }
 

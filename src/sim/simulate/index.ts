@@ -4,7 +4,8 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CallOptions } from '../../client/calls.ts';
 import type { Characters } from '../../client/characters.ts';
-import type { Position as ClientPosition } from '../../client/player.ts';
+import type { Position as ClientPosition, ThingInSight } from '../../client/player.ts';
+import type { TypedThings } from '../../client/typed-things.ts';
 import type { Pending, Stop, WorldCalls } from '../../client/world-calls.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { TwinReport } from '../twin/twin-report.ts';
@@ -13,7 +14,7 @@ import { SimulatedGame } from './game.ts';
 import type { Growth, SplitOptions } from './growth.ts';
 import type { PassOptions } from './pass-time.ts';
 import type { Region, Victim, Zone } from './places.ts';
-import type { Position } from './position.ts';
+import type { Position, SeenThing } from './position.ts';
 import type { PublishOptions } from './published-code.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
@@ -51,7 +52,7 @@ export interface PlayerSession {
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
 export type Player<World, Where = Position> = WorldCalls<World> & {
   readonly session: PlayerSession;
-  readonly position: Where;
+  readonly position: Where & TypedThings<World, Where extends Position ? SeenThing : ThingInSight>;
   readonly account: { readonly characters: Characters<Player<World, Where>> };
 };
 

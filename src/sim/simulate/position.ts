@@ -6,6 +6,7 @@ import type { PlayerId } from '../../base/id.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import { NO_DOORS } from '../../base/tile-map.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import { typedThings } from '../../client/typed-things.ts';
 import type { Stay } from '../../world/maps/terrain.ts';
 import type { ShownRow } from '../../world/shown-rows.ts';
 import type { VirtualSpace } from '../cluster/virtual-space.ts';
@@ -51,11 +52,17 @@ export interface Position {
   readonly map: SeenMap | undefined;
   /** The rows that the player sees. */
   readonly things: readonly SeenThing[];
+  /** The other players whom the player sees, by player number. */
+  readonly others: ReadonlyMap<number, Place>;
 }
 
 export function positionIn(space: VirtualSpace, player: PlayerId): Position {
   const stay = (): Stay | undefined => space.stays?.of(player);
-  return {
+  const position: Position = {
+    ...typedThings(() => position.things),
+    get others() {
+      return space.othersSeenBy(player);
+    },
     enter(place) {
       if (space.stays === undefined) return space.stands(player, onEarth(place));
       if (place !== undefined) throw new InvalidInputError('the world has maps: call enter() without a place');
@@ -90,6 +97,7 @@ export function positionIn(space: VirtualSpace, player: PlayerId): Position {
       });
     },
   };
+  return position;
 }
 
 function onEarth(place: Place | Point | undefined): Place {

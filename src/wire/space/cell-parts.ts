@@ -50,7 +50,10 @@ function split({ put, gone }: CellNews): readonly Part[] {
     last.bytes += 64 + 3 * characters;
     return last;
   };
-  for (const thing of put) partFor(thing.of.length + thing.key.length + thing.row.length).put.push(thing);
+  for (const thing of put) {
+    const { of, key, row, shownTo } = thing;
+    partFor(of.length + key.length + row.length + (shownTo?.join().length ?? 0)).put.push(thing);
+  }
   for (const id of gone) partFor(id.length).gone.push(id);
   return parts;
 }

@@ -30,6 +30,9 @@ export const SILENT_MS = 2_500;
 /** A client forgets an avatar that it has not heard of for so long: it went away or out of sight. */
 export const FORGET_AFTER_MS = 3_000;
 
+/** An avatar with this place and speed is hidden from now on. Nobody is that fast, and older clients draw it far away. */
+export const VANISHED: Place & Velocity = { lat: -LAT_MAX, lon: 0, north: -0x8000, east: 0 };
+
 // 1 and 2 were updates and ticks without velocity and time.
 const CORRECTION = 3;
 const UPDATE = 4;

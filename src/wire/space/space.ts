@@ -7,6 +7,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../calls/calls.ts';
+import { type HiddenPlayers, hiddenPlayers, type ViewerNews, viewerNews } from './audiences.ts';
 import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from '../zones/zone-space.ts';
 
@@ -109,9 +110,10 @@ export type SpaceMessage =
   | (StayMark & { readonly kind: 'answer'; readonly bytes: Uint8Array })
   | { readonly kind: 'frames'; readonly frames: readonly SharedFrame[] }
   | { readonly kind: 'things'; readonly cells: readonly CellNews[] }
+  | (ViewerNews & { readonly kind: 'viewers' })
   // Between regions.
   /** Avatars near the edge of region `from`, in the bytes of a tick frame. */
-  | { readonly kind: 'ghosts'; readonly from: number; readonly bytes: Uint8Array };
+  | { readonly kind: 'ghosts'; readonly from: number; readonly bytes: Uint8Array; readonly hidden?: HiddenPlayers };
 
 const KINDS = [
   'enter',
@@ -140,13 +142,21 @@ const KINDS = [
 ] as const;
 /** The tag of the first of `ZONE_KINDS`. */
 const FIRST_ZONE_TAG = 64;
+/** A list of hidden players follows this tag, and then the message that shows them. */
+const HIDDEN_TAG = 96;
+const VIEWERS_TAG = 97;
 
 export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
   const writer = new ByteWriter(64);
-  if (isZoneMessage(message)) {
+  if ('hidden' in message) hiddenPlayers.encode(writer.u8(HIDDEN_TAG), message.hidden);
+  if (message.kind === 'viewers') viewerNews.encode(writer.u8(VIEWERS_TAG), message);
+  else if (isZoneMessage(message))
     layoutOfKind(message.kind).encode(writer.u8(FIRST_ZONE_TAG + ZONE_KINDS.indexOf(message.kind)), message);
-    return writer.finish();
-  }
+  else writeBody(writer, message);
+  return writer.finish();
+}
+
+function writeBody(writer: ByteWriter, message: Parameters<typeof taggedKindOf>[0]): void {
   writer.u8(KINDS.indexOf(taggedKindOf(message)));
   if ('player' in message) writer.varint(message.player).varint(message.epoch);
   switch (message.kind) {
@@ -196,11 +206,10 @@ export function encodeSpaceMessage(message: SpaceMessage): Uint8Array {
     default:
       writeOfMaps(writer, message);
   }
-  return writer.finish();
 }
 
 /** A message with optional fields has one tag for each of its layouts. */
-function taggedKindOf(message: Exclude<SpaceMessage, ZoneMessage>): (typeof KINDS)[number] {
+function taggedKindOf(message: Exclude<SpaceMessage, ViewerNews | ZoneMessage>): (typeof KINDS)[number] {
   if (message.kind === 'entered' && message.unseenMs !== undefined) return 'zone-entered';
   if (message.kind !== 'enter') return message.kind;
   if (message.moves !== undefined) return message.from === undefined ? 'come-back' : 'map-in';
@@ -243,14 +252,19 @@ function writeOfMaps(writer: ByteWriter, message: MapMessage): void {
 /** Throws `InvalidInputError` for anything that `encodeSpaceMessage` did not make. */
 export function decodeSpaceMessage(bytes: Uint8Array): SpaceMessage {
   const reader = new ByteReader(bytes);
-  const tag = reader.u8();
+  const first = reader.u8();
+  const hidden = first === HIDDEN_TAG ? hiddenPlayers.decode(reader) : undefined;
+  const tag = hidden === undefined ? first : reader.u8();
   const kind = KINDS[tag];
-  const message = kind === undefined ? readOfZones(reader, tag) : readBody(reader, kind);
+  const message = kind === undefined ? readByLayout(reader, tag) : readBody(reader, kind);
   reader.end();
-  return message;
+  if (hidden === undefined) return message;
+  if (message.kind === 'ghosts' || message.kind === 'sightings') return { ...message, hidden };
+  throw new InvalidInputError(`hidden players in a message of the kind ${message.kind}`);
 }
 
-function readOfZones(reader: ByteReader, tag: number): ZoneMessage {
+function readByLayout(reader: ByteReader, tag: number): SpaceMessage {
+  if (tag === VIEWERS_TAG) return { kind: 'viewers', ...viewerNews.decode(reader) };
   const kind = ZONE_KINDS[tag - FIRST_ZONE_TAG];
   if (kind === undefined) throw new InvalidInputError(`space message ${tag}`);
   return { kind, ...layoutOfKind(kind).decode(reader) } as ZoneMessage;

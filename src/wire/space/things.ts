@@ -5,6 +5,7 @@
 // Invariant: a frame that was cut or has anything behind its end is refused whole.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { type Audience, GROUPS_MAX } from './audiences.ts';
 import { readSeen, type Spot, spot, writeSeen } from '../spot.ts';
 
 /** A row that players in sight are shown. */
@@ -17,6 +18,8 @@ export interface Thing {
   readonly place: Spot;
   /** The columns that players see, as JSON. */
   readonly row: string;
+  /** Only this audience sees the thing. Without it, everybody does. */
+  readonly shownTo?: Audience | undefined;
 }
 
 /** What has changed in a cell of a region's grid. */
@@ -45,6 +48,10 @@ export const SEEN_ROW_MAX = 2_048;
 const NAME_BYTES_MAX = 256;
 const KEY_BYTES_MAX: number = 64 * 1024;
 
+/** These are the flags of a cell's news. */
+const WHOLE = 1;
+const WITH_AUDIENCES = 2;
+
 /** Stands before the id of a thing that is gone because another log of its region will show it. */
 export const MOVING = '>';
 
@@ -65,15 +72,17 @@ export function readCells(reader: ByteReader): readonly WatchedCell[] {
 export function writeNews(writer: ByteWriter, news: readonly CellNews[]): void {
   writer.varint(news.length);
   for (const { cell, from, version, put, gone } of news) {
+    const hasAudiences = put.some(({ shownTo }) => shownTo !== undefined);
     writer
       .varint(cell)
-      .u8(from === undefined ? 1 : 0)
+      .u8((from === undefined ? WHOLE : 0) | (hasAudiences ? WITH_AUDIENCES : 0))
       .varint(from ?? 0)
       .varint(version)
       .varint(put.length);
-    for (const { of, key, place, row } of put) {
+    for (const { of, key, place, row, shownTo } of put) {
       spot.encode(writer.text(of).text(key), place);
       writer.text(row);
+      if (hasAudiences) writeAudience(writer, shownTo);
     }
     writer.varint(gone.length);
     for (const id of gone) writer.text(id);
@@ -83,17 +92,33 @@ export function writeNews(writer: ByteWriter, news: readonly CellNews[]): void {
 export function readNews(reader: ByteReader): readonly CellNews[] {
   return listOf(reader, WATCHED_CELLS_MAX, () => {
     const cell = reader.varint();
-    const isWhole = reader.u8() === 1;
+    const flags = reader.u8();
+    const isWhole = (flags & WHOLE) !== 0;
     const [from, version] = [reader.varint(), reader.varint()];
     const put = listOf(reader, PART_THINGS_MAX, () => ({
       of: reader.text(NAME_BYTES_MAX),
       key: reader.text(KEY_BYTES_MAX),
       place: spot.decode(reader),
       row: reader.text(SEEN_ROW_MAX * 4),
+      ...((flags & WITH_AUDIENCES) !== 0 && { shownTo: readAudience(reader) }),
     }));
     const gone = listOf(reader, Infinity, () => reader.text(NAME_BYTES_MAX + KEY_BYTES_MAX));
     return { cell, from: isWhole ? undefined : from, version, put, gone };
   });
+}
+
+function writeAudience(writer: ByteWriter, audience: Audience | undefined): void {
+  if (audience === undefined) return void writer.u8(0);
+  writer.u8(1).varint(audience.length);
+  for (const each of audience) {
+    if (typeof each === 'number') writer.u8(0).varint(each);
+    else writer.u8(1).text(each);
+  }
+}
+
+function readAudience(reader: ByteReader): Audience | undefined {
+  if (reader.u8() === 0) return undefined;
+  return listOf(reader, GROUPS_MAX, () => (reader.u8() === 0 ? reader.varint() : reader.text(NAME_BYTES_MAX)));
 }
 
 /** The first byte of the frames below. */

@@ -4,6 +4,7 @@
 import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { type Infer, integer, list, nullable, object, type Schema } from '../schema.ts';
 import { LOG_NUMBER_MAX } from '../topology/topology-calls.ts';
+import type { HiddenPlayers, PlayerAudience } from '../space/audiences.ts';
 import { tileOwner } from './zones.ts';
 
 /** One message names at most this many players. */
@@ -33,7 +34,7 @@ const sighting = object({
   unseenMs: count,
   allowedMm: count,
 });
-export type Sighting = Infer<typeof sighting>;
+export type Sighting = Infer<typeof sighting> & { readonly shownTo?: PlayerAudience };
 
 /** An entry from outside the region, and the gateway that sent it. */
 const entry = { ...stay, gateway: count, place, allowedMm: nullable(count) };
@@ -63,7 +64,8 @@ const SHAPES = {
 };
 
 type ZoneKind = keyof typeof SHAPES;
-export type ZoneMessageOf<Kind extends ZoneKind> = { readonly kind: Kind } & Infer<(typeof SHAPES)[Kind]>;
+export type ZoneMessageOf<Kind extends ZoneKind> = { readonly kind: Kind } & Infer<(typeof SHAPES)[Kind]> &
+  (Kind extends 'sightings' ? { readonly hidden?: HiddenPlayers } : unknown);
 export type ZoneMessage = { [Kind in ZoneKind]: ZoneMessageOf<Kind> }[ZoneKind];
 
 /** Their tags follow this order. */

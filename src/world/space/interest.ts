@@ -14,6 +14,7 @@ import { invariant } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { firstWithin, noteLimit } from '../../base/reached-limits.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import { hiddenAmong, type HiddenPlayers, isSameAudience, type PlayerAudience } from '../../wire/space/audiences.ts';
 import {
   HEARTBEAT_MS,
   REGION_STRAY_MM,
@@ -24,6 +25,7 @@ import {
 } from '../../wire/space/motion.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { Cells } from './cells.ts';
+import { framesOf, HiddenAvatars, type TickFrame } from './hidden-avatars.ts';
 import { NewsAllowance } from './news-allowance.ts';
 
 /** A tick is turned in so many steps. */
@@ -33,13 +35,10 @@ const SEEN_MS = 20;
 /** Shown to another region in one go; more of them are shown in the next one. */
 const GHOSTS_MAX = 2_000;
 
-/** One frame for all viewers of a cell. `bytes` are shared by them: never changed, never used again. */
-export interface TickFrame {
-  readonly bytes: Uint8Array;
-  readonly viewers: readonly PlayerId[];
-  /** Of everybody in sight, or a part of that: who gets no other frames still learns of everyone. */
-  readonly isWhole: boolean;
-}
+export type { TickFrame };
+
+/** A primary hides its players with these methods. */
+export type Audiences = Pick<Interest, 'arrived' | 'setAudience' | 'setGroups' | 'audienceOf'>;
 
 /** Somebody's way as the viewers were told it: what all of them predict him by. */
 interface Tracked extends Track {
@@ -63,6 +62,9 @@ interface Tracked extends Track {
   /** Where rules saw him last, and when they looked. */
   seen: Place | undefined;
   lookedAtMs: number;
+  shownTo: PlayerAudience;
+  /** Viewers got this avatar last while it stood in this cell. */
+  shownIn: Cell | undefined;
 }
 
 /** What is asked of `nearest`. */
@@ -100,6 +102,8 @@ interface Packing {
   readonly frame: ByteWriter;
   readonly nowMs: number;
   readonly withGhosts: boolean;
+  /** Only a frame for another region holds hidden avatars, and lists them here. */
+  readonly hidden?: Tracked[];
   /** How many more avatars it may hold. */
   room: number;
   last: PlayerId | undefined;
@@ -134,6 +138,8 @@ export class Interest {
   readonly #showing = new Map<number, Packing>();
   /** By cell, the players who have left it for another map since the last turn. One frame's worth is kept. */
   readonly #departed = new Map<number, Tracked[]>();
+  /** It's absent until a player has an audience or a group. */
+  #hidden: HiddenAvatars | undefined;
   /** Turns of phases so far. */
   #round = 0;
   #packings = 0;
@@ -175,6 +181,8 @@ export class Interest {
         packedIn: 0,
         seen: undefined,
         lookedAtMs: Number.NEGATIVE_INFINITY,
+        shownTo: undefined,
+        shownIn: undefined,
       };
       cell.avatars.push(tracked);
       if (!isGhost) cell.people += 1;
@@ -196,6 +204,34 @@ export class Interest {
     if (strays || strayMm(known, track, nowMs + HEARTBEAT_MS) > REGION_STRAY_MM) rebase(known, track);
     else if (!isElsewhere) return;
     this.#changed(known);
+  }
+
+  audienceOf(player: PlayerId): PlayerAudience {
+    return this.#tracked.get(player)?.shownTo;
+  }
+
+  /** The player has begun a stay, so neither their audience nor their groups are known. */
+  arrived(player: PlayerId): void {
+    this.setAudience(player, 'unknown');
+    this.#hidden?.forgetGroups(player);
+  }
+
+  setAudience(player: PlayerId, shownTo: PlayerAudience): void {
+    const known = this.#tracked.get(player);
+    if (known === undefined || isSameAudience(known.shownTo, shownTo)) return;
+    const viewers = typeof shownTo === 'object' ? this.#viewersIn(known.shownIn?.around ?? []) : [];
+    (this.#hidden ??= new HiddenAvatars()).setAudience(player, shownTo, viewers);
+    known.shownTo = shownTo;
+    this.#changed(known);
+  }
+
+  /** `groups` is `undefined` while they are unknown. */
+  setGroups(viewer: PlayerId, groups: readonly string[] | undefined): void {
+    const cell = this.#tracked.get(viewer)?.cell;
+    if (cell === undefined) return;
+    const inSight = groups === undefined ? [] : this.#hiddenAround(cell, 0);
+    for (const avatar of (this.#hidden ??= new HiddenAvatars()).setGroups(viewer, groups, inSight))
+      this.#changed(avatar);
   }
 
   /** Viewers get exactly this track, however little it differs from the last one. The player keeps their cell. */
@@ -223,9 +259,9 @@ export class Interest {
     for (const cell of this.#cells.values()) if (cell.lookers.length > 0) cell.lookers = this.#lookersOf(cell.key);
   }
 
-  /** Everybody but ghosts, by the way that the viewers were told. */
+  /** Lists everybody but ghosts and hidden players, by the way that the viewers were told. */
   *people(): Iterable<Track & { readonly player: PlayerId }> {
-    for (const tracked of this.#tracked.values()) if (!tracked.isGhost) yield tracked;
+    for (const tracked of this.#tracked.values()) if (!tracked.isGhost && isPublic(tracked)) yield tracked;
   }
 
   /** A tick frame for somebody who looks at a place and stands nowhere: of the nearest cells first. */
@@ -233,7 +269,7 @@ export class Interest {
     const frame = new ByteWriter(1_024);
     writeTickHead(frame, nowMs);
     const seen = this.#grid.around(this.#grid.at(place)).flatMap((key) => this.#cells.get(key)?.avatars ?? []);
-    for (const avatar of firstWithin(seen, TICK_AVATARS_MAX, 'listed-rows', 'the dashboard'))
+    for (const avatar of firstWithin(seen.filter(isPublic), TICK_AVATARS_MAX, 'listed-rows', 'the dashboard'))
       writeAvatar(frame, avatar, nowMs);
     return frame.finish();
   }
@@ -266,6 +302,7 @@ export class Interest {
     const known = this.#tracked.get(player);
     if (known === undefined) return;
     this.#tracked.delete(player);
+    this.#hidden?.remove(player);
     this.#takeOut(known);
   }
 
@@ -276,6 +313,8 @@ export class Interest {
    */
   turn(time: { readonly nowMs: number; readonly phase: number }, send: (frame: TickFrame) => void): void {
     this.#round += 1;
+    const hidden = this.#hidden?.isIdle === false ? this.#hidden : undefined;
+    hidden?.takeVanished(time.nowMs).forEach((frame) => send(frame));
     if (this.#departed.size > 0) this.#sendDepartures(time.nowMs, send);
     for (const cell of this.#phases[time.phase] ?? []) {
       if (cell.people === 0) continue;
@@ -283,27 +322,53 @@ export class Interest {
       for (const looker of cell.lookers) this.#showGhosts(cell, looker, time.nowMs);
       const frame = this.#pack(cell, time.nowMs);
       if (frame !== undefined) send(frame);
+      if (hidden !== undefined) for (const each of this.#packHidden(cell, hidden, time.nowMs)) send(each);
     }
   }
 
   /** What the turns since the last call have to show to each of the regions beyond the edges. */
-  takeGhosts(): readonly { readonly to: number; readonly bytes: Uint8Array }[] {
+  takeGhosts(): readonly { readonly to: number; readonly bytes: Uint8Array; readonly hidden?: HiddenPlayers }[] {
     if (this.#showing.size === 0) return [];
-    const ghosts = [...this.#showing].map(([to, { frame }]) => ({ to, bytes: frame.finish() }));
+    const ghosts = [...this.#showing].map(([to, { frame, hidden = [] }]) => ({
+      to,
+      bytes: frame.finish(),
+      ...hiddenAmong(hidden),
+    }));
     this.#showing.clear();
     return ghosts;
   }
 
   #sendDepartures(nowMs: number, send: (frame: TickFrame) => void): void {
     for (const [key, avatars] of this.#departed) {
-      const frame = this.#frame.reset();
-      writeTickHead(frame, nowMs);
-      for (const avatar of avatars) writeAvatar(frame, avatar, nowMs);
-      const cells = this.#grid.around(key).flatMap((near) => this.#cells.get(near) ?? []);
-      const viewers = cells.flatMap((cell) => viewersOf(cell, undefined));
-      if (viewers.length > 0) send({ bytes: frame.finish(), viewers, isWhole: false });
+      const to = { viewers: this.#viewersIn(this.#grid.around(key)), isWhole: false };
+      if (to.viewers.length === 0) continue;
+      for (const frame of framesOf(avatars.filter(isPublic), to, nowMs)) send(frame);
+      for (const frame of this.#hidden?.frames(avatars, to, nowMs) ?? []) send(frame);
     }
     this.#departed.clear();
+  }
+
+  #viewersIn(keys: readonly number[]): readonly PlayerId[] {
+    return keys.flatMap((key) => this.#cells.get(key) ?? []).flatMap((cell) => viewersOf(cell, undefined));
+  }
+
+  #packHidden(cell: Cell, hidden: HiddenAvatars, nowMs: number): Iterable<TickFrame> {
+    const isWhole = cell.wholeAtMs === nowMs;
+    const due = this.#hiddenAround(cell, isWhole ? 0 : this.#round - PHASES);
+    for (const avatar of due) if (avatar.shownTo !== 'unknown') avatar.shownIn = avatar.cell;
+    return due.length === 0 ? [] : hidden.frames(due, { viewers: viewersOf(cell, undefined), isWhole }, nowMs);
+  }
+
+  /** Returns the hidden avatars in sight that have changed in this round or later. */
+  #hiddenAround({ around }: Cell, round: number): readonly Tracked[] {
+    const found: Tracked[] = [];
+    for (const key of around) {
+      const near = this.#cells.get(key);
+      if (near === undefined || near.changedIn < round) continue;
+      for (const avatar of near.avatars)
+        if (avatar.shownTo !== undefined && avatar.changedIn >= round) found.push(avatar);
+    }
+    return found;
   }
 
   #showGhosts(cell: Cell, { region, reported }: Cell['lookers'][number], nowMs: number): void {
@@ -312,7 +377,15 @@ export class Interest {
     if (packing === undefined) {
       const frame = new ByteWriter(1_024);
       writeTickHead(frame, nowMs);
-      packing = { serial: ++this.#packings, frame, nowMs, withGhosts: false, room: GHOSTS_MAX, last: undefined };
+      packing = {
+        serial: ++this.#packings,
+        frame,
+        nowMs,
+        withGhosts: false,
+        hidden: [],
+        room: GHOSTS_MAX,
+        last: undefined,
+      };
       this.#showing.set(region, packing);
     }
     sendNews(reported, cell, packing, this.#round);
@@ -331,7 +404,7 @@ export class Interest {
       begin((cell.reported[i] ??= unreported(this.#round)).whole, near, this.#round);
       inSight += near.avatars.length;
     }
-    cell.allowance.reserve(inSight);
+    cell.allowance.reserve(this.#hidden === undefined ? inSight : inSight - this.#hiddenAround(cell, 0).length);
     for (const avatar of cell.avatars) {
       const isWalking = avatar.north !== 0 || avatar.east !== 0;
       if (!isWalking || nowMs - avatar.heardAtMs < SILENT_MS) continue;
@@ -480,11 +553,19 @@ function sweep(sweep: Sweep, { avatars }: Cell, packing: Packing, isDue: (avatar
     sweep.left -= 1;
     if (avatar === undefined || !isDue(avatar)) continue;
     if (avatar.isGhost && !packing.withGhosts) continue;
+    if (avatar.shownTo !== undefined) {
+      if (packing.hidden === undefined) continue;
+      packing.hidden.push(avatar);
+    } else avatar.shownIn = avatar.cell;
     writeAvatar(packing.frame, avatar, packing.nowMs);
     avatar.packedIn = packing.serial;
     packing.room -= 1;
     packing.last = avatar.player;
   }
+}
+
+function isPublic({ shownTo }: Tracked): boolean {
+  return shownTo === undefined;
 }
 
 function viewersOf(cell: Cell, but: PlayerId | undefined): readonly PlayerId[] {

@@ -22,13 +22,14 @@ import {
   MOTION_PLAYER_MAX,
   type MotionUpdate,
 } from '../../wire/space/motion.ts';
-import type { InRegion } from '../../wire/space/space.ts';
+import type { InRegion, SpaceMessage } from '../../wire/space/space.ts';
+import { audiencesOf } from '../../wire/space/audiences.ts';
 import { NEAR_MAX, type NearPlayer } from '../../wire/space/turns.ts';
 import type { Sighting } from '../../wire/zones/zone-space.ts';
 import { widened } from './cells.ts';
 import { BURST_METRES, Footing, MOVED_ALLOWED_MM, SPEED_METRES_PER_SECOND } from './footing.ts';
 import { Follower } from './follower.ts';
-import { Interest, PHASES, type TickFrame } from './interest.ts';
+import { type Audiences, Interest, PHASES, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
 import type { Territory } from './territory.ts';
 
@@ -162,6 +163,10 @@ export class Region {
     return this.#entered;
   }
 
+  get audiences(): Audiences {
+    return this.#interest;
+  }
+
   get players(): number {
     return this.#movers.size;
   }
@@ -215,6 +220,7 @@ export class Region {
   /** A tick frame of a player and those around him, for somebody who looks on; `undefined` when he is not here. */
   around(player: PlayerId, nowMs: number): Uint8Array | undefined {
     const place = this.placeOf(player);
+    if (this.#interest.audienceOf(player) !== undefined) return undefined;
     return place && this.#interest.lookAt(place, nowMs);
   }
 
@@ -329,7 +335,8 @@ export class Region {
   }
 
   /** Throws `InvalidInputError` for bytes that are no tick frame. Who is here himself is no ghost. */
-  ghosts({ from, bytes }: { readonly from: number; readonly bytes: Uint8Array }, nowMs: number): void {
+  ghosts({ from, bytes, hidden }: Omit<Extract<SpaceMessage, { kind: 'ghosts' }>, 'kind'>, nowMs: number): void {
+    const audiences = hidden && audiencesOf(hidden);
     const motion = decodeServerMotion(bytes);
     if (motion.kind !== 'tick') throw new InvalidInputError('ghosts in a frame that is no tick');
     const clock = this.#clocks.get(from) ?? new RemoteClock();
@@ -345,6 +352,7 @@ export class Region {
       const track = { lat, lon, north, east, atMs };
       this.#showGhost(player, track, nowMs);
       this.#interest.place(player, track, nowMs, true);
+      this.#interest.setAudience(player, audiences?.get(player));
     }
   }
 
@@ -358,7 +366,8 @@ export class Region {
     const unseenMs = Math.max(0, Math.ceil(mover.follower.seenFromMs - nowMs));
     // A ghost's footing begins where its way began.
     const allowedMm = Math.floor(mover.footing.allowedMm(track.atMs));
-    return { player, epoch, lat, lon, north, east, ageMs, followed, unseenMs, allowedMm };
+    const shownTo = this.#interest.audienceOf(player);
+    return { player, epoch, lat, lon, north, east, ageMs, followed, unseenMs, allowedMm, ...(shownTo && { shownTo }) };
   }
 
   /** Another log of this region has the player. A sighting that is older than the last one changes nothing. */
@@ -377,6 +386,7 @@ export class Region {
     this.#left.delete(player);
     this.#ghosts.set(player, { follower, shownAtMs: nowMs, sighted });
     this.#interest.place(player, track, nowMs, true);
+    this.#interest.setAudience(player, sighting.shownTo);
   }
 
   /** The former log got a step that was under way during the hand-over. It counts until a step comes here. */
@@ -415,7 +425,7 @@ export class Region {
   }
 
   /** What the turns since the last call show to other regions. */
-  takeGhosts(): readonly { readonly to: number; readonly bytes: Uint8Array }[] {
+  takeGhosts(): ReturnType<Interest['takeGhosts']> {
     return this.#interest.takeGhosts();
   }
 

@@ -8,6 +8,7 @@
 // 2. A change that does not follow what is here is not taken: the region is asked for the whole cell. Messages may come late,
 //    and what is older than what is here changes nothing.
 // 3. A thing is shown once and keeps its number, whichever logs of its region show it.
+// 4. A hidden thing has a negative number here, and reaches players only through `hidden-things.ts`.
 import { distanceMm } from '../../base/earth.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -24,13 +25,13 @@ import {
   type WatchedCell,
 } from '../../wire/space/things.ts';
 import { type Box, Cells, widened } from './cells.ts';
+import { type HiddenScene, HiddenThings, type Membership, NO_MEMBERSHIP, PUBLIC_NUMBER_MAX } from './hidden-things.ts';
 import { nearestFrames, type SceneFrames } from './nearest-frames.ts';
 import { lookersInto, DEFAULT_SIGHT_METRES } from './region.ts';
 import { type Meridians, regionAt } from './region-map.ts';
 import type { Territory } from './territory.ts';
 import { WaitingChanges } from './waiting-changes.ts';
 
-const NUMBER_MAX = 0xffff_ffff;
 /** Above all keys of cells, so that one number names a cell of a region. */
 const CELLS = 2 ** 42;
 /** A thing that has left a log for another is shown for at most this long, until the other log shows it. */
@@ -60,6 +61,7 @@ interface SeenCell {
 
 /** A thing under its number here. */
 interface Shown extends NumberedThing {
+  number: number;
   thing: Thing;
   cell: SeenCell;
 }
@@ -86,6 +88,8 @@ interface View {
   readonly changed: Set<number>;
   /** It holds only things that are in sight, and not in `changed`. */
   readonly waiting: WaitingChanges;
+  /** These hidden things have come, changed or gone since the last `take`. */
+  readonly hidden: Set<number>;
   /** The last round in which its players got motion, and whether they did in the round before too. */
   motionIn: number;
   hasSteadyMotion: boolean;
@@ -114,11 +118,19 @@ export class Scenes {
   /** When each view drops the cells of logs that have lost their tiles. */
   readonly #shrinking = new Map<View, number>();
   #number = 0;
+  #hiddenNumber = 0;
+  readonly #hiddenOf = new Map<PlayerId, HiddenThings>();
+  readonly #membershipOf: (player: PlayerId) => Membership;
   /** Each `take` ends a round. */
   #round = 1;
 
   /** Without `territory`, no region has zones. */
-  constructor(regions: readonly SceneRegion[], territory?: Pick<Territory, 'logsIn' | 'tilesOf'>) {
+  constructor(
+    regions: readonly SceneRegion[],
+    territory?: Pick<Territory, 'logsIn' | 'tilesOf'>,
+    membershipOf: (player: PlayerId) => Membership = () => NO_MEMBERSHIP,
+  ) {
+    this.#membershipOf = membershipOf;
     this.#regions = regions;
     this.#territory = territory;
   }
@@ -167,6 +179,7 @@ export class Scenes {
     const former = this.#viewOf.get(player);
     this.#places.set(player, { lat: place.lat, lon: place.lon });
     if (former?.key === key) return;
+    this.#hiddenOf.get(player)?.lookAgain();
     const view = this.#viewFor(key, region);
     const differing = former?.settled.has(player) === true ? differingThings(former, view) : undefined;
     if (former !== undefined && differing !== undefined)
@@ -186,6 +199,7 @@ export class Scenes {
     if (view === undefined) return;
     this.#viewOf.delete(player);
     this.#places.delete(player);
+    this.#hiddenOf.delete(player);
     this.#remove(player, view);
   }
 
@@ -242,6 +256,10 @@ export class Scenes {
   /** What players have to be sent since the last call. Changes wait one round for motion, if that comes steadily. */
   *take(nowMs: number): Iterable<SceneFrames> {
     this.#expire(nowMs);
+    for (const [player, hidden] of this.#hiddenOf) {
+      const view = this.#viewOf.get(player);
+      if (view !== undefined && hidden.isBehind(this.#membershipOf(player))) this.#dirty.add(view);
+    }
     const round = this.#round++;
     for (const view of [...this.#dirty]) {
       const waits = view.motionIn === round && view.hasSteadyMotion && view.fresh.size + view.arriving.size === 0;
@@ -266,15 +284,57 @@ export class Scenes {
       if (shown.isAll || shown.put.length + shown.gone.length > 0)
         all.push(...nearestFrames(shown, { players, places: this.#places, sightMetres }, nowMs));
     };
+    const last = this.#hiddenNumber === 0 ? undefined : this.#showHidden(view, show, nowMs);
     const due = waiting.take(nowMs);
     if (!waiting.isEmpty) this.#dirty.add(view);
     if (settled.size > 0) show(this.#changesIn(view, changed, due), [...settled]);
     for (const [player, numbers] of arriving)
       show(this.#changesIn(view, new Set([...numbers, ...changed]), due), [player]);
     if (fresh.size > 0) show({ isAll: true, put: thingsIn(view.cells), gone: [] }, [...fresh]);
+    for (const [player, shown] of last ?? []) {
+      show(shown, [player]);
+      settled.add(player);
+    }
     for (const player of [...fresh, ...arriving.keys()]) settled.add(player);
     for (const done of [fresh, arriving, changed]) done.clear();
     return all;
+  }
+
+  /**
+   * Shows which hidden things are gone, and returns what must follow the shared frames. So a thing that turns hidden or
+   * public goes under its old number first. A fresh player with hidden things gets a whole scene of their own.
+   */
+  #showHidden(
+    view: View,
+    show: (shown: ThingsShown, players: readonly PlayerId[]) => void,
+    nowMs: number,
+  ): ReadonlyMap<PlayerId, ThingsShown> {
+    let numbers: readonly number[] | undefined;
+    const scene: HiddenScene = {
+      changed: view.hidden,
+      all: () => (numbers ??= thingsIn(view.cells, true).map(({ number }) => number)),
+      get: (number) => this.#shownIn(view, number),
+    };
+    const last = new Map<PlayerId, ThingsShown>();
+    for (const player of [...view.settled, ...view.arriving.keys(), ...view.fresh]) {
+      const [hidden, membership] = [this.#hiddenOf.get(player) ?? new HiddenThings(player), this.#membershipOf(player)];
+      if (view.hidden.size === 0 && !view.fresh.has(player) && !hidden.isBehind(membership)) continue;
+      this.#hiddenOf.set(player, hidden);
+      const { put, gone } = hidden.take(scene, membership, nowMs);
+      if (!view.fresh.has(player)) {
+        show({ isAll: false, put: [], gone }, [player]);
+        last.set(player, { isAll: false, put, gone: [] });
+      } else if (hidden.all().length > 0) {
+        view.fresh.delete(player);
+        last.set(player, { isAll: true, put: [...thingsIn(view.cells), ...hidden.all()], gone: [] });
+      }
+    }
+    view.hidden.clear();
+    return last;
+  }
+
+  #numberFor({ shownTo }: Thing): number {
+    return shownTo === undefined ? (this.#number = (this.#number % PUBLIC_NUMBER_MAX) + 1) : --this.#hiddenNumber;
   }
 
   #changesIn(view: View, changed: ReadonlySet<number>, due: readonly NumberedThing[]): ThingsShown {
@@ -297,8 +357,7 @@ export class Scenes {
     const id = `${cell.region.number} ${thingId(thing)}`;
     const known = this.#known.get(id);
     if (known === undefined) {
-      this.#number = (this.#number % NUMBER_MAX) + 1;
-      const shown: Shown = { number: this.#number, region: cell.region.name, thing, cell };
+      const shown: Shown = { number: this.#numberFor(thing), region: cell.region.name, thing, cell };
       this.#known.set(id, shown);
       this.#tables.add(thing.of);
       this.#numbered.set(shown.number, shown);
@@ -318,6 +377,7 @@ export class Scenes {
 
   #change(known: Shown, cell: SeenCell, thing: Thing): Shown {
     const former = known.cell;
+    if (known.number < 0 || thing.shownTo !== undefined) return this.#changeHidden(known, cell, thing);
     const isWhole = known.thing.row !== thing.row;
     const isNews = isWhole || !isSameSpot(known.thing.place, thing.place);
     known.thing = thing;
@@ -332,6 +392,21 @@ export class Scenes {
       if (!view.changed.has(known.number)) view.waiting.add(known, isWhole);
       this.#dirty.add(view);
     }
+    return known;
+  }
+
+  /** The thing is hidden, or was until now. */
+  #changeHidden(known: Shown, cell: SeenCell, thing: Thing): Shown {
+    this.#changed(known.cell, known);
+    known.cell.things.delete(known);
+    if (known.number > 0 || thing.shownTo === undefined) {
+      this.#numbered.delete(known.number);
+      known.number = this.#numberFor(thing);
+      this.#numbered.set(known.number, known);
+    }
+    [known.cell, known.thing] = [cell, thing];
+    cell.things.add(known);
+    this.#changed(cell, known);
     return known;
   }
 
@@ -397,7 +472,7 @@ export class Scenes {
   }
 
   #cameOrWent(view: View, shown: Shown): void {
-    view.changed.add(shown.number);
+    (shown.number < 0 ? view.hidden : view.changed).add(shown.number);
     view.waiting.delete(shown);
     this.#dirty.add(view);
   }
@@ -447,6 +522,7 @@ export class Scenes {
       fresh: new Set(),
       arriving: new Map(),
       changed: new Set(),
+      hidden: new Set(),
       waiting: new WaitingChanges(),
       motionIn: -1,
       hasSteadyMotion: false,
@@ -504,12 +580,13 @@ export class Scenes {
  * no things, it returns `undefined`: all newcomers then get the same frames.
  */
 function differingThings(from: View, to: View): readonly number[] | undefined {
-  if (![...from.cells].some((cell) => cell.things.size > 0 && to.cells.has(cell))) return undefined;
+  if (![...from.cells].some((cell) => to.cells.has(cell) && cell.things.values().some(({ number }) => number > 0)))
+    return undefined;
   return [...from.changed, ...thingsIn(from.cells.symmetricDifference(to.cells)).map(({ number }) => number)];
 }
 
-function thingsIn(cells: ReadonlySet<SeenCell>): readonly Shown[] {
-  return [...cells].flatMap(({ things }) => [...things]);
+function thingsIn(cells: ReadonlySet<SeenCell>, areHidden = false): readonly Shown[] {
+  return [...cells].flatMap(({ things }) => [...things]).filter(({ number }) => number < 0 === areHidden);
 }
 
 function cellKey(log: number, key: number): string {

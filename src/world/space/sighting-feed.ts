@@ -6,6 +6,7 @@ import type { PlayerId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { HEARTBEAT_MS } from '../../wire/space/motion.ts';
 import { NAMED_MAX, type Sighting, type ZoneMessageOf } from '../../wire/zones/zone-space.ts';
+import { hiddenAmong } from '../../wire/space/audiences.ts';
 import { Cells, widened } from './cells.ts';
 import type { TileIndex } from './tile-index.ts';
 
@@ -101,7 +102,7 @@ export class SightingFeed {
       }
     }
     this.#changed.clear();
-    return full;
+    return full.map(({ to, message }) => ({ to, message: { ...message, ...hiddenAmong(message.here) } }));
   }
 
   #lookersAt(place: Place): readonly number[] {

@@ -8,6 +8,7 @@
 import type { NodeId } from '../../base/id.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { isSameSpot, placeAt, spotFrom } from '../../wire/spot.ts';
+import { isSameAudience } from '../../wire/space/audiences.ts';
 import { type CellNews, MOVING, type Thing, thingId, type WatchedCell } from '../../wire/space/things.ts';
 import { Cells } from './cells.ts';
 
@@ -49,6 +50,7 @@ export class Things {
   /** The things that have left for another log since the last `take`. */
   readonly #moving = new Set<string>();
   #version: number;
+  #hasHidden = false;
 
   /** Versions count up from `version`, which is above those of all former primaries. */
   constructor(sightMetres: number, version: number) {
@@ -75,10 +77,16 @@ export class Things {
     else this.#walking.delete(id);
     // Most turns of a creature change only columns that nobody sees.
     const shown = cell.things.get(id);
-    if (shown?.row === thing.row && isSameSpot(shown.place, thing.place)) return;
+    if (
+      shown?.row === thing.row &&
+      isSameSpot(shown.place, thing.place) &&
+      isSameAudience(shown.shownTo, thing.shownTo)
+    )
+      return;
     if (former !== undefined && former !== cell) this.#takeOut(id, former);
     this.#cellOf.set(id, cell);
     cell.things.set(id, thing);
+    this.#hasHidden ||= thing.shownTo !== undefined;
     this.#idsByTable.get(thing.of)?.add(id);
     this.#note(cell, id);
   }
@@ -92,11 +100,12 @@ export class Things {
     return this.#cellOf.get(id)?.things.get(id);
   }
 
-  /** Returns the number of things in each cell, with the place of one of them. */
+  /** Returns the number of things in each cell that everybody sees, with the place of one of them. */
   *counts(): Iterable<{ readonly place: Place; readonly count: number }> {
     for (const { things } of this.#cells.values()) {
       const [first] = things.values();
-      if (first !== undefined) yield { place: first.place, count: things.size };
+      const count = this.#hasHidden ? [...things.values()].filter(isPublic).length : things.size;
+      if (first !== undefined) yield { place: first.place, count };
     }
   }
 
@@ -246,6 +255,11 @@ export class Things {
   #drop(cell: Cell): void {
     if (cell.things.size === 0 && cell.gateways.size === 0) this.#cells.delete(cell.key);
   }
+}
+
+/** Returns whether everybody may see the thing. */
+export function isPublic({ shownTo }: Thing): boolean {
+  return shownTo === undefined;
 }
 
 function wholeOf({ key: cell, version, things }: Cell, nowMs: number): CellNews {

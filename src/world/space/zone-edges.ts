@@ -14,6 +14,7 @@ import { NAMED_MAX, OWNERS_MAX, type Sighting, type ZoneMessageOf } from '../../
 import { widened } from './cells.ts';
 import { BURST_METRES } from './footing.ts';
 import { Gains } from './gains.ts';
+import { audiencesOf } from '../../wire/space/audiences.ts';
 import { Quitters } from './quitters.ts';
 import type { Region, SightingSource } from './region.ts';
 import type { Residents } from './residents.ts';
@@ -129,6 +130,12 @@ export class ZoneEdges {
     this.#strays.stands(player, { from, to }, this.#tiles, nowMs);
   }
 
+  /** Other logs must hear of the player again, because their audience has changed. */
+  showAgain(player: PlayerId): void {
+    const place = this.#o.region.placeOf(player);
+    if (place !== undefined) this.#feed.stands(player, place);
+  }
+
   /** Ends a stay. A player who has gone to another log stays here as a ghost. */
   leave(gateway: NodeId, message: Extract<SpaceMessage, { kind: 'leave' }>, nowMs: number): void {
     const { log, region, residents } = this.#o;
@@ -188,13 +195,15 @@ export class ZoneEdges {
     toGateway(stay.gateway, { kind: 'hand-over', player, epoch: stay.epoch, owner, back });
   }
 
-  #sighted(node: NodeId, { from, timeMs, here, gone }: ZoneMessageOf<'sightings'>, nowMs: number): void {
+  #sighted(node: NodeId, { from, timeMs, here, gone, hidden }: ZoneMessageOf<'sightings'>, nowMs: number): void {
     const { region, residents } = this.#o;
     const known = this.#clocks.get(from);
     const clock = known?.node === node ? known.clock : new RemoteClock();
     this.#clocks.set(from, { node, clock });
     const source = { from, timeMs, sentAtMs: clock.localMs(timeMs, nowMs) };
-    for (const sighting of here) {
+    const audiences = hidden && audiencesOf(hidden);
+    for (const sent of here) {
+      const sighting = audiences === undefined ? sent : { ...sent, shownTo: audiences.get(sent.player) };
       const player = playerId(sighting.player);
       const epoch = residents.stayOf(player)?.epoch;
       if (epoch === undefined) region.sighted(sighting, source, nowMs);

@@ -16,7 +16,7 @@ import type { Placement } from '../../../wire/space/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../../wire/space/turns.ts';
 import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
 import type { ZoneLink } from '../../zones/zoning.ts';
-import { Interest, PHASES, type TickFrame } from '../interest.ts';
+import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { MapPlayer, REST_MS } from './map-player.ts';
 import { Rooms } from './rooms.ts';
@@ -85,6 +85,10 @@ export class MapRegion {
     this.#interest = new Interest(this.described.sightMetres);
   }
 
+  get audiences(): Audiences {
+    return this.#interest;
+  }
+
   get players(): number {
     return this.#players.size;
   }
@@ -129,6 +133,7 @@ export class MapRegion {
   /** Returns a tick frame of a player and those nearby, for an onlooker. */
   around(player: PlayerId, nowMs: number): Uint8Array | undefined {
     const place = this.placeOf(player);
+    if (this.#interest.audienceOf(player) !== undefined) return undefined;
     return place && this.#interest.lookAt(place, nowMs);
   }
 

@@ -115,6 +115,13 @@ namespace BlueMarble
 
         public long PlayerAt(int index) => LittleEndian.ReadUnsigned32(_bytes, HeadBytes + index * PlayerBytes);
 
+        /// <summary>A player who is hidden from now on stands at the South Pole, with a speed that nobody has.</summary>
+        public bool HasVanishedAt(int index)
+        {
+            int at = HeadBytes + index * PlayerBytes;
+            return LittleEndian.Read32(_bytes, at + 4) == -900000000 && _bytes[at + 12] == 0 && _bytes[at + 13] == 0x80;
+        }
+
         public Track TrackAt(int index, double atMs)
         {
             int at = HeadBytes + index * PlayerBytes;

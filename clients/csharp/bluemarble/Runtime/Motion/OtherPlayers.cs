@@ -69,8 +69,15 @@ namespace BlueMarble
             {
                 long player = frame.PlayerAt(index);
                 Track track = frame.TrackAt(index, atMs);
-                if (player == self || map?.Holds(track.Place) == false) continue;
                 OtherPlayer other = All.Find(player);
+                if (frame.HasVanishedAt(index))
+                {
+                    if (other == null) continue;
+                    All.Remove(player);
+                    _went(other);
+                    continue;
+                }
+                if (player == self || map?.Holds(track.Place) == false) continue;
                 if (other == null)
                 {
                     All.Add(player, other = new OtherPlayer(player, All));
