@@ -11,6 +11,9 @@ export function showAuction(game: Game): void {
   const lots = new Live<readonly Lot[]>();
   market.lots.watch((latest) => lots.set(latest));
   market.unsold.on(({ kind }) => toast(`Nobody bought your ${titleOf(game, kind)}.`));
+  market.forfeited.on(({ kind, gold }) => {
+    toast(`Your bag had no room for the ${titleOf(game, kind)}. The seller keeps it, and ${gold} gold of your bid.`);
+  });
   market.outbid.on(({ kind, gold }) => toast(`Somebody has bid ${gold} gold for the ${titleOf(game, kind)}.`));
   market.sold.on(({ kind, gold, isSeller }) => {
     toast(`You ${isSeller ? 'sold' : 'bought'} the ${titleOf(game, kind)} for ${gold} gold.`);

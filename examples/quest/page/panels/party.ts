@@ -25,6 +25,7 @@ export function showParty(game: Game): void {
   };
   for (const live of [game.party, game.names, openWindow]) live.on(draw);
   dungeon.full.on(() => toast('All vaults are taken. Queue again in a minute.'));
+  dungeon.inside.on(() => toast('Leave this vault before you queue for another.'));
   field.cleared.on(() => announce('Victory!', 'The Warden has fallen. Take the loot before the Vault closes.'));
 }
 
