@@ -115,7 +115,6 @@ class Wilderness {
       near: (region, place, metres, max) => space.near(region, place, metres, max),
       seenAt: (region, player) => space.seenAt(region, player),
       people: (region) => space.people(region),
-      thingsNear: (region, place) => sights.around(region, place),
     });
     const [primary] = this.#machines;
     const propose = (command: Uint8Array, answer: (said: never) => void): void => {

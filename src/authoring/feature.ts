@@ -258,12 +258,14 @@ export interface Feature<
   ): Feature<K, P, C, Q>;
   /**
    * Adds a rule that runs when a player comes within `metres` of a row that had nobody near it. It may run again after
-   * a server has failed. The rule sees `metres` far, unless `options.sees` is larger. `metres` must be at least 15.
+   * a server has failed. The rule sees `metres` far, unless `options.sees` is larger.
+   * From 0.5 up to 15 metres, it runs for each player who comes that close, however fast.
+   * Such distances, unseen rows and the rule's `player` need `apiLevel: 3`.
    */
   met<Column extends keyof Standing<P>>(
     column: K extends 'regional' ? Column : 'players stand in regions: make the feature regional',
     metres: number,
-    run: (context: DueContext<K, P, true>, row: Standing<P>[Column]) => Answer,
+    run: (context: DueContext<K, P, true>, row: Standing<P>[Column], player: number) => Answer,
     options?: PerZone & LooksAround & RowLooks<OutsideQueryContext<P>, Standing<P>[Column]>,
   ): Feature<K, P, C, Q>;
   /**

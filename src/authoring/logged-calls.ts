@@ -180,23 +180,32 @@ interface DueTask {
   readonly work: Pick<DueWork, 'done' | 'postpone'>;
 }
 
-/** By the column or place that they wait for. Of two for the same one, the first runs: logs are replayed by it. */
+/**
+ * Names the rules by their columns. A further `.met` for a column gets a number, as in `guards.place#2`. A further `.at`
+ * never runs, because logs are replayed that way.
+ */
 export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
-  return new Map(
-    o.plan.due.toReversed().map((rule) => {
-      const options = { ...optionsOf(o, `${o.name}.${rule.at}`), staysHere: true } as const;
-      return [rule.at, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${rule.at.split('.')[0]}` }];
-    }),
-  );
+  const rules = new Map<string, DueRule>();
+  for (const [index, rule] of o.plan.due.entries()) {
+    const earlier = o.plan.due.slice(0, index).filter(({ at }) => at === rule.at).length;
+    if (earlier > 0 && rule.metres === undefined) {
+      if (!supports(o.plan, 'one-timer-rule')) continue;
+      throw new InvalidInputError(`"${o.name}" has two rules for ${rule.at}, and only one can run: join them`);
+    }
+    const name = earlier === 0 ? rule.at : `${rule.at}#${earlier + 1}`;
+    const options = { ...optionsOf(o, `${o.name}.${name}`), staysHere: true } as const;
+    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${rule.at.split('.')[0]}` });
+  }
+  return rules;
 }
 
 /** A timer's own row counts as the first thing of its rule. */
 function fromOwnRow({ plan }: Described, { at, run }: DueRun): DueRun['run'] {
   if (plan.findings === undefined || plan.guarantee !== 'regional') return run;
   const [part = ''] = at.split('.');
-  return (context, row) => {
+  return (context, row, player) => {
     (context as Readonly<Record<string, ReadRows | undefined>>)[part]?.watch?.startsAt(row as Row);
-    return run(context, row);
+    return run(context, row, player);
   };
 }
 

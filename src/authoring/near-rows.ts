@@ -35,6 +35,16 @@ export function cellsOf(spot: Spot | null): readonly number[] {
   return [...cells];
 }
 
+export function cellsWithin(place: Place, metres: number): readonly number[] {
+  return grid.within(place, metres);
+}
+
+/** Estimates how many cells `cellsWithin` returns. */
+export function cellCountWithin(metres: number): number {
+  const across = 1 + (2 * metres) / CELL_METRES;
+  return across * across;
+}
+
 /** Those within so many metres at that time, the nearest first, and equally near ones in the order of all rows. */
 export function rowsNear(
   table: Table<Row>,

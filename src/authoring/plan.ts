@@ -33,7 +33,7 @@ export interface DueRun extends LookOptions {
   readonly sees?: number | undefined;
   /** It runs when a player comes within so many metres, and at no time. */
   readonly metres?: number;
-  run(context: object, row: object): unknown;
+  run(context: object, row: object, player?: number): unknown;
 }
 
 /** An event of another feature, or one with a shape of its own, and what to do with it. */

@@ -70,13 +70,13 @@ export class ShownParts {
 }
 
 /** The column with this trait in the table that a rule names. Throws `InvalidInputError` where there is none. */
-export function partWith(parts: Parts, at: string, trait: Trait): string {
+export function partWith(parts: Parts, at: string, trait: 'place'): string {
   const [name = ''] = at.split('.');
   const part = parts[name];
   const [column] = part?.kind === 'table' ? columnsOf(part, trait) : [];
   if (column !== undefined) return column;
   throw new InvalidInputError(
-    `${at} has a rule that looks around, but rows of ${name} ${trait === 'place' ? 'stand nowhere: add a column t.place' : 'are not seen: write .seen behind a column'}`,
+    `${at} has a rule that looks around, but rows of ${name} stand nowhere: add a column t.place`,
   );
 }
 

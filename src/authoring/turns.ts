@@ -5,22 +5,22 @@
 import { supports } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import type { Shape } from '../wire/calls/call-shape.ts';
-import { NEAR_MAX, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/space/turns.ts';
+import { NEAR_MAX, type NearPlayer, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/space/turns.ts';
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
+import { isRevised } from '../world/revision.ts';
 import type { Value } from '../world/tables/slots.ts';
 import type { DueRow } from './due-rows.ts';
 import type { FeatureState } from './feature-state.ts';
 import { type Described, dueRules, seeTo } from './logged-calls.ts';
 import { LOOK_METRES_MAX, mustLocate, wantedBy } from './looks.ts';
+import { metRows, metRules } from './met-rules.ts';
 import type { DueRun } from './plan.ts';
 import type { Row } from './rows.ts';
-import { mustHaveOneKey, partWith } from './shown-parts.ts';
+import { partWith } from './shown-parts.ts';
 
 /** Rows that one look finds for each rule: more than a tenth of a second suffices for. */
 const DUE_MAX = 4_096;
-/** Least reach of `.met`: players who run are looked for once a second. */
-const MET_METRES_MIN = 15;
 
 /** Returns the commands by which the primary gives rows their turns. */
 export function turnCommands(o: Described): Readonly<Record<string, Command<FeatureState>>> {
@@ -41,10 +41,11 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const near = places.flatMap((each) => people[each] ?? []);
       const due = rule && dueRow(state, rule, JSON.parse(key) as Value, context.nowMs);
       if (rule?.sees === undefined || due === undefined) continue;
+      // Release 0.2.0 knows only the first rule for a column.
+      if (names[place] !== rule.at && !isRevised(context.here)) continue;
       const work = rule.metres === undefined ? state.turns : UNTIMED;
       const located = named?.flatMap((each) => people[each] ?? []);
-      const checked =
-        rule.locates === undefined || located?.length ? rule : withLocatesChecked(state, rule, context.nowMs);
+      const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
       const looking = { ...context, look: { near, located, metres: rule.sees } };
       if (!seeTo(state, looking, { due, rule: checked, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
     }
@@ -53,8 +54,16 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
   });
 }
 
+/** The primary lists the player who has met a row first. */
+function withPlayer<Rule extends DueRun>({ plan }: Described, rule: Rule, first: NearPlayer | undefined): Rule {
+  if (rule.metres === undefined || !supports(plan, 'close-meetings')) return rule;
+  // The primary may have looked under the former code, which needed no player.
+  return { ...rule, run: (context: object, row: object) => first && rule.run(context, row, first.player) };
+}
+
 /** The primary finds nobody if `locates` throws. So it runs again within the rule, where the log reports the error. */
-function withLocatesChecked<Rule extends DueRun>(state: FeatureState, rule: Rule, nowMs: number): Rule {
+function withLocatesChecked<Rule extends DueRun>(state: FeatureState, rule: Rule, located: readonly NearPlayer[] | undefined, nowMs: number): Rule {
+  if (rule.locates === undefined || located?.length) return rule;
   return {
     ...rule,
     run(context: object, row: object) {
@@ -97,18 +106,9 @@ export function lookingRules(o: Described): LookingRules<FeatureState> | undefin
   }
   const placed = looking.filter(({ sees, metres, locates }) => sees !== 0 || metres !== undefined || !locates);
   const placeOf = new Map(placed.map(({ at }) => [at, partWith(plan.parts, at, 'place')]));
-  const met = looking.flatMap(({ at, metres, sees = 0 }) => {
-    if (metres === undefined) return [];
-    if (metres < MET_METRES_MIN)
-      throw new InvalidInputError(
-        `"${name}" is met within ${metres} metres: say ${MET_METRES_MIN} or more, since players run`,
-      );
-    partWith(plan.parts, at, 'seen');
-    mustHaveOneKey(plan.parts, at);
-    return [{ at, of: `${name}.${at.split('.')[0]}`, metres, sees }];
-  });
   return {
-    met,
+    met: metRules(o),
+    rowsOf: metRows,
     lookMetres: Math.max(...looking.map(({ metres = 0, sees = 0 }) => Math.max(metres, sees))),
     seesQuitters: supports(plan, 'sees-quitters'),
     ...(isWide(o) ? { wants: wantsOf(o) } : {}),

@@ -7,6 +7,7 @@ import { ruleUnderWay } from './rule-guard.ts';
 
 export type Limit =
   | 'near-players'
+  | 'waiting-meetings'
   | 'edge-sight'
   | 'path-search'
   | 'failed-tiles'

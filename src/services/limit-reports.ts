@@ -13,6 +13,8 @@ const TROUBLE_MS = 600_000;
 const SENTENCES: Readonly<Record<Limit, string>> = {
   'near-players':
     'More players were in sight than near() returns, so it got only the nearest. Set the max of the rule, up to 256, or lower its sees',
+  'waiting-meetings':
+    'A player passed rows faster than their .met rules ran, so some may be missed. Put fewer rows in one place',
   'edge-sight': 'Rules find no player more than 1,000 m beyond the edge of a zone. Lower their sees to 1000',
   'path-search':
     'maps.walk gave up after 2,048 tiles and returned undefined, though a path may exist. Walk to a nearer place first',

@@ -67,7 +67,7 @@ export interface CopyTuning {
 }
 
 /** The space of this node's regions, as their logs need it. */
-export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand'> {
+export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand' | 'thingsNear'> {
   /** Takes out of a region's notices what they say of things that players see; returns the others. */
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
   /** Returns the players in a region, or `undefined` where another node has it. */

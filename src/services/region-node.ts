@@ -195,7 +195,8 @@ function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpa
     isOpen: (region) => spaces().residentsOf(region) !== undefined,
     isOverloaded: (region) => spaces().isOverloaded(region),
     isLand,
-    thingsNear: (region, place, search) => spaces().sights.around(region, place, search),
+    thingsNear: (region, place) => spaces().sights.around(region, place),
+    takeWays: (region) => spaces().takeWays(region),
   };
 }
 

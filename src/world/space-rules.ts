@@ -5,7 +5,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { TileOwners } from '../base/zone-tiles.ts';
 import { type CommandEnvelope, decodeCommand } from '../wire/calls/command.ts';
 import type { Feature } from './feature.ts';
-import type { LookingRules, WantedLook, WantedPlayers } from './looking.ts';
+import type { LookingRules, MetRow, MetRows, MetRule, WantedLook, WantedPlayers } from './looking.ts';
 import { terrainOf } from './maps/plots.ts';
 import type { Terrain } from './maps/terrain.ts';
 import { type LogSight, logSightOf } from './player-sight.ts';
@@ -20,6 +20,7 @@ export interface Looking {
   readonly feature: string;
   readonly rules: LookingRules<unknown>;
   readonly due: readonly WantedLook[];
+  readonly rowsOf: (rule: MetRule) => MetRows;
   /** See `LookingRules.wants`. */
   readonly wants: ((row: WantedLook) => WantedPlayers) | undefined;
 }
@@ -99,7 +100,7 @@ export class SpaceRules {
       if (rules === undefined) return [];
       const wantsOf = rules.wants?.bind(rules);
       const wants = wantsOf && ((row: WantedLook): WantedPlayers => wantsOf(state, row, nowMs));
-      return [{ feature, rules, due: rules.due(state, nowMs), wants }];
+      return [{ feature, rules, due: rules.due(state, nowMs), wants, rowsOf: (rule) => rules.rowsOf(state, rule) }];
     });
   }
 
@@ -108,12 +109,17 @@ export class SpaceRules {
     return this.#parts().all.flatMap(({ feature, state }) => feature.looking?.nextMs(state) ?? []);
   }
 
-  /** The shown rows that have a rule for players who come near. */
-  meetable(): readonly ShownRow[] {
-    return this.#parts().all.flatMap(({ feature, state }) => {
-      const tables = feature.looking?.met.map(({ of }) => of) ?? [];
-      return tables.length === 0 ? [] : [...(feature.shown?.(state) ?? [])].filter(({ of }) => tables.includes(of));
-    });
+  /** Returns the players that a row's rule needs, if its feature has `LookingRules.wants`. */
+  wantedFor(name: string, row: WantedLook, nowMs: number): WantedPlayers | undefined {
+    const part = this.#parts().all.find(({ feature }) => feature.name === name);
+    return part?.feature.looking?.wants?.(part.state, row, nowMs);
+  }
+
+  /** Returns the rows that have a rule for players who come near. */
+  meetable(): readonly MetRow[] {
+    return this.#parts().all.flatMap(
+      ({ feature: { looking }, state }) => looking?.met.flatMap((rule) => looking.rowsOf(state, rule).all()) ?? [],
+    );
   }
 
   /** All rows that players in sight are shown; `undefined` where no feature shows any. */

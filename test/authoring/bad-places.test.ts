@@ -131,7 +131,7 @@ test('a feature whose places make no sense is refused before its world starts', 
       () => feature('regional', { herbs: table({ ...place, story: t.text(2_000).seen }) }),
     ],
     [
-      /"x" is met within 10 metres: say 15 or more, since players run/,
+      /"x" is met within 10 metres: say 15 or more, or write apiLevel: 3/,
       () => feature('regional', { herbs: table({ ...place, kind: t.int.seen }) }).met('herbs.place', 10, () => {}),
     ],
     [

@@ -15,8 +15,11 @@ import { REGION_TASK_MS, type TaskCommand, type TaskRegion } from '../../world/r
 import type { SeenPerson } from '../../world/space/region.ts';
 import { isOwnFeature, traitsOf } from '../../world/stock-mark.ts';
 import type { SeenSpace } from './turns.ts';
+import type { Thing } from '../../wire/space/things.ts';
 
-export interface TaskSpace extends Pick<SeenSpace, 'people' | 'thingsNear'> {
+export interface TaskSpace extends Pick<SeenSpace, 'people'> {
+  /** Returns the things in sight of a place. */
+  thingsNear(region: number, place: Place): readonly Thing[];
   isLand(place: Place): boolean;
 }
 

@@ -17,7 +17,7 @@ import type { PlayerAudience } from '../../wire/space/audiences.ts';
 import { Scenes } from '../../world/space/scenes.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import type { Territory } from '../../world/space/territory.ts';
-import { type ThingSearch, Things, isPublic } from '../../world/space/things.ts';
+import { Things, isPublic } from '../../world/space/things.ts';
 import type { Membership } from '../../world/space/hidden-things.ts';
 import { PlacedThings } from './placed-things.ts';
 import { ThingsOutbox } from './things-outbox.ts';
@@ -192,8 +192,8 @@ export class Sights {
   }
 
   /** See `Things.around`. */
-  around(region: number, place: Place, search?: ThingSearch): readonly Thing[] {
-    return this.#own.get(region)?.things.around(place, search) ?? [];
+  around(region: number, place: Place): readonly Thing[] {
+    return this.#own.get(region)?.things.around(place) ?? [];
   }
 
   /** All that a region here shows, for the dashboard. */

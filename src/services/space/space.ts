@@ -216,6 +216,11 @@ export class Space {
     return { players: region.standing(), has, isComplete };
   }
 
+  /** Returns each player's way since the last call. */
+  takeWays(): ReturnType<Region['takeWays']> {
+    return this.region?.takeWays(this.#nowMs) ?? [];
+  }
+
   /** Where rules see everybody who is here, or in sight beyond an edge. */
   people(): readonly SeenPerson[] {
     return this.region?.seen(this.#nowMs) ?? [];

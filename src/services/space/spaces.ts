@@ -260,6 +260,10 @@ export class Spaces {
     return this.#spaces.get(region)?.standing();
   }
 
+  takeWays(region: number): ReturnType<Space['takeWays']> {
+    return this.#spaces.get(region)?.takeWays() ?? [];
+  }
+
   /** See `Space.people`. */
   people(region: number): ReturnType<Space['people']> {
     return this.#spaces.get(region)?.people() ?? [];

@@ -2,31 +2,19 @@
 //
 // `region-copies.ts` has one for all its regions. Only a primary looks, and never before the last turns are applied: what the
 // next ones see follows from them. Players who come near a row are looked for once a second.
+// `close-meetings.ts` handles the short distances.
 import { distanceMm, LON_TURN, mayBeWithin } from '../../base/earth.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Clock } from '../../runtime/ports.ts';
-import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { COMMAND_BYTES_MAX, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
 import { placeAt } from '../../wire/spot.ts';
-import { type Thing, thingId } from '../../wire/space/things.ts';
-import {
-  type LookedRow,
-  NEAR_MAX,
-  turn,
-  TURN,
-  TURNS_MAX,
-  TURNS_WAIT,
-  turnsOf,
-  WIDE_TURN,
-  wideTurn,
-} from '../../wire/space/turns.ts';
-import type { VersionedMachine } from '../../world/group-machine.ts';
-import type { MetRule, WantedLook } from '../../world/looking.ts';
+import { type LookedRow, NEAR_MAX, type NearPlayer, TURNS_MAX } from '../../wire/space/turns.ts';
+import { apartMetres, isClose, type WantedLook } from '../../world/looking.ts';
 import type { Looking } from '../../world/space-rules.ts';
 import { Cells, SIGHT_METRES_MIN } from '../../world/space/cells.ts';
-import type { ThingSearch } from '../../world/space/things.ts';
-import { findPlayers, type PlayerPlaces, playersNear } from './find-players.ts';
+import { CloseMeetings, type WalkedSpace } from './close-meetings.ts';
+import { findPlayers, playersNear } from './find-players.ts';
+import { fitting, type TurnedLog, undoneIn, withComer } from './turn-entries.ts';
 
 const LOOK_MS = 100;
 /** Of these, creatures have so many at most: where they need more, each thinks less often, and players are still answered. */
@@ -36,15 +24,11 @@ const OVERLOADED_LOOK_MS = 400;
 const MEET_MS = 1_000;
 /** Of latitude, some 200 metres. */
 const STRIPE_UNITS = 20_000;
-/** A row is met anew only after everybody was so many times as far away. */
-const APART = 1.2;
 
 /** The space of the regions of which this node is primary. */
-export interface SeenSpace extends PlayerPlaces {
+export interface SeenSpace extends WalkedSpace {
   /** Where all players of the region stand. */
   people(region: number): readonly Place[];
-  /** Returns at least the things that `search` asks for, or else those in sight. Close players mostly share one list. */
-  thingsNear(region: number, place: Place, search?: ThingSearch): readonly Thing[];
   /** Whether this node is the region's primary. */
   isOpen?(region: number): boolean;
   isOverloaded?(region: number): boolean;
@@ -52,9 +36,8 @@ export interface SeenSpace extends PlayerPlaces {
   readonly holdsTurns?: boolean;
 }
 
-interface TurningLog {
-  readonly set: Pick<ReplicaSet, 'number' | 'propose' | 'timeMs'>;
-  readonly machine: Pick<VersionedMachine, 'space'>;
+interface TurningLog extends TurnedLog {
+  readonly close: CloseMeetings;
   /** By feature. */
   readonly turning: Map<string, Turning>;
   /** While the primary is overloaded, it doesn't look before this time. */
@@ -76,6 +59,7 @@ interface Turning {
 /** A thing that somebody has come near. */
 interface Meeting extends WantedLook {
   readonly id: string;
+  readonly comer: NearPlayer | undefined;
 }
 
 /** The rows that still wait for their turns, and when the primary stops giving any. */
@@ -96,7 +80,8 @@ export class Turns {
   }
 
   add(set: TurningLog['set'], machine: TurningLog['machine']): void {
-    this.#logs.push({ set, machine, turning: new Map(), restsUntilMs: 0 });
+    const close = new CloseMeetings({ set, machine }, this.#space, this.#clock);
+    this.#logs.push({ set, machine, close, turning: new Map(), restsUntilMs: 0 });
   }
 
   remove(region: number): void {
@@ -122,11 +107,17 @@ export class Turns {
   }
 
   #look(log: TurningLog, untilMs: number): void {
-    if (this.#space.isOpen?.(log.set.number) === false) return log.turning.clear();
+    if (this.#space.isOpen?.(log.set.number) === false) {
+      log.close.forget();
+      return log.turning.clear();
+    }
     const isOverloaded = this.#space.isOverloaded?.(log.set.number) === true;
     if (isOverloaded && this.#nowMs < log.restsUntilMs) return;
     log.restsUntilMs = nextTickMs(this.#nowMs, OVERLOADED_LOOK_MS);
-    for (const { feature, rules, due, wants } of log.machine.space.looking(log.set.timeMs())) {
+    const features = log.machine.space.looking(log.set.timeMs());
+    log.close.look(features);
+    for (const looking of features) {
+      const { feature, due, wants } = looking;
       const turning = log.turning.get(feature) ?? {
         feature,
         isUnderWay: false,
@@ -139,7 +130,7 @@ export class Turns {
       turning.isUnderWay = true;
       const rows = isOverloaded ? inRotation(due, turning.skipped) : byPlace(due, due[0]);
       this.#turn(log, turning, {
-        rows: [...this.#meetings(log.set, turning, rules.met), ...rows],
+        rows: [...this.#meetings(log.set, turning, looking), ...rows],
         untilMs,
         wants,
       });
@@ -153,12 +144,14 @@ export class Turns {
     const looked = asked.flatMap((row): readonly LookedRow[] => {
       const { at, key, place, metres } = row;
       const [rule, around] = [`${turning.feature}.${at}`, place ? placeAt(place, nowMs) : undefined];
+      const comer = 'id' in row ? row.comer : undefined;
       if (wants !== undefined) {
-        const found = findPlayers(this.#space, log.set.number, around, { ...wants(row), rule });
-        return found === undefined ? [] : [{ at, key, near: found.near, located: found.located }];
+        const wanted = wants(row);
+        const found = findPlayers(this.#space, log.set.number, around, { ...wanted, rule });
+        return found === undefined ? [] : [{ at, key, near: withComer(comer, found.near, wanted.max), located: found.located }];
       }
       const near = around ? playersNear(this.#space, log.set.number, around, { metres, max: NEAR_MAX, rule }) : [];
-      return near === undefined ? [] : [{ at, key, near }];
+      return near === undefined ? [] : [{ at, key, near: withComer(comer, near, NEAR_MAX) }];
     });
     // Until the players of a former primary are back, rows that stand nowhere wait, too.
     turning.isUnderWay = looked.length > 0 && looked.length === asked.length;
@@ -179,23 +172,27 @@ export class Turns {
   }
 
   /** Things that somebody has come near since their rules ran. */
-  #meetings(set: TurningLog['set'], turning: Turning, rules: readonly MetRule[]): readonly Meeting[] {
-    const [region, nowMs] = [set.number, set.timeMs()];
-    if (rules.length === 0 || this.#nowMs - turning.lookedForMeetingsAtMs < MEET_MS) return [];
-    const people = this.#space.people(region);
-    const farthest = Math.max(...rules.map(({ metres }) => metres));
-    const crowd = new Crowd(people, farthest * APART);
-    const lists = new Set(rules.flatMap((rule) => people.map((place) => this.#space.thingsNear(region, place, rule))));
+  #meetings(set: TurningLog['set'], turning: Turning, looking: Looking): readonly Meeting[] {
+    if (this.#nowMs - turning.lookedForMeetingsAtMs < MEET_MS) return [];
+    const rules = looking.rules.met.filter((rule) => !isClose(rule));
+    if (rules.length === 0) return [];
+    const [people, nowMs] = [this.#space.people(set.number), set.timeMs()];
+    const crowd = new Crowd(people, Math.max(...rules.map(apartMetres)));
     const [known, met] = [turning.met, new Set<string>()];
     const meetings = new Map<string, Meeting>();
-    for (const thing of new Set([...lists].flat())) {
-      const rule = rules.find(({ of }) => of === thing.of);
-      if (rule === undefined) continue;
-      const id = thingId(thing);
-      const place = placeAt(thing.place, nowMs);
-      if (!crowd.isNear(place, rule.metres * (known.has(id) ? APART : 1))) continue;
-      if (known.has(id)) met.add(id);
-      else meetings.set(id, { id, at: rule.at, key: thing.key, place, metres: rule.sees });
+    for (const rule of rules) {
+      const { at, metres, namesPlayer } = rule;
+      const apart = apartMetres(rule);
+      for (const { key, place: spot } of looking.rowsOf(rule).around(people, apart)) {
+        const [id, place] = [`${at} ${key}`, placeAt(spot, nowMs)];
+        if (!crowd.isNear(place, known.has(id) ? apart : metres)) continue;
+        if (known.has(id)) {
+          met.add(id);
+          continue;
+        }
+        const comer = namesPlayer ? this.#space.near(set.number, place, apart, 1)?.[0] : undefined;
+        if (comer !== undefined || !namesPlayer) meetings.set(id, { id, at, key, place, metres: rule.sees, comer });
+      }
     }
     turning.met = met;
     turning.lookedForMeetingsAtMs = this.#nowMs;
@@ -205,9 +202,8 @@ export class Turns {
 
 /** A rule that a zoned log has undone doesn't count, so the next look finds its row again. */
 function noteMet({ met }: Turning, rows: Round['rows'], bytes: Uint8Array): void {
-  const reply = decodeReply(bytes);
-  const undone = reply.kind === 'rejected' && reply.reason === TURNS_WAIT ? (reply.detail ?? '') : '';
-  for (const [at, row] of rows.entries()) if ('id' in row && undone[at] !== '1') met.add(row.id);
+  const isUndone = undoneIn(bytes);
+  for (const [at, row] of rows.entries()) if ('id' in row && !isUndone(at)) met.add(row.id);
 }
 
 /** Goes on where the last round stopped. Rows at one place need a fixed order too, or some would come twice. */
@@ -226,18 +222,6 @@ function byPlace(due: readonly WantedLook[], from: WantedLook | undefined): read
   const sorted = placed.toSorted((a, b) => a.at - b.at).map(({ row }) => row);
   const first = from === undefined ? 0 : sorted.indexOf(from);
   return [...sorted.slice(first), ...sorted.slice(0, first)];
-}
-
-/** A command for as many of these rows as it has room for: in a crowd, hundreds of players are near some of them. */
-function fitting(
-  feature: string,
-  rows: readonly LookedRow[],
-): { readonly command: Uint8Array; readonly count: number } {
-  const [name, shape] = rows[0]?.located === undefined ? [TURN, turn] : [WIDE_TURN, wideTurn];
-  const command = serviceCommand({ name: `${feature}.${name}`, shape }, turnsOf(rows));
-  return command.length <= COMMAND_BYTES_MAX
-    ? { command, count: rows.length }
-    : fitting(feature, rows.slice(0, Math.ceil(rows.length / 2)));
 }
 
 /** Players by where they stand, for a question about each of many things. */

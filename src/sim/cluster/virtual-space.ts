@@ -15,7 +15,8 @@ import type { Thing } from '../../wire/space/things.ts';
 import type { NearPlayer } from '../../wire/space/turns.ts';
 import { type ShownRow, SHOWN_PUSH } from '../../world/shown-rows.ts';
 import { OWNERS_PUSH } from '../../world/zones/owner-notices.ts';
-import type { ThingSearch } from '../../world/space/things.ts';
+import { plotAt } from '../../world/maps/plot-grid.ts';
+import { legAt, type WalkedWay } from '../../world/space/trail.ts';
 import type { Cluster } from './cluster.ts';
 import { shownToViewer } from './virtual-sight.ts';
 import { VirtualStays } from './virtual-stays.ts';
@@ -23,12 +24,16 @@ import { isInRegionOf, logAt, type ZonedTopology } from './virtual-zones.ts';
 
 /** As far as players see in a world that does not say. */
 const SIGHT_METRES = 200;
+/** A log hears of this many places at which a player stood between two looks. */
+const STOPS_MAX = 256;
 
 export class VirtualSpace implements CopiedSpace, Whereabouts {
   /** A long `game.pass` sets it between the turns that it gives creatures. */
   holdsTurns: boolean = false;
   protected topology: ZonedTopology;
   readonly #onEarth = new Map<PlayerId, Place>();
+  /** Each log has yet to hear that its players stood at these places. */
+  readonly #stops = new Map<number, Map<PlayerId, readonly Place[]>>();
   #stays: VirtualStays | undefined;
   #cluster: Cluster | undefined;
   /** These players have left their regions. Rules that look around still find them, as released tests expect. */
@@ -169,9 +174,31 @@ export class VirtualSpace implements CopiedSpace, Whereabouts {
     return [...this.#places.keys()].flatMap((player) => this.seenAt(region, player) ?? []);
   }
 
-  thingsNear(region: number, place: Place, search?: ThingSearch): readonly Thing[] {
+  /** Call it before a test moves the player, so that rules meet them at each place. */
+  noteStop(player: PlayerId): void {
+    const place = this.placeOf(player);
+    const log = this.logOf(player);
+    if (place === undefined || log === undefined) return;
+    const stops = this.#stops.get(log) ?? new Map<PlayerId, readonly Place[]>();
+    this.#stops.set(log, stops.set(player, [...(stops.get(player) ?? []), place].slice(-STOPS_MAX)));
+  }
+
+  /** These players jump, so they pass nothing between two places. */
+  takeWays(log: number): readonly WalkedWay[] {
+    const stops = this.#stops.get(log);
+    this.#stops.delete(log);
+    return [...this.#places.keys()].flatMap((player) => {
+      const place = this.seenAt(log, player);
+      const isOnMap = this.stays !== undefined;
+      if (place === undefined || (isOnMap && this.logOf(player) !== log)) return [];
+      const earlier = stops?.get(player)?.filter((stop) => !isOnMap || plotAt(stop) === plotAt(place)) ?? [];
+      return { player, legs: [...earlier, place].map(legAt) };
+    });
+  }
+
+  thingsNear(region: number, place: Place): readonly Thing[] {
     const rows = [...(this.#rows.get(region)?.values() ?? [])].filter((row) =>
-      this.#isNear(place, this.placeIn(row), Math.max(SIGHT_METRES, 2 * (search?.metres ?? 0))),
+      this.#isNear(place, this.placeIn(row), SIGHT_METRES),
     );
     return rows.map((row) => ({
       of: row.of,

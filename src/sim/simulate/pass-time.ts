@@ -11,7 +11,7 @@ import { pendingEvents } from '../../wire/events/events.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { stepsToDo } from '../../wire/calls/saga-calls.ts';
 import { isSagaFeature } from '../../world/sagas/feature.ts';
-import type { ShownRow } from '../../world/shown-rows.ts';
+import type { MetRow } from '../../world/looking.ts';
 import type { SpaceRules } from '../../world/space-rules.ts';
 import { REMEMBERED_MS } from '../../world/space/region.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -254,8 +254,8 @@ function turnsOf({ cluster, space }: PassingWorld): readonly number[] {
 }
 
 /** When the last of these rows stops walking. */
-function restsAtMs(rows: readonly ShownRow[]): number {
-  const ends = rows.map(({ place }) => (typeof place === 'object' ? (place?.way?.until ?? 0) : 0));
+function restsAtMs(rows: readonly MetRow[]): number {
+  const ends = rows.map(({ place }) => place.way?.until ?? 0);
   return ends.reduce((latest, untilMs) => Math.max(latest, untilMs), 0);
 }
 

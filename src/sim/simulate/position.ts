@@ -69,6 +69,7 @@ export function positionIn(space: VirtualSpace, player: PlayerId): Position {
       space.stays.enter(player);
     },
     moveTo(to) {
+      space.noteStop(player);
       if (space.stays === undefined) return space.stands(player, onEarth(to));
       const from = stay();
       if (from === undefined) throw new InvalidInputError('the player is on no map yet: call position.enter() first');

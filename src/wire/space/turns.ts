@@ -154,9 +154,11 @@ export function turnsOf(rows: readonly LookedRow[]): Turns {
     return found;
   };
   const placeAmongPeople = (person: NearPlayer): number => {
-    const found = placeOf(people, person.player);
-    if (found === seen.length) seen.push(person);
-    return found;
+    const found = people.get(person.player) ?? seen.length;
+    // A player who has passed a row has another place for that row's rule.
+    if (seen[found]?.lat === person.lat && seen[found].lon === person.lon) return found;
+    people.set(person.player, seen.length);
+    return seen.push(person) - 1;
   };
   const turns = rows.map(({ at, key, near, located }): Turn => {
     const looked = { rule: placeOf(rules, at), key, near: near.map(placeAmongPeople) };

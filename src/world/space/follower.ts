@@ -10,6 +10,7 @@ import { distanceMm, normalLon } from '../../base/earth.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../wire/space/motion.ts';
 import { SPEED_METRES_PER_SECOND } from './footing.ts';
+import { Trail } from './trail.ts';
 
 /** Runners on a stalling link are seldom farther off: they stand where others see them. */
 export const SPARE_MM = 3_000;
@@ -17,6 +18,8 @@ export const SPARE_MM = 3_000;
 export class Follower {
   /** Rules see the player from then on. */
   readonly seenFromMs: number;
+  /** It's `undefined` until a rule needs the player's way. */
+  trail: Trail | undefined;
   #track: Track;
   #place: Place;
   #atMs: number;
@@ -33,6 +36,11 @@ export class Follower {
   turns(track: Track, nowMs: number): void {
     this.at(nowMs);
     this.#track = track;
+    this.trail?.turns(track);
+  }
+
+  keepTrail(): Trail {
+    return (this.trail ??= new Trail(this.#track));
   }
 
   /** Returns what another primary needs to follow alike. A player who has long been silent stands. */

@@ -32,6 +32,7 @@ import { Follower } from './follower.ts';
 import { type Audiences, Interest, PHASES, type TickFrame } from './interest.ts';
 import { lookersInto, type Meridians, type Neighbour, within } from './region-map.ts';
 import type { Territory } from './territory.ts';
+import { REPORT_TICKS, type WalkedWay } from './trail.ts';
 
 export { PHASES, type TickFrame } from './interest.ts';
 export { lookersInto } from './region-map.ts';
@@ -203,6 +204,14 @@ export class Region {
     return [...seenIn(this.#movers.values(), false), ...seenIn(this.#ghosts.values(), true)];
   }
 
+  /** Returns the ways since the last call, for all players whom rules see. */
+  takeWays(nowMs: number): readonly WalkedWay[] {
+    const untilMs = nowMs - REPORT_TICKS * this.#entered.tickMs;
+    return [...this.#movers, ...this.#ghosts].flatMap(([player, { follower }]) =>
+      follower.seenFromMs > nowMs ? [] : { player, legs: follower.keepTrail().take(untilMs) },
+    );
+  }
+
   /** Players within so many metres, also beyond an edge: where rules see them, the nearest first. */
   near(place: Place, metres: number, nowMs: number, max: number = NEAR_MAX): readonly NearPlayer[] {
     const seenAt = (player: PlayerId): Place | undefined => {
@@ -268,6 +277,7 @@ export class Region {
     const isBehind = !isLeap && !isMoved && kept === undefined && isClose(here?.follower, place, nowMs);
     const known = spareMm >= 0 || isBehind ? last : isFromBeyond ? this.#ghosts.get(player) : undefined;
     const follower = known?.follower ?? new Follower(stands, nowMs, nowMs + unseenMs);
+    if (isMoved && !isHandedOver) follower.trail = undefined;
     follower.turns(stands, spareMm >= 0 ? (last?.atMs ?? nowMs) : nowMs);
     const footing = new Footing(place, nowMs, allowedMm ?? (spareMm >= 0 ? spareMm : undefined));
     // A player who walks in may have turned back already.
@@ -381,6 +391,8 @@ export class Region {
     if (known === undefined && this.#ghosts.size >= REGION_PLAYERS_MAX) return noteLimit('edge-players');
     const track = { lat, lon, north, east, atMs: sentAtMs - ageMs };
     const follower = new Follower(track, sentAtMs, sentAtMs + unseenMs, followed);
+    if (known?.follower.trail !== undefined && isClose(known.follower, track, nowMs)) follower.trail = known.follower.trail;
+    follower.trail?.turns(track);
     const footing = new Footing(track, track.atMs, allowedMm);
     const sighted = { footing, follower, atMs: sentAtMs, from, epoch, timeMs };
     this.#left.delete(player);

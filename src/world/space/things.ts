@@ -15,12 +15,6 @@ import { Cells } from './cells.ts';
 /** Gateways name the cells that they look at each second: after so long without it they look away. */
 export const UNWATCHED_MS_MAX = 3_500;
 
-/** A rule looks for the things of one table, up to a distance. */
-export interface ThingSearch {
-  readonly of: string;
-  readonly metres: number;
-}
-
 interface Cell {
   readonly key: number;
   version: number;
@@ -36,17 +30,14 @@ interface Cell {
 
 export class Things {
   readonly #grid: Cells;
-  readonly #sightMetres: number;
   readonly #cells = new Map<number, Cell>();
   readonly #cellOf = new Map<string, Cell>();
   /** Those that may come into another cell by themselves. */
   readonly #walking = new Set<string>();
   /** To be told of by the next `take`. */
   readonly #news = new Set<Cell>();
-  /** What `around` has found by cell or table since the last change. */
-  readonly #around = new Map<number | string, readonly Thing[]>();
-  /** The IDs of each table that a rule has searched beyond sight. */
-  readonly #idsByTable = new Map<string, Set<string>>();
+  /** What `around` has found by cell since the last change. */
+  readonly #around = new Map<number, readonly Thing[]>();
   /** The things that have left for another log since the last `take`. */
   readonly #moving = new Set<string>();
   #version: number;
@@ -55,7 +46,6 @@ export class Things {
   /** Versions count up from `version`, which is above those of all former primaries. */
   constructor(sightMetres: number, version: number) {
     this.#grid = new Cells(sightMetres);
-    this.#sightMetres = sightMetres;
     this.#version = version;
   }
 
@@ -87,7 +77,6 @@ export class Things {
     this.#cellOf.set(id, cell);
     cell.things.set(id, thing);
     this.#hasHidden ||= thing.shownTo !== undefined;
-    this.#idsByTable.get(thing.of)?.add(id);
     this.#note(cell, id);
   }
 
@@ -120,7 +109,6 @@ export class Things {
     if (cell === undefined) return;
     if (isMoving && cell.gateways.size > 0) this.#moving.add(id);
     this.#cellOf.delete(id);
-    for (const ids of this.#idsByTable.values()) ids.delete(id);
     this.#walking.delete(id);
     this.#takeOut(id, cell);
   }
@@ -192,22 +180,14 @@ export class Things {
   /**
    * All that is in sight of a place, and some beyond, the nearest cells first. Until something changes, the list is the same one
    * for all places in a cell.
-   * A search beyond sight gets all things of its table. That's cheaper than thousands of cells for each player.
    */
-  around(place: Place, search?: ThingSearch): readonly Thing[] {
-    const key = search !== undefined && search.metres > this.#sightMetres ? search.of : this.#grid.at(place);
+  around(place: Place): readonly Thing[] {
+    const key = this.#grid.at(place);
     const known = this.#around.get(key);
     if (known !== undefined) return known;
-    const found = typeof key === 'string' ? this.#allOf(key) : this.#allIn(this.#grid.around(key));
+    const found = this.#allIn(this.#grid.around(key));
     this.#around.set(key, found);
     return found;
-  }
-
-  #allOf(table: string): readonly Thing[] {
-    const ids =
-      this.#idsByTable.get(table) ?? new Set([...this.#cellOf.keys()].filter((id) => this.get(id)?.of === table));
-    this.#idsByTable.set(table, ids);
-    return [...ids].flatMap((id) => this.get(id) ?? []);
   }
 
   #allIn(keys: readonly number[]): readonly Thing[] {

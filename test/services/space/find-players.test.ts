@@ -106,7 +106,7 @@ test('max lets one rule see 256 of 300 players, and a locates that throws stops 
   let index = 0;
   const apply = (command: Uint8Array) => log.machine.apply({ index: ++index, timeMs: clock.wallMs(), command });
   apply(serviceCommand(callOf(features[0] as Feature, 'fill'), null));
-  const turns = new Turns(clock, { ...places, people: () => [], thingsNear: () => [] });
+  const turns = new Turns(clock, { ...places, people: () => [] });
   turns.add(
     {
       number: 1,

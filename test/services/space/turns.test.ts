@@ -7,7 +7,6 @@ import { type SeenSpace, Turns } from '../../../src/services/space/turns.ts';
 import type { Place } from '../../../src/wire/calls/calls.ts';
 import { serviceCommand } from '../../../src/wire/calls/command.ts';
 import { decodeWith, encodeWith } from '../../../src/wire/schema.ts';
-import type { Spot } from '../../../src/wire/spot.ts';
 import { turn, turnsOf } from '../../../src/wire/space/turns.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { onlyThese } from '../../../src/world/feature-versions.ts';
@@ -58,10 +57,6 @@ class Region {
       seenAt: () => undefined,
       isOverloaded: () => this.isOverloaded,
       people: () => this.people,
-      thingsNear: () =>
-        this.shown.flatMap(({ of, key, place }) =>
-          place === null ? [] : { of, key: JSON.stringify(key), place: place as Spot, row: '' },
-        ),
     };
     const turns = new Turns(this.clock, space);
     turns.add(

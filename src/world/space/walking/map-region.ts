@@ -18,6 +18,7 @@ import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../
 import type { ZoneLink } from '../../zones/zoning.ts';
 import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
+import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
 import { MapPlayer, REST_MS } from './map-player.ts';
 import { Rooms } from './rooms.ts';
 
@@ -75,6 +76,7 @@ export class MapRegion {
   #believesUntilMs: number | undefined;
   #saveAllAtMs = 0;
   #doorColumns = '';
+  #keepsTrails = false;
   #phase = 0;
 
   constructor(options: MapRegionOptions) {
@@ -117,6 +119,18 @@ export class MapRegion {
 
   seen(nowMs: number): readonly SeenPerson[] {
     return Array.from(this.#players.keys()).flatMap((player) => this.seenAt(player, nowMs) ?? []);
+  }
+
+  /** Returns each player's way since the last call. A move ends a way, and the next one begins at its target. */
+  takeWays(nowMs: number): readonly WalkedWay[] {
+    const untilMs = nowMs - REPORT_TICKS * this.described.tickMs;
+    this.#keepsTrails = true;
+    return Array.from(this.#players).flatMap(([player, here]) => {
+      const stay = this.#stayOf(player, here);
+      if (this.#leaving.has(player)) return [];
+      if (here.isMovedBy(stay)) this.#follow(player, here, stay, nowMs);
+      return { player, legs: here.walker.keepTrail(stay.place).take(untilMs) };
+    });
   }
 
   /** Returns the players within so many metres, the nearest first. */
@@ -188,6 +202,7 @@ export class MapRegion {
     // The doors may have left with the plot. The next log judges where the player has walked meanwhile.
     if (this.#leaving.has(player)) return undefined;
     this.#follow(player, here, stay, nowMs);
+    if (this.#keepsTrails) here.walker.keepTrail(stay.place);
     const verdict = here.step(motion, nowMs);
     if (verdict !== 'stale') this.#show(player, here, nowMs);
     if (verdict !== 'same-room' && verdict !== 'other-room') return { reason: verdict, back: here.walker.place };

@@ -6,6 +6,7 @@ import { believed, type Track, type Velocity } from '../../../base/dead-reckonin
 import type { Place } from '../../../wire/calls/calls.ts';
 import { HEARTBEAT_MS, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
+import { Trail } from '../trail.ts';
 import { Detours } from './detours.ts';
 import { mmPerUnit, placeOn, standing, unitsBetween, untilWall } from './lines.ts';
 import { type Followed, MapFollower } from './map-follower.ts';
@@ -22,6 +23,7 @@ export class Walker implements Followed {
   readonly #pace: Pace;
   readonly #follower: MapFollower;
   #detours: Detours | undefined;
+  #trail: Trail | undefined;
   #place: Place;
   #track: Track;
   /** Until then, viewers can predict the track without meeting a wall or a door. */
@@ -53,6 +55,11 @@ export class Walker implements Followed {
   /** Returns where rules see the player. */
   seenAt(nowMs: number): Place {
     return this.#follower.at(nowMs);
+  }
+
+  /** Records the player's way from the first call on. `start` is where the log has them. */
+  keepTrail(start: Place): Trail {
+    return (this.#trail ??= new Trail(this.#track, start, (from, to) => untilWall(this.map, from, to)));
   }
 
   /** After a refused step, the player stands at the last accepted place. */
@@ -116,6 +123,7 @@ export class Walker implements Followed {
 
   #turn(bends: readonly Place[], place: Place, track: Track, nowMs: number): void {
     this.#follower.turns(bends, place, nowMs);
+    this.#trail?.turns(track, bends);
     this.#place = place;
     this.#track = track;
     this.#isStopped = false;

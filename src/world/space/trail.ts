@@ -1,0 +1,107 @@
+// Records the way that one player has walked, so that no row between two of their steps is missed.
+//
+// Regions keep trails only if rules ask for them: `services/space/close-meetings.ts`. A client that walks straight
+// reports only once a second. So a trail also follows the prediction, but late enough to have heard of a stop.
+// Invariant: the legs join all accepted places, whatever velocity and time a client claims.
+import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
+import { cosine, normalLon } from '../../base/earth.ts';
+import type { Place } from '../../wire/calls/calls.ts';
+import { HEARTBEAT_MS } from '../../wire/space/motion.ts';
+
+/** A client reports a stop or a turn within this many ticks. */
+export const REPORT_TICKS = 3.5;
+/** Beyond so many legs between two looks, the last one grows instead. */
+const LEGS_MAX = 256;
+/** After this time without a look, no rule wants the old legs. */
+const UNREAD_MS = 10_000;
+const NO_BENDS: readonly Place[] = [];
+
+/** Describes a straight part of a way. A player who stands, or has just appeared, has one of no length. */
+export interface Leg {
+  readonly from: Place;
+  readonly to: Place;
+}
+
+/** Lists the legs that a player has walked since the last look. It has one at least. */
+export interface WalkedWay {
+  readonly player: number;
+  readonly legs: readonly Leg[];
+}
+
+/** Returns `to` itself if the line is free, and otherwise the place in front of the obstacle. */
+type Reach = (from: Place, to: Place) => Place;
+
+export class Trail {
+  readonly #reach: Reach;
+  #track: Track;
+  /** The legs end here, on the track's line. */
+  #end: Place;
+  #legs: Leg[];
+  #takenAtMs = Infinity;
+
+  /** `start` is where the log has the player. */
+  constructor(track: Track, start: Place = track, reach: Reach = (_, to) => to) {
+    this.#reach = reach;
+    this.#track = track;
+    this.#end = track;
+    this.#legs = [legAt(start), legAt(track)];
+  }
+
+  /** The player has walked to the start of this track, around these bends. */
+  turns(track: Track, bends: readonly Place[] = NO_BENDS): void {
+    const before = this.#track;
+    const isSamePlace = before.lat === track.lat && before.lon === track.lon;
+    // Another zone repeats a player's last track.
+    if (isSamePlace && before.north === track.north && before.east === track.east) return;
+    const next = bends[0] ?? track;
+    // The legs go on where the player left the predicted line, so that no stretch counts twice.
+    const fork = nearestOn({ from: before, to: this.#end }, next);
+    this.#end = this.#reach(fork, next) === next ? fork : before;
+    for (const to of [...bends, track]) this.#extend(to);
+    this.#track = track;
+  }
+
+  /** Returns the legs since the last call. They follow the prediction up to `untilMs`. */
+  take(untilMs: number): readonly Leg[] {
+    const track = this.#track;
+    const atMs = Math.max(track.atMs, Math.min(untilMs, track.atMs + HEARTBEAT_MS));
+    const predicted = { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+    this.#extend(this.#reach(this.#end, predicted));
+    const legs = untilMs - this.#takenAtMs > UNREAD_MS ? [legAt(this.#end)] : this.#legs;
+    this.#legs = [];
+    this.#takenAtMs = untilMs;
+    return legs;
+  }
+
+  #extend(to: Place): void {
+    const grown = this.#legs.length < LEGS_MAX ? undefined : this.#legs.pop();
+    this.#legs.push({ from: grown?.from ?? this.#end, to });
+    this.#end = to;
+  }
+}
+
+export function legAt(place: Place): Leg {
+  return { from: place, to: place };
+}
+
+/** Returns the share, from 0 to 1, at which two who walk these legs in the same time are closest. */
+export function closestShare(one: Leg, other: Leg): number {
+  const narrow = cosine(one.from.lat);
+  const north = one.from.lat - other.from.lat;
+  const east = normalLon(one.from.lon - other.from.lon) * narrow;
+  const northward = one.to.lat - other.to.lat - north;
+  const eastward = normalLon(one.to.lon - other.to.lon) * narrow - east;
+  const squared = northward * northward + eastward * eastward;
+  return squared === 0 ? 0 : Math.max(0, Math.min(1, -(north * northward + east * eastward) / squared));
+}
+
+export function placeAlong({ from, to }: Leg, share: number): Place {
+  return {
+    lat: from.lat + Math.round((to.lat - from.lat) * share),
+    lon: normalLon(from.lon + Math.round(normalLon(to.lon - from.lon) * share)),
+  };
+}
+
+function nearestOn(leg: Leg, place: Place): Place {
+  return placeAlong(leg, closestShare(leg, legAt(place)));
+}
