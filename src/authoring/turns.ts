@@ -5,7 +5,16 @@
 import { supports } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
 import type { Shape } from '../wire/calls/call-shape.ts';
-import { NEAR_MAX, type NearPlayer, turn, TURN, type Turns, TURNS_WAIT, WIDE_TURN, wideTurn } from '../wire/space/turns.ts';
+import {
+  NEAR_MAX,
+  type NearPlayer,
+  turn,
+  TURN,
+  type Turns,
+  TURNS_WAIT,
+  WIDE_TURN,
+  wideTurn,
+} from '../wire/space/turns.ts';
 import { type Command, command, type CommandContext } from '../world/feature.ts';
 import type { LookingRules, WantedLook } from '../world/looking.ts';
 import { isRevised } from '../world/revision.ts';
@@ -62,7 +71,12 @@ function withPlayer<Rule extends DueRun>({ plan }: Described, rule: Rule, first:
 }
 
 /** The primary finds nobody if `locates` throws. So it runs again within the rule, where the log reports the error. */
-function withLocatesChecked<Rule extends DueRun>(state: FeatureState, rule: Rule, located: readonly NearPlayer[] | undefined, nowMs: number): Rule {
+function withLocatesChecked<Rule extends DueRun>(
+  state: FeatureState,
+  rule: Rule,
+  located: readonly NearPlayer[] | undefined,
+  nowMs: number,
+): Rule {
   if (rule.locates === undefined || located?.length) return rule;
   return {
     ...rule,

@@ -102,7 +102,10 @@ export class CloseMeetings {
     for (const [feature, passers] of Map.groupBy(ready, ({ waiting }) => waiting[0]?.feature ?? '')) {
       const left = passers.flatMap((passer) => this.#prepare(passer) ?? []);
       while (left.length > 0) {
-        const { command, count } = fitting(feature, left.slice(0, TURNS_MAX).map(({ looked }) => looked));
+        const { command, count } = fitting(
+          feature,
+          left.slice(0, TURNS_MAX).map(({ looked }) => looked),
+        );
         this.#propose(command, left.splice(0, count));
       }
     }
@@ -111,7 +114,10 @@ export class CloseMeetings {
   /** Returns `undefined` if the rule needs other players, who are still coming back after a failover. */
   #prepare(passer: Passer): Sent | undefined {
     const { set, machine } = this.#log;
-    const { player, waiting: [next] } = passer;
+    const {
+      player,
+      waiting: [next],
+    } = passer;
     if (next === undefined) return undefined;
     const { feature, rule, key, place, passedAt } = next;
     const { at, sees: metres } = rule;

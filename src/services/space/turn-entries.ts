@@ -3,7 +3,16 @@
 // `turns.ts` and `close-meetings.ts` share it.
 import type { ReplicaSet } from '../../runtime/replica-set.ts';
 import { COMMAND_BYTES_MAX, decodeReply, serviceCommand } from '../../wire/calls/command.ts';
-import { type LookedRow, type NearPlayer, turn, TURN, TURNS_WAIT, turnsOf, WIDE_TURN, wideTurn } from '../../wire/space/turns.ts';
+import {
+  type LookedRow,
+  type NearPlayer,
+  turn,
+  TURN,
+  TURNS_WAIT,
+  turnsOf,
+  WIDE_TURN,
+  wideTurn,
+} from '../../wire/space/turns.ts';
 import type { VersionedMachine } from '../../world/group-machine.ts';
 
 /** Holds one copy of a region's log. */
@@ -25,7 +34,11 @@ export function fitting(
 }
 
 /** The player who has met a row comes first among the players near it. */
-export function withComer(comer: NearPlayer | undefined, near: readonly NearPlayer[], max: number): readonly NearPlayer[] {
+export function withComer(
+  comer: NearPlayer | undefined,
+  near: readonly NearPlayer[],
+  max: number,
+): readonly NearPlayer[] {
   return comer === undefined ? near : [comer, ...near.filter(({ player }) => player !== comer.player)].slice(0, max);
 }
 

@@ -148,7 +148,9 @@ export class Turns {
       if (wants !== undefined) {
         const wanted = wants(row);
         const found = findPlayers(this.#space, log.set.number, around, { ...wanted, rule });
-        return found === undefined ? [] : [{ at, key, near: withComer(comer, found.near, wanted.max), located: found.located }];
+        return found === undefined
+          ? []
+          : [{ at, key, near: withComer(comer, found.near, wanted.max), located: found.located }];
       }
       const near = around ? playersNear(this.#space, log.set.number, around, { metres, max: NEAR_MAX, rule }) : [];
       return near === undefined ? [] : [{ at, key, near: withComer(comer, near, NEAR_MAX) }];

@@ -391,7 +391,8 @@ export class Region {
     if (known === undefined && this.#ghosts.size >= REGION_PLAYERS_MAX) return noteLimit('edge-players');
     const track = { lat, lon, north, east, atMs: sentAtMs - ageMs };
     const follower = new Follower(track, sentAtMs, sentAtMs + unseenMs, followed);
-    if (known?.follower.trail !== undefined && isClose(known.follower, track, nowMs)) follower.trail = known.follower.trail;
+    if (known?.follower.trail !== undefined && isClose(known.follower, track, nowMs))
+      follower.trail = known.follower.trail;
     follower.trail?.turns(track);
     const footing = new Footing(track, track.atMs, allowedMm);
     const sighted = { footing, follower, atMs: sentAtMs, from, epoch, timeMs };

@@ -4,9 +4,9 @@
 // reports only once a second. So a trail also follows the prediction, but late enough to have heard of a stop.
 // Invariant: the legs join all accepted places, whatever velocity and time a client claims.
 import { latAt, lonAt, type Track } from '../../base/dead-reckoning.ts';
-import { cosine, normalLon } from '../../base/earth.ts';
+import { cosine, distanceMm, normalLon } from '../../base/earth.ts';
 import type { Place } from '../../wire/calls/calls.ts';
-import { HEARTBEAT_MS } from '../../wire/space/motion.ts';
+import { CLIENT_STRAY_MM, HEARTBEAT_MS } from '../../wire/space/motion.ts';
 
 /** A client reports a stop or a turn within this many ticks. */
 export const REPORT_TICKS = 3.5;
@@ -37,7 +37,7 @@ export class Trail {
   /** The legs end here, on the track's line. */
   #end: Place;
   #legs: Leg[];
-  #takenAtMs = Infinity;
+  #takenAtMs: number | undefined;
 
   /** `start` is where the log has the player. */
   constructor(track: Track, start: Place = track, reach: Reach = (_, to) => to) {
@@ -53,21 +53,22 @@ export class Trail {
     const isSamePlace = before.lat === track.lat && before.lon === track.lon;
     // Another zone repeats a player's last track.
     if (isSamePlace && before.north === track.north && before.east === track.east) return;
+    this.#track = track;
+    const predicted = { from: before, to: this.#end };
+    // After a stall, a step may only confirm a stretch that the legs have already.
+    const isLate = bends.length === 0 && track.atMs < (this.#takenAtMs ?? -Infinity);
+    if (isLate && confirms(track, predicted)) return;
     const next = bends[0] ?? track;
     // The legs go on where the player left the predicted line, so that no stretch counts twice.
-    const fork = nearestOn({ from: before, to: this.#end }, next);
+    const fork = nearestOn(predicted, next);
     this.#end = this.#reach(fork, next) === next ? fork : before;
     for (const to of [...bends, track]) this.#extend(to);
-    this.#track = track;
   }
 
   /** Returns the legs since the last call. They follow the prediction up to `untilMs`. */
   take(untilMs: number): readonly Leg[] {
-    const track = this.#track;
-    const atMs = Math.max(track.atMs, Math.min(untilMs, track.atMs + HEARTBEAT_MS));
-    const predicted = { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
-    this.#extend(this.#reach(this.#end, predicted));
-    const legs = untilMs - this.#takenAtMs > UNREAD_MS ? [legAt(this.#end)] : this.#legs;
+    this.#extend(this.#reach(this.#end, predict(this.#track, untilMs)));
+    const legs = untilMs - (this.#takenAtMs ?? untilMs) > UNREAD_MS ? [legAt(this.#end)] : this.#legs;
     this.#legs = [];
     this.#takenAtMs = untilMs;
     return legs;
@@ -100,6 +101,23 @@ export function placeAlong({ from, to }: Leg, share: number): Place {
     lat: from.lat + Math.round((to.lat - from.lat) * share),
     lon: normalLon(from.lon + Math.round(normalLon(to.lon - from.lon) * share)),
   };
+}
+
+/** A walker's next step is due after a heartbeat, so the prediction ends there. */
+function predict(track: Track, untilMs: number): Place {
+  const atMs = Math.max(track.atMs, Math.min(untilMs, track.atMs + HEARTBEAT_MS));
+  return { lat: latAt(track, atMs), lon: lonAt(track, atMs) };
+}
+
+/** The step must lead towards the stretch's end. Otherwise many small steps could creep past a row. */
+function confirms(track: Track, stretch: Leg): boolean {
+  const gainMm = distanceMm(stretch.from, stretch.to) - distanceMm(track, stretch.to);
+  const ahead = { from: track, to: predict(track, Infinity) };
+  return gainMm > CLIENT_STRAY_MM && isOn(stretch, track) && isOn(ahead, stretch.to);
+}
+
+function isOn(leg: Leg, place: Place): boolean {
+  return distanceMm(nearestOn(leg, place), place) <= CLIENT_STRAY_MM;
 }
 
 function nearestOn(leg: Leg, place: Place): Place {

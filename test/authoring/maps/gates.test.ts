@@ -90,7 +90,10 @@ test('a gate stops paths and sight on all its tiles, and can itself be seen from
   region.ask(ANN, 'keep.open', { isUndone: true });
   region.restore(region.machine.snapshot());
   for (const tiles of [region.maps[0]?.closed, region.maps[0]?.doors])
-    assert.deepEqual(drawn((x, y) => tiles?.has(y * 20 + x)), CLOSED);
+    assert.deepEqual(
+      drawn((x, y) => tiles?.has(y * 20 + x)),
+      CLOSED,
+    );
   assert.deepEqual(region.probe(5, 0), { sees: false, walks: false, isFree: true });
   assert.deepEqual(region.probe(3, 4), { sees: true, walks: false, isFree: false });
   assert.deepEqual(region.probe(14, 0), { sees: false, walks: false, isFree: false });
@@ -119,7 +122,10 @@ test('the client knows the same closed tiles, and walks through once the gate op
     const ann = await game.player('ann');
     await ann.position.enter();
     await game.pass('1 s');
-    assert.deepEqual(drawn((x, y) => ann.position.map?.isClosed(middle({ x, y }))), CLOSED);
+    assert.deepEqual(
+      drawn((x, y) => ann.position.map?.isClosed(middle({ x, y }))),
+      CLOSED,
+    );
     await ann.keep.open({ isUndone: false }).orThrow();
     await game.pass('500 ms');
     while (ann.position.walkTo({ x: 5.5, y: 0.5 }, 100) === 'walking') await game.pass('100 ms');
@@ -137,18 +143,22 @@ test('floors survive a snapshot, and only an instance can have any', () => {
 });
 
 for (const zones of [0, 2]) {
-  test(`a player keeps all floors open, which close five minutes after the player has left (${zones} zones)`, { skip: zones > 0 && untilNight }, () =>
-    simulate(file, zones === 0 ? {} : { zones, twin: true }, async (game) => {
-      const ann = await game.player('ann');
-      ann.position.enter();
-      const ids = await ann.keep.descend().orThrow();
-      game.kill('primary of eu');
-      await game.pass('7 min');
-      assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [true, true, true, false]);
-      await ann.keep.blink({ x: 0, y: 0 }).orThrow();
-      await game.pass('290 s');
-      assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [true, true, true, false]);
-      await game.pass('20 s');
-      assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [false, false, false, false]);
-    }));
+  test(
+    `a player keeps all floors open, which close five minutes after the player has left (${zones} zones)`,
+    { skip: zones > 0 && untilNight },
+    () =>
+      simulate(file, zones === 0 ? {} : { zones, twin: true }, async (game) => {
+        const ann = await game.player('ann');
+        ann.position.enter();
+        const ids = await ann.keep.descend().orThrow();
+        game.kill('primary of eu');
+        await game.pass('7 min');
+        assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [true, true, true, false]);
+        await ann.keep.blink({ x: 0, y: 0 }).orThrow();
+        await game.pass('290 s');
+        assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [true, true, true, false]);
+        await game.pass('20 s');
+        assert.deepEqual(await ann.keep.areOpen({ ids }).orThrow(), [false, false, false, false]);
+      }),
+  );
 }

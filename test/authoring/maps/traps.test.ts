@@ -33,7 +33,8 @@ const ruin = parts
       for (const { place } of map.objects(type)) context[`${type}s`].insert({ place });
   })
   .met('traps.place', 0.5, ({ maps, tales, near }, { place }) => {
-    for (const { player } of near(place, 0.5)) note(tales, player, `trap${Math.floor(maps.at(place).pointOf(place).x)}`);
+    for (const { player } of near(place, 0.5))
+      note(tales, player, `trap${Math.floor(maps.at(place).pointOf(place).x)}`);
   })
   .met('portals.place', 0.5, ({ maps, tales, move }, { place }, player) => {
     note(tales, player, 'portal');
@@ -44,27 +45,32 @@ const LEVEL = { apiLevel: 3, stock: [] } as const;
 
 for (const options of [{}, { zones: [{ map: 'cave' }], twin: true }]) {
   const isZoned = 'zones' in options;
-  test(`two runners meet each hidden trap and portal once, also after a failover${isZoned ? ', in zones' : ''}`, { skip: isZoned && untilNight }, () =>
-    simulate(world({ ruin }, LEVEL), { ...options, walking: true }, async (game) => {
-      const runners = [await game.player('ann'), await game.player('bob')];
-      for (const { position } of runners) await position.enter();
-      const runTo = async (x: number, tale: string): Promise<void> => {
-        const from = runners[0]?.position.map?.name;
-        const step = () => runners.map(({ position }) => position.map?.name === from && position.walkTo({ x, y: 0.5 }, 100));
-        while (step().includes('walking')) await game.pass('100 ms');
-        await game.pass('2 s');
-        for (const runner of runners) assert.equal(await runner.ruin.tale().orThrow(), tale);
-        assert.equal(runners[0]?.position.things.size, 0);
-      };
-      await runTo(20.8, 'trap10');
-      await runTo(21.5, 'trap10 trap21');
-      game.kill('primary of eu');
-      await game.pass('4 s');
-      await runTo(59.5, 'trap10 trap21 portal');
-      await runTo(9.5, 'trap10 trap21 portal trap5');
-      await runTo(0.5, 'trap10 trap21 portal trap5 trap5 portal');
-      assert.equal(runners[0]?.position.map?.name, 'hall');
-    }));
+  test(
+    `two runners meet each hidden trap and portal once, also after a failover${isZoned ? ', in zones' : ''}`,
+    { skip: isZoned && untilNight },
+    () =>
+      simulate(world({ ruin }, LEVEL), { ...options, walking: true }, async (game) => {
+        const runners = [await game.player('ann'), await game.player('bob')];
+        for (const { position } of runners) await position.enter();
+        const runTo = async (x: number, tale: string): Promise<void> => {
+          const from = runners[0]?.position.map?.name;
+          const step = () =>
+            runners.map(({ position }) => position.map?.name === from && position.walkTo({ x, y: 0.5 }, 100));
+          while (step().includes('walking')) await game.pass('100 ms');
+          await game.pass('2 s');
+          for (const runner of runners) assert.equal(await runner.ruin.tale().orThrow(), tale);
+          assert.equal(runners[0]?.position.things.size, 0);
+        };
+        await runTo(20.8, 'trap10');
+        await runTo(21.5, 'trap10 trap21');
+        game.kill('primary of eu');
+        await game.pass('4 s');
+        await runTo(59.5, 'trap10 trap21 portal');
+        await runTo(9.5, 'trap10 trap21 portal trap5');
+        await runTo(0.5, 'trap10 trap21 portal trap5 trap5 portal');
+        assert.equal(runners[0]?.position.map?.name, 'hall');
+      }),
+  );
 }
 
 test('a placed player meets the rows at each stop, and each rule of a guard runs', () => {
@@ -91,7 +97,7 @@ test('a runner on the Earth meets each mine once, also at the edge of a zone', {
     .queries({ hits: ({ hits, player }) => hits.get(player)?.count ?? 0 });
   const edge = Math.floor(PARIS.lat / 2 ** 20) * 2 ** 20;
   const north = (metres: number) => ({ lat: edge + Math.round(metres * METRE), lon: PARIS.lon });
-  return simulate(world({ field }, LEVEL), { walking: true, zones: [{ at: north(10), km: 1 }] }, async (game) => {
+  return simulate(world({ field }, LEVEL), { walking: true, zones: [{ at: north(1_010), km: 1 }] }, async (game) => {
     const ann = await game.player('ann');
     await ann.position.enter(north(-30));
     await game.pass('11 s');

@@ -41,14 +41,17 @@ class Region {
   #index = 0;
   #players = 0;
 
-  constructor(features: readonly Feature[]) {
+  constructor(features: readonly Feature[], foundingRevision = 1) {
     this.#features = features;
-    this.#log = createVersionedMachine(onlyThese(features), {
-      number: 1,
-      name: 'eu',
-      otherRegions: [],
-      homeOf: () => undefined,
-    });
+    this.#log = createVersionedMachine(
+      { ...onlyThese(features), foundingRevision },
+      {
+        number: 1,
+        name: 'eu',
+        otherRegions: [],
+        homeOf: () => undefined,
+      },
+    );
     const space: SeenSpace = {
       near: () =>
         this.isWhole
@@ -111,6 +114,17 @@ test('a thousand creatures in one place all wake when a player comes, and none o
   region.people = [PARIS];
   await region.clock.live(5_000);
   assert.deepEqual(new Set(region.times), new Set([2]));
+});
+
+test("a second rule for the same rows runs too, from the log's revision on", async () => {
+  const guards = animals.met('all.place', 15, ({ all }, { id, times }) => void all.update(id, { times: times + 10 }));
+  for (const [revision, times] of [1, 11].entries()) {
+    const region = new Region(world({ guards }), revision);
+    region.appear(1);
+    region.people = [PARIS];
+    await region.clock.live(3_000);
+    assert.deepEqual(region.times, [times]);
+  }
 });
 
 test('an overloaded primary gives each creature its turn, whichever rule it waits for', () => {

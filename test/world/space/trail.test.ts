@@ -28,8 +28,17 @@ test('steps that come late pass no row a second time', () => {
   const trail = new Trail(track(0, 10, 0));
   const look = watch(trail, at(5), at(15));
   assert.deepEqual(look(2_500), [0]);
-  for (const second of [1, 2]) trail.turns(track(10 * second, 10, 1_000 * second));
+  for (const second of [0.2, 1.2, 2.2]) trail.turns(track(10 * second, 10, 1_000 * second));
   assert.deepEqual(look(2_600), [1]);
+});
+
+test('many small steps with old times pass no row unnoticed', () => {
+  const trail = new Trail(track(0, 0, 0));
+  const look = watch(trail, at(5));
+  look(1_000);
+  for (let step = 1; step <= 50; step++) trail.turns({ ...track(0, -15, 0), lon: 18 * step });
+  trail.turns(track(10, 0, 0));
+  assert.deepEqual(look(1_100), [0]);
 });
 
 test('a row that flies past meets a player who stands', () => {
