@@ -46,6 +46,7 @@ function undeclaredRules(feature: string, plan: FeaturePlan): readonly NamedRule
     ...handlers.map(({ event, run }) => ({ name: `${feature} on ${event}`, run, event, canDeclare: true })),
     ...plan.joined.map((run) => ({ name: `${feature} joined`, run })),
     ...plan.left.map((run) => ({ name: `${feature} left`, run })),
+    ...(plan.changed ?? []).map(({ part, run }) => ({ name: `${feature} changed ${part}`, run })),
   ];
 }
 

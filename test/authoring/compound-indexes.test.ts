@@ -12,6 +12,7 @@ import type { Feature } from '../../src/world/feature.ts';
 import { AuthoredGroup } from '../support/authored-group.ts';
 import { ChangingLog } from '../support/changing-log.ts';
 import { Stores } from '../support/stores.ts';
+import { sanctions } from '../../src/system/sanctions.ts';
 
 const WEEK_MS = 604_800_000;
 const plain = table({
@@ -87,7 +88,7 @@ test('a watched rank follows the scores of other players, also after the leader 
 test('the ladder of the manual pays a season over several entries, and each winner once', () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
   assert.ok(read('../../docs/build/features.md').includes(read('../../examples/ladder.ts').replace(/^.*/, '')));
-  const log = new ChangingLog(ladderWorld.filter(({ name }) => name === 'ladder'));
+  const log = new ChangingLog([sanctions, ...ladderWorld.filter(({ name }) => name === 'ladder')]);
   const players = Array.from({ length: 600 }, (_, place) => place + 1);
   const points = players.map((player) => {
     log.ask(player, 'holdings.open');
