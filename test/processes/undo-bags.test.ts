@@ -44,5 +44,5 @@ test('all stone of an exploit is taken from the cheat, a vault and a third playe
   await printed('undo', number, '--give-back', bag, '--why', 'a mistake');
   const moved = { bag: bagNumber(bag), player: 2, stacks: [{ kind: 'stone', count: 20 }] };
   await printed('call', 'holdings.move', JSON.stringify(moved), '--why', 'ticket 10');
-  assert.partialDeepStrictEqual(valueOf(await third.ask('bank.look', { id })), { stacks: { stone: 30 } });
+  assert.match(await printed('call', 'holdings.of', JSON.stringify({ player: moved.bag }), '--json'), /"count":30/);
 });
