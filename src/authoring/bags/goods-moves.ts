@@ -78,7 +78,7 @@ export function mustBeMovable(tools: Tools, method: string): void {
   mustHaveHomes(tools);
 }
 
-/** Releases before 0.3.0 lack the method, and their nodes would decide the rule differently. */
+/** Code of a lower API level may also run on nodes that lack the method. */
 export function mustHaveLevel({ author }: CallUnderWay, method: string): void {
   if (author === undefined || supports(author, 'bags')) return;
   throw new InvalidInputError(`${method} needs a newer API level: write { apiLevel: ${FIRST_LEVELS.bags} } in world()`);
