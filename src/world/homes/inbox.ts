@@ -111,10 +111,11 @@ function outcomeOf({ state, hub }: Shard, { isKept, reply, players, absent, caus
 
 /** Returns the features whose owned rows may be due, because slots have arrived since the entry began. */
 export function dueOwners({ owning, nowMs, step }: Shard): Shard['owning'] {
-  return owning.filter(
-    ({ feature, state }) =>
-      feature.timers !== undefined && !step.idle.has(feature.name) && (feature.due?.(state) ?? Infinity) <= nowMs,
-  );
+  return owning.filter(({ feature, state }) => {
+    // A mirror's sender does its due work in `after`, and no rule has to wait for that.
+    if (feature.timers === undefined && feature.after !== undefined) return false;
+    return !step.idle.has(feature.name) && (feature.due?.(state) ?? Infinity) <= nowMs;
+  });
 }
 
 function takeAnswer(shard: Shard, origin: number, answer: JobAnswer): void {

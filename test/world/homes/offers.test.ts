@@ -79,3 +79,18 @@ test('two players who give to each other at the same moment need no hub', () => 
     ['done', 'done'],
   );
 });
+
+test('an offer that expires while its giver travels frees its goods before their call runs', () => {
+  const { homes, sword } = offered();
+  homes.stopped.clear();
+  homes.pass(OFFER_OPEN_MS - 500);
+  homes.enter(3, homes.hub);
+  const give = (gold: number, items: number[]) => homes.ask(1, 'trade.give', { to: 3, gold, items, stacks: [] });
+  // The first gift teaches the way, so that the second leaves at once.
+  give(1, []);
+  homes.settle();
+  const answer = give(0, [sword]);
+  homes.pass(500);
+  assert.equal(answer()?.kind, 'done');
+  assertNothingLeft(homes);
+});
