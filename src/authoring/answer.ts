@@ -64,3 +64,11 @@ export const anything: Schema<unknown> = exact<unknown>({
   },
   decode: (reader) => JSON.parse(reader.text()) as unknown,
 });
+
+/** Throws `InvalidInputError` for a value that is too long to travel. `what` begins its sentence. */
+export function fittingJson(value: unknown, what: string, bytesMax: number): string {
+  const json = JSON.stringify(value);
+  const bytes = new TextEncoder().encode(json).length;
+  if (bytes <= bytesMax) return json;
+  throw new InvalidInputError(`${what} ${bytes} bytes as JSON, and the limit is ${bytesMax}: send less`);
+}

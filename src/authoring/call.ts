@@ -12,6 +12,7 @@ import type { CommandLooks, Seeing } from './look-types.ts';
 import type { Asked } from './request-types.ts';
 import type { ArgsOf, Spending, Taken } from './takes.ts';
 import type { PerZone } from './zones/per-zone.ts';
+import type { Cost, Costing, Unpaid } from './region-goods/cost-types.ts';
 
 /** One value, or an object with these fields. */
 type Returned = AnyColumn | Columns;
@@ -85,10 +86,11 @@ export function call<
   Args extends Taken | undefined = undefined,
   R extends Returned | undefined = undefined,
   Sees extends number | undefined = undefined,
+  Paid extends Cost | undefined = undefined,
 >(
-  shape: CallShape<Args, R, Reason> & CommandLooks<Context, ArgsOf<Args>, Sees>,
+  shape: CallShape<Args, R, Reason> & Costing<ArgsOf<Args>, Paid> & CommandLooks<Context, ArgsOf<Args>, Sees>,
   run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => NowOrLater<ReturnedValue<R> | Refused<NoInfer<Reason>>>,
-): DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason>> {
+): DescribedCall<Context, Args, ReturnedValue<R> | Refused<Reason> | Unpaid<Paid>> {
   const {
     takes: args,
     returns,
@@ -119,6 +121,7 @@ export function call<
     {
       written: run,
       perZone: shape.perZone,
+      costs: shape.costs,
       sees,
       max,
       locates,

@@ -82,7 +82,9 @@ type Written<K, P> =
       ? Merged<Row, Key, Free, Found, Marks>
       : Rows<Row, Key, Free, Found, Marks>
     : P extends Capability<infer Api, string>
-      ? Api
+      ? [K, P] extends ['regional', { readonly '~regional': Capability<infer Regional, string> }]
+        ? Regional
+        : Api
       : P extends Crdt<infer View>
         ? View
         : P extends Other<string, infer Parts>

@@ -39,6 +39,8 @@ export interface RuleOptions extends CheckedRule {
   readonly heedsOwners: boolean;
   /** Whether the rule must run in this log, though a row that it looks for has gone to another zone. */
   readonly staysHere?: true;
+  /** Has a function for each rule of `.reported()`, which checks its values. */
+  readonly reports?: ReadonlyMap<string, (values: unknown) => unknown> | undefined;
   /** Of a call whose author has described the answer. */
   readonly answered?: Answered | undefined;
 }
@@ -59,6 +61,16 @@ export interface RuleTap {
     work: (context: object) => unknown,
     proceed: () => Decision<unknown>,
   ): Decision<unknown>;
+}
+
+/** Collects a regional rule's orders: `region-goods/rule-orders.ts`. */
+export interface SentAtEnd {
+  /** Says whether the last rule's player waits for an order. */
+  readonly isAwaited: boolean;
+  begin(): void;
+  has(result: unknown): boolean;
+  /** A refusal undoes the rule. */
+  send(result: unknown, options: RuleOptions): Decision<never> | undefined;
 }
 
 const ASK_FIRST = '. To go on without the goods, ask fits(player, kind, { count }) before you give';
@@ -117,6 +129,9 @@ function decideRule(
     );
   }
   if (call.restricted !== undefined) return call.restricted;
+  const unsent = call.orders?.send(result, o);
+  if (unsent !== undefined) return unsent;
+  if (call.orders?.has(result) === true) result = null;
   const kept = call.bagChecks
     ?.values()
     .map((check) => check())
@@ -154,6 +169,9 @@ export class Call implements CallUnderWay {
   /** Only a regional feature has it. */
   zoned: ZonedRules | undefined;
   tap: RuleTap | undefined;
+  /** Only a regional feature that lists the goods has these two. */
+  orders: SentAtEnd | undefined;
+  onNewBag: ((bag: number) => void) | undefined;
   onDroppedBag: CallUnderWay['onDroppedBag'];
   /** Has a check for each bag whose row the rule has deleted. */
   bagChecks: (() => Decision<never> | undefined)[] | undefined;
@@ -203,6 +221,7 @@ export class Call implements CallUnderWay {
     this.isCrowded = false;
     this.isRunning = true;
     this.lacking = undefined;
+    this.orders?.begin();
     this.bagChecks = undefined;
     this.#writer = this;
     this.#hasMovedCaller = false;

@@ -58,6 +58,8 @@ import { OwnerWatch } from './homes/owner-watch.ts';
 import { BAG_COUNT, bagColumnsOf, type BagMeans, nextBag, RowBags } from './bags/row-bags.ts';
 import type { Plots } from '../world/maps/plots.ts';
 import { PLOTS } from '../world/maps/terrain.ts';
+import { ORDERS } from '../wire/economy/orders.ts';
+import type { OrdersState } from './region-goods/orders-state.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -90,6 +92,8 @@ export interface FeatureState extends TablesState, Waiting {
   readonly ledger: Ledger | undefined;
   /** The players in the region, if the feature is regional and hears of them. */
   readonly visitors: Visitors | undefined;
+  /** Only a regional feature that lists the goods has it. */
+  readonly orders: OrdersState | undefined;
 }
 
 /** Of the tables that no author sees, and of how values are written: another number for another way. */
@@ -247,6 +251,7 @@ export class TablePlans {
       held,
       ledger: needed.get(holdings.of) as Ledger | undefined,
       visitors,
+      orders: needed.get(ORDERS) as OrdersState | undefined,
       waitsFor: this.#waiting(needed),
     };
   }
@@ -411,7 +416,9 @@ function followingOf(
     nextNumber() {
       const { count, number } = nextBag(call.here, call.nowMs);
       reached.set(BAG_COUNT, { count, key: null });
-      return call.tap?.id(number) ?? number;
+      const bag = call.tap?.id(number) ?? number;
+      call.onNewBag?.(bag);
+      return bag;
     },
     dropped: (dropped) => call.dropsBag(dropped),
   };

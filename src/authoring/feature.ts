@@ -31,6 +31,7 @@ import type {
   OpenedRun,
   OutsideCaller,
   RepliedRun,
+  ReportedRun,
   Run,
   Runs,
   SavedState,
@@ -39,11 +40,13 @@ import type {
   TakenRun,
 } from './plan.ts';
 import { checkPositions } from './positions.ts';
-import type { Answering, CheckedOf, OutcomeOf, RequestOf, RequestsOf, Settled } from './request-types.ts';
+import type { Answering, CheckedOf, OutcomeOf, Replied, RequestOf, RequestsOf, Settled } from './request-types.ts';
 import type { Marked, NumberColumn, Table } from './table.ts';
 import type { Spending, Answer, SaidArgs } from './takes.ts';
 import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 import { checkStatus, type playerStatus } from './player-status.ts';
+import type { Columns, ObjectOf } from '../wire/columns.ts';
+import type { Order } from './region-goods/order-types.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -53,9 +56,15 @@ import { checkStatus, type playerStatus } from './player-status.ts';
 export type Calls<Context> = Readonly<Record<string, (context: Context) => Answer>>;
 
 /** A call as its callers see it: its arguments and its result, without its context or code. */
-export type CallOf<Written> = Written extends (...context: never) => infer Result
-  ? Call<Written extends { readonly args: infer Args } ? SaidArgs<Args> : null, Settled<Result>>
+export type CallOf<Written, Further = never> = Written extends (...context: never) => infer Result
+  ? Call<Written extends { readonly args: infer Args } ? SaidArgs<Args> : null, Settled<Result> | Further>
   : never;
+
+type MarksIn<Part> = Part extends Table<unknown, unknown, unknown, unknown, infer Marks> ? Marks : never;
+/** A command of a feature with bags may try to delete a row that must stay. */
+type Undeleted<K, P> = [Extract<MarksIn<P[keyof P]>, `bag:${string}`>] extends [never]
+  ? never
+  : Rejection<'bag-not-empty' | (K extends 'regional' ? 'bag-busy' : never)>;
 
 /** Columns of time, as `table.column`, with their rows. */
 export type Times<P> = {
@@ -141,7 +150,7 @@ export interface Feature<
   commands<More extends Calls<CommandContext<K, P>>>(
     calls: More,
     options?: PerZone,
-  ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name]> }, Q>;
+  ): Feature<K, P, C & { [Name in keyof More]: CallOf<More[Name], Undeleted<K, P>> }, Q>;
   /**
    * Adds queries: calls by which players only read. Clients can watch them. With `maxAgeMs`, a watch of these queries runs
    * at most once in that time, so its result may be that old. A plain call always runs the query.
@@ -169,6 +178,16 @@ export interface Feature<
       outcome: OutcomeOf<RequestsOf<Theirs>[Name]>,
       args: CheckedOf<RequestsOf<Theirs>[Name]>,
     ) => Answer,
+    options?: PerZone,
+  ): Feature<K, P, C, Q>;
+  /**
+   * Adds a rule that runs once for each order with `.reportTo(name, values)`, when the economy has decided it. It runs
+   * before a waiting player gets the answer. `values` describes what the order passes on.
+   */
+  reported<Values extends Columns>(
+    name: K extends 'regional' ? string : 'only a regional feature orders goods',
+    values: Values,
+    run: (context: DueContext<K, P>, outcome: Replied<Order['~asked']>, values: ObjectOf<Values>) => Answer,
     options?: PerZone,
   ): Feature<K, P, C, Q>;
   /**
@@ -318,13 +337,20 @@ export function feature<const K extends Guarantee, P extends Parts>(
     ...calls,
     apiLevel: loadingApiLevel(),
     guarantee,
-    parts: { ...mustBeParts(parts) },
+    parts: guarantee === 'regional' ? inRegion(mustBeParts(parts)) : { ...mustBeParts(parts) },
     // An empty rule makes players' calls wait for their mirrored rows.
     joined: mirroredIn(mustBeParts(parts)).length === 0 ? [] : [() => {}],
     formerly: undefined,
     saved: undefined,
   } as unknown as FeaturePlan;
   return built(plan) as unknown as Feature<K, P, FirstCommands<P>, None>;
+}
+
+/** The economy's goods have other methods in a region. */
+function inRegion(parts: Parts): object {
+  return Object.fromEntries(
+    Object.entries(parts).map(([name, part]) => [name, '~regional' in part ? part['~regional'] : part]),
+  );
 }
 
 /** Node runs world files without checking their types. */
@@ -346,6 +372,7 @@ interface Steps extends SomeFeature {
   queries(more: Runs, options?: { readonly maxAgeMs?: number } & PerZone): Steps;
   requests(more: Runs): Steps;
   replied(from: SomeFeature, request: string, run: RepliedRun['run'], options?: PerZone): Steps;
+  reported(name: string, values: Columns, run: ReportedRun['run'], options?: PerZone): Steps;
   commandsBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
   queriesBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
   joined(run: Run, options?: PerZone): Steps;
@@ -402,6 +429,8 @@ function built(plan: FeaturePlan): Steps {
     requests: (more) => built({ ...plan, requests: { ...plan.requests, ...more } }),
     replied: (from, request, run, options) =>
       built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run: withPerZone(run, options) }] }),
+    reported: (name, values, run, options) =>
+      built({ ...plan, reported: [...(plan.reported ?? []), { name, values, run: withPerZone(run, options) }] }),
     commandsBy: (caller, more, options) =>
       built({ ...plan, ...by(caller, more), commands: { ...commands, ...allWithPerZone(more, options) } }),
     queriesBy: (caller, more, options) =>

@@ -18,7 +18,7 @@ type Fault<K extends Guarantee, Name, Part> = Name extends Reserved
       ? never
       : 'players stand in regions: make the feature regional'
     : Part extends Capability<unknown, infer Needs>
-      ? K extends Needs
+      ? K extends Needs | (Part extends { readonly '~regional': unknown } ? 'regional' : never)
         ? never
         : `${Name & string} is ${Needs}: a ${K} feature is in another log, and can't change it in one step`
       : K extends Merging

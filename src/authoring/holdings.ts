@@ -14,6 +14,8 @@ import type { Mirrorable } from './mirrors/mirror-source.ts';
 import { type MirroredGoods, mirroredGoods } from './mirrors/mirrored-goods.ts';
 import { type CatalogueOptions, type KindRow, readCatalogue } from './read-catalogue.ts';
 import { type Bag, bagColumn } from '../wire/economy/bags.ts';
+import type { RegionGoods } from './region-goods/order-types.ts';
+import { regionPart } from './region-goods/region-part.ts';
 
 export type { HeldItem, Holdings, Stake } from './ledger-holdings.ts';
 
@@ -22,6 +24,8 @@ export interface HoldingsWith<P, Slot extends string, Kept extends string = neve
   extends Capability<ItemHoldings<P, Slot, Kept>, 'linearizable'>, Catalogued<P>, Mirrorable<MirroredGoods<P, Slot>> {
   /** The kinds, properties and currencies, and the size of a bag. */
   readonly catalogue: Catalogue;
+  /** A regional feature gets this part instead. Your rules don't use the field. */
+  readonly '~regional': Capability<RegionGoods<P, Slot>, 'regional'>;
   /** Returns a column that gives each row its own bag with this many places. It needs API level 3. */
   bag(size: number): Column<Bag, 'bag'>;
 }
@@ -51,7 +55,13 @@ export const holdings: HoldingsPart = {
   readsTables: true,
   with(options) {
     const catalogue = readCatalogue(options);
-    return { ...itemHoldings, catalogue, bag: bagColumn, '~mirror': mirroredGoods(catalogue) } as never;
+    return {
+      ...itemHoldings,
+      catalogue,
+      bag: bagColumn,
+      '~mirror': mirroredGoods(catalogue),
+      '~regional': regionPart(catalogue),
+    } as never;
   },
   open: (ledger, call, held) => new LedgerHoldings(ledger as Ledger, call, held) as Holdings,
   look: (ledger) => ({

@@ -2,7 +2,7 @@
 //
 // `logged-feature.ts` gives them to the feature. Each runs as one rule of an entry: `entry.ts`.
 import { supports } from '../base/api-level.ts';
-import { type Decision, InvalidInputError } from '../base/errors.ts';
+import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { StepLimitError, withinBudget } from '../base/step-budget.ts';
 import {
   type Command,
@@ -36,12 +36,17 @@ import { lookingCommand } from './looks.ts';
 import type { Names } from './names.ts';
 import { runForOutsider } from './outsider-query.ts';
 import type { DueRun, FeaturePlan, Run, SomeFeature, TakenRun } from './plan.ts';
-import { sentEvents, sentPushes } from './push.ts';
+import { picked, sentEvents, sentPushes } from './push.ts';
 import type { Requests } from './requests.ts';
 import type { ReadRows, Row } from './rows.ts';
 import { decide } from './rule.ts';
 import { outsideTest, withNotHere } from './visits.ts';
 import { ownerIn } from './homes/owned-events.ts';
+import { NOT_HERE } from '../wire/accounts/region-visits.ts';
+import { type Columns, keptSchema } from '../wire/columns.ts';
+import { AWAITS_REPLY } from '../wire/events/requests.ts';
+import { withCost, withoutAsk } from './region-goods/costs.ts';
+import { listsGoods } from './region-goods/region-part.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -77,9 +82,34 @@ export function optionsOf({ name, plan, names, takersOf }: Described, at: string
     events,
     isStock,
     findings: plan.findings,
+    reports: plan.reported && new Map(plan.reported.map((rule) => [rule.name, readerOf(rule.values, rule.name)])),
     author: isStock ? undefined : { feature: name, rule: at, apiLevel: plan.apiLevel },
     heedsOwners: supports(plan, 'restricted-owners'),
   };
+}
+
+function readerOf(columns: Columns, name: string): (values: unknown) => unknown {
+  const schema = keptSchema(columns);
+  const defaults = Object.fromEntries(Object.entries(columns).map(([key, each]) => [key, each['~column'].initial]));
+  return (values) => schema.parse(picked(columns, { ...defaults, ...(values as object) }), name);
+}
+
+/** Lets a player's command return an order, or have a cost. */
+function withGoods(o: Described, run: Run, options: RuleOptions, made: Command<FeatureState>): Command<FeatureState> {
+  const awaiting = ({ call }: FeatureState, decision: Decision<unknown>): Decision<unknown> =>
+    decision.kind === 'done' && call.orders?.isAwaited === true ? AWAITS_REPLY : decision;
+  if (run.costs === undefined)
+    return { ...made, apply: (state, args, context) => awaiting(state, made.apply(state, args, context)) };
+  const isOutside = outsideTest(o.name, o.plan);
+  const apply: typeof made.apply = (state, args, context) => {
+    // The player may have left while the economy reserved the cost.
+    if (isOutside?.(state, context.player) === true) return rejected(NOT_HERE);
+    return awaiting(
+      state,
+      runRule(state, context, options, (given) => run(withoutAsk(given), args)),
+    );
+  };
+  return withCost(made, { costs: run.costs, options, apply });
 }
 
 export function commandOf(o: Described, call: string, run: Run): Command<FeatureState> {
@@ -93,7 +123,13 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const by = plan.callers[call] ?? 'player';
   const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
   const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
-  const plainCommand = lookingCommand(options.at, plan, run, command(by, shapeOf(run), asking ?? apply));
+  const made = command(by, shapeOf(run), asking ?? apply);
+  const plainCommand = lookingCommand(
+    options.at,
+    plan,
+    run,
+    listsGoods(plan) ? withGoods(o, run, options, made) : made,
+  );
   const { spends } = run;
   const brought =
     spends === undefined ? plainCommand : travelling((args) => withinBudget(options.at, spends, args), plainCommand);

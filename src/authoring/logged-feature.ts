@@ -39,6 +39,8 @@ import { rowTimers } from './homes/row-timers.ts';
 import { tableSlots } from './homes/table-slots.ts';
 import { BAG_COUNT } from './bags/row-bags.ts';
 import { bagNumber } from '../wire/economy/bags.ts';
+import { forgetDeleted } from './region-goods/copied-bags.ts';
+import { listsGoods } from './region-goods/region-part.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -79,7 +81,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     version: tables.version,
     drawsChance: true,
     ...placesSeen(plan),
-    ...(shown.isEmpty ? {} : showing(shown)),
+    ...followingBags(plan, shown.isEmpty ? {} : showing(shown)),
     ...(looking === undefined ? {} : { looking }),
     ...(tables.zoning === undefined ? {} : { zoning: tables.zoning }),
     needs: needsOf(o),
@@ -185,6 +187,18 @@ function showing(shown: ShownParts): Pick<Feature<FeatureState>, 'shown' | 'afte
       if (rows.length > 0) tellRegion(SHOWN_PUSH, { isAll: false, rows: withGates(rows, plots) });
     },
   };
+}
+
+/** A closing map or a staff edit deletes rows without a rule, so the end of each entry looks for their bags. */
+function followingBags<Hooks extends Pick<Feature<FeatureState>, 'after'>>(
+  plan: Described['plan'],
+  hooks: Hooks,
+): Hooks {
+  const after: Feature<FeatureState>['after'] = (state, context) => {
+    forgetDeleted(state);
+    hooks.after?.(state, context);
+  };
+  return listsGoods(plan) ? { ...hooks, after } : hooks;
 }
 
 function needsOf({ name, plan, names }: Described): readonly string[] {

@@ -10,6 +10,7 @@ import type { Answered } from './call.ts';
 import type { Guarantee, Parts } from './context.ts';
 import type { LookOptions } from './looks.ts';
 import type { Spending, Taken } from './takes.ts';
+import type { Columns } from '../wire/columns.ts';
 
 /** A call as its author wrote it, without its types. */
 export interface Run extends LookOptions {
@@ -20,6 +21,7 @@ export interface Run extends LookOptions {
   /** `undefined` where the compiler alone knows it. */
   readonly answered?: Answered | undefined;
   spends?(args: unknown): Spending;
+  readonly costs?: (args: unknown) => unknown;
 }
 export type Runs = Readonly<Record<string, Run>>;
 
@@ -60,6 +62,13 @@ export interface RepliedRun {
 export interface ChangedRun {
   readonly part: string;
   readonly run: Run;
+}
+
+/** A rule for the outcomes of orders. `values` describes what `reportTo` passes on. */
+export interface ReportedRun {
+  readonly name: string;
+  readonly values: Columns;
+  run(context: object, outcome: unknown, values: unknown): unknown;
 }
 
 /** A rule for each map or instance that opens. */
@@ -104,10 +113,10 @@ export interface SavedState {
 }
 
 /** How a stock feature keeps a table in memory. This changes neither its answers nor its saved bytes. */
-export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered' | 'owner'>;
+export type Storage = Pick<Plan<Fields>, 'isPacked' | 'ordered' | 'owner' | 'told'>;
 
 export interface FeaturePlan {
-  /** By table. Only stock features have it. */
+  /** By table. Only BlueMarble's own features have it. */
   readonly storage?: Readonly<Record<string, Storage>>;
   /** Says which corrections apply to the feature: see `base/api-level.ts`. */
   readonly apiLevel: number;
@@ -119,6 +128,7 @@ export interface FeaturePlan {
   readonly requests?: Runs;
   readonly replied?: readonly RepliedRun[];
   readonly changed?: readonly ChangedRun[];
+  readonly reported?: readonly ReportedRun[];
   readonly opened?: readonly OpenedRun[];
   /** It holds the rules of `.sight`. `world()` refuses more than one. */
   readonly sight?: readonly Run[];

@@ -23,7 +23,14 @@ import {
   REQUESTS,
 } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
-import { command as commandBy, type CommandContext, type EventContext, type Feature, taker } from '../world/feature.ts';
+import {
+  command as commandBy,
+  type CommandContext,
+  type EntryContext,
+  type EventContext,
+  type Feature,
+  taker,
+} from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
 import { runningFeaturesOf } from '../world/log-features.ts';
 import { nestedContextOf } from '../world/nested-context.ts';
@@ -36,7 +43,7 @@ import type { RowOf } from '../world/tables/plan.ts';
 import type { Table } from '../world/tables/table.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
 import { playerTable, TableZoning } from '../world/zones/table-zoning.ts';
-import { zoneHooksOf } from '../world/zones/zone-guard.ts';
+import { type LateReply, zoneHooksOf } from '../world/zones/zone-guard.ts';
 import { anything } from './answer.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
@@ -129,8 +136,7 @@ export function repliesFeature(
     }
     const reply = replyTo(open, outcome, context);
     const { session, number } = answer;
-    nestedContextOf(context).answerLate({ session, number, reply, isUndone: false });
-    zoneHooksOf(context)?.answerLate({ feature: REPLIES, player: open.player, session, number, reply });
+    answerCommand({ feature: REPLIES, player: open.player, session, number, reply }, context);
   };
   // A passed reply is a new event, so the request names the seed.
   const finish: typeof runRules = (state, open, answer, context) => {
@@ -169,6 +175,13 @@ export function repliesFeature(
     advance: countDays,
     [isIdle]: () => true,
   });
+}
+
+/** Replaces `AWAITS_REPLY` in the player's session. With zones, the entry then needs their partition. */
+export function answerCommand(late: LateReply, context: EntryContext): void {
+  const { session, number, reply } = late;
+  nestedContextOf(context).answerLate({ session, number, reply, isUndone: false });
+  zoneHooksOf(context)?.answerLate(late);
 }
 
 function openWith({ open, doubtful }: State, id: string): OpenRequest | undefined {
@@ -256,7 +269,11 @@ function runReplied(
 }
 
 /** Writes the outcome as the asking command's answer. It has this entry's place, so the player reads what the rules did. */
-function replyTo(open: OpenRequest, outcome: Decision<unknown>, context: EventContext): Uint8Array {
+export function replyTo(
+  open: Pick<OpenRequest, 'feature' | 'command'>,
+  outcome: Decision<unknown>,
+  context: EventContext,
+): Uint8Array {
   const { order } = context;
   if (outcome.kind === 'rejected') return encodeReply({ ...outcome, order });
   const schema = partNamed(open.feature, context)?.feature.commands[open.command]?.value ?? anything;
@@ -272,7 +289,7 @@ function replyTo(open: OpenRequest, outcome: Decision<unknown>, context: EventCo
 }
 
 /** A publish may have renamed or removed the feature since it asked. */
-function partNamed(feature: string, context: Pick<EventContext, 'here'>): RunningFeature | undefined {
+export function partNamed(feature: string, context: Pick<EventContext, 'here'>): RunningFeature | undefined {
   const parts = runningFeaturesOf(context);
   return parts.find((part) => part.feature.name === feature) ?? parts.find((part) => part.feature.formerly === feature);
 }

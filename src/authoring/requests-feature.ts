@@ -5,7 +5,7 @@
 // 2. Each request gets one reply, also if its rule throws or a publish has removed it.
 // 3. With homes, a request is a job of its player. With older shards, one with `spends` travels like their command.
 import { type Decision, done, InvalidInputError } from '../base/errors.ts';
-import { type Request, requested, REQUESTS } from '../wire/events/requests.ts';
+import { type Request, REQUEST_BYTES_MAX, requested, REQUESTS } from '../wire/events/requests.ts';
 import { decodeWith, encodeExactly, encodeWith, nothing } from '../wire/schema.ts';
 import { type Command, type EventContext, type Feature, taker } from '../world/feature.ts';
 import { isIdle, vouched } from '../world/idle-promise.ts';
@@ -14,9 +14,9 @@ import { answerRequest, carryRequest } from '../world/shards/remote-commands.ts'
 import { refused } from '../world/shards/state.ts';
 import { ofTables, type TablesState } from '../world/tables/of-tables.ts';
 import { UndoLog } from '../world/tables/undo-log.ts';
-import { anything, plain } from './answer.ts';
+import { anything, fittingJson, plain } from './answer.ts';
 import type { FeatureState } from './feature-state.ts';
-import { fittingJson, readArgs, type Requests } from './requests.ts';
+import { readArgs, type Requests } from './requests.ts';
 import { homeHooksOf } from '../world/homes/home-hooks.ts';
 
 export function requestsFeature(requests: Requests): Feature<TablesState> {
@@ -68,7 +68,7 @@ export function asRequest(call: string, command: Command<FeatureState>): Command
     const decision = command.apply(state, args, context);
     if (decision.kind === 'rejected') return decision;
     const value = command.value === anything ? decision.value : described(command, decision.value);
-    fittingJson(value, `the result of ${call} has`);
+    fittingJson(value, `the result of ${call} has`, REQUEST_BYTES_MAX);
     return done(value);
   };
   return { ...command, isRequest: true, value: anything, apply };

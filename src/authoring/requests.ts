@@ -6,7 +6,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import type { Columns } from '../wire/columns.ts';
 import { REQUEST_BYTES_MAX } from '../wire/events/requests.ts';
 import type { Schema } from '../wire/schema.ts';
-import { plain } from './answer.ts';
+import { fittingJson, plain } from './answer.ts';
 import { argsSchema, isStandard } from './arguments.ts';
 import type { Names } from './names.ts';
 import type { Run, SomeFeature } from './plan.ts';
@@ -79,7 +79,7 @@ export function writtenArgs({ call, run, args: schema }: KnownRequest, given: un
   const { args: taken } = run;
   // An author may pass a whole row. Only the described fields travel.
   const said = taken === undefined ? null : isStandard(taken) ? given : picked(taken as Columns, given ?? {});
-  const json = fittingJson(plain(said), `the arguments of ${call} have`);
+  const json = fittingJson(plain(said), `the arguments of ${call} have`, REQUEST_BYTES_MAX);
   schema.parse(JSON.parse(json), call);
   return json;
 }
@@ -92,14 +92,6 @@ export function readArgs({ call, args: schema }: KnownRequest, json: string): un
     if (cause instanceof InvalidInputError) return cause;
     throw cause;
   }
-}
-
-/** Throws `InvalidInputError` for a value that is too long to travel. `what` begins its sentence. */
-export function fittingJson(value: unknown, what: string): string {
-  const json = JSON.stringify(value);
-  const bytes = new TextEncoder().encode(json).length;
-  if (bytes <= REQUEST_BYTES_MAX) return json;
-  throw new InvalidInputError(`${what} ${bytes} bytes as JSON, and the limit is ${REQUEST_BYTES_MAX}: send less`);
 }
 
 /** Node runs world files without checking their types. */

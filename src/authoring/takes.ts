@@ -3,6 +3,7 @@ import type { Columns, ObjectOf, SaidOf } from '../wire/columns.ts';
 import type { StackCounts, Stacks } from '../wire/economy/goods.ts';
 import type { CommandLooks, Seeing } from './look-types.ts';
 import type { PerZone } from './zones/per-zone.ts';
+import type { Cost, Costing, Unpaid } from './region-goods/cost-types.ts';
 
 /** The values that a call may return. They must be plain data, and never a promise. */
 export type Answer = void | null | boolean | number | string | (object & NoPromise);
@@ -60,14 +61,22 @@ export interface Taking<Context, Args extends Taken, Result> {
 
 /**
  * Defines a call with arguments. `args` describes them, and `run` gets them once they're checked. A regional command
- * finds other players with `options.sees` and `options.locates`. It accepts `options.spends`, which no rule needs.
+ * finds other players with `options.sees` and `options.locates`, and names its price with `options.costs`.
+ * It accepts `options.spends`, which no rule needs.
  */
-export function takes<Context, Args extends Taken, Result extends Answer, Sees extends number | undefined = undefined>(
+export function takes<
+  Context,
+  Args extends Taken,
+  Result extends Answer,
+  Sees extends number | undefined = undefined,
+  Paid extends Cost | undefined = undefined,
+>(
   args: Args,
   run: (context: Context & Seeing<Sees>, args: ArgsOf<Args>) => Result,
   options: { readonly spends?: (args: ArgsOf<Args>) => Spending } & PerZone &
+    Costing<ArgsOf<Args>, Paid> &
     CommandLooks<Context, ArgsOf<Args>, Sees> = {},
-): Taking<Context, Args, Result> {
+): Taking<Context, Args, Result | Unpaid<Paid>> {
   return Object.assign(
     (context: Context, given?: ArgsOf<Args>) => run(context as Context & Seeing<Sees>, given as ArgsOf<Args>),
     {

@@ -29,6 +29,7 @@ import { refuseOwners } from './homes/refuse-owners.ts';
 import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaff } from './bags/bag-staff.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
+import { regionGoodsFeatures } from './region-goods/region-goods.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -85,7 +86,11 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   if (all.some(({ bags }) => bags !== undefined)) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
-  return [...setup, ...added, ...copies, ...all, ...senders, ...further];
+  const goods = regionGoodsFeatures(
+    Object.entries(features).map(([name, feature]) => describedIn(name, feature, whole)),
+    catalogue,
+  );
+  return [...setup, ...added, ...copies, ...goods.first, ...all, ...senders, ...goods.last, ...further];
 }
 
 interface WholeWorld extends Pick<Described, 'names' | 'requests'> {

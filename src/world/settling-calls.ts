@@ -6,6 +6,7 @@ import type { ServiceCall } from '../wire/calls/command.ts';
 import type { Feature } from './feature.ts';
 import { callOf } from './named-calls.ts';
 import { isOwnFeature } from './stock-mark.ts';
+import { ORDERS } from '../wire/economy/orders.ts';
 
 /** A stock feature declares this command if its jobs wait for another log. */
 const WENT_BACK = 'wentBack';
@@ -18,6 +19,8 @@ export interface WaitingJobs {
 
 export function settlingCalls(features: readonly Feature[]): readonly ServiceCall<null, WaitingJobs>[] {
   return features
-    .filter((feature) => !isOwnFeature(feature) && Object.hasOwn(feature.commands, WENT_BACK))
+    .filter(
+      (feature) => (!isOwnFeature(feature) || feature.name === ORDERS) && Object.hasOwn(feature.commands, WENT_BACK),
+    )
     .map((feature) => callOf(feature, WENT_BACK));
 }

@@ -3,7 +3,7 @@
 // `feature-state.ts` makes one for each such feature. It changes neither the feature's version nor its saved bytes.
 import type { NeededStates } from '../../world/feature.ts';
 import type { Fields, Plan } from '../../world/tables/plan.ts';
-import { TableZoning, type ZonedState, type ZonedTable } from '../../world/zones/table-zoning.ts';
+import { TableZoning, type ZonedTable } from '../../world/zones/table-zoning.ts';
 import { objectPlaces } from '../maps/world-maps.ts';
 import type { FeaturePlan } from '../plan.ts';
 import type { ReadRows } from '../rows.ts';
@@ -11,6 +11,8 @@ import type { Table } from '../table.ts';
 import type { WatchedTable } from './row-watch.ts';
 import { hasId, tableHomes } from './table-homes.ts';
 import { ZonedRules } from './zoned-rules.ts';
+import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
+import { type BagsState, copiesZoning, takeCopies } from '../region-goods/copied-bags.ts';
 
 interface PlannedTable {
   readonly part: string;
@@ -24,7 +26,7 @@ interface Reachable {
   readonly zoned?: ZonedRules;
 }
 
-export class FeatureZoning extends TableZoning<ZonedState> {
+export class FeatureZoning extends TableZoning<BagsState> {
   readonly #feature: string;
   readonly #tables: readonly (PlannedTable & ZonedTable)[];
 
@@ -37,6 +39,22 @@ export class FeatureZoning extends TableZoning<ZonedState> {
     super(tables, faults);
     this.#feature = feature;
     this.#tables = tables;
+  }
+
+  /** The copy of a bag travels with its row. */
+  override take(state: BagsState, partition: Partition): readonly CarriedRow[] {
+    const rows = super.take(state, partition);
+    return state.orders === undefined ? rows : rows.flatMap((row) => [row, ...takeCopies(state, row, partition)]);
+  }
+
+  override put(state: BagsState, row: CarriedRow): string | undefined {
+    return state.orders !== undefined && copiesZoning.understands(row)
+      ? copiesZoning.put(state.orders, row)
+      : super.put(state, row);
+  }
+
+  override understands(row: CarriedRow): boolean {
+    return super.understands(row) || copiesZoning.understands(row);
   }
 
   hasId(name: string): boolean {

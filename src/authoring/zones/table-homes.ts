@@ -97,6 +97,8 @@ function homeFault(table: Table, { kind, column }: Home): string | undefined {
     return `has no slot while "${column}" is null: remove .optional from that column`;
   if (kind !== 'place' && !hasId(table) && !having(table, 'key').includes(column))
     return `could have one key in two zones: add .key to "${column}", or make the key a t.id`;
+  if (kind === 'player' && having(table, 'bag').length > 0 && !having(table, 'key').includes(column))
+    return `has a bag, which can't follow a row from player to player: add .key to "${column}"`;
   const [place] = having(table, 'place');
   if (place !== undefined && place !== column && having(table, 'seen').length > 0)
     return `is seen at its place, so its rows must live there: write .zonedBy('${place}')`;

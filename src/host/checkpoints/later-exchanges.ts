@@ -19,6 +19,7 @@ import { studioFeatures } from '../../world/stock-mark.ts';
 import type { WaitingEvent } from '../../world/zones/zone-state.ts';
 import { zoneStateIn } from '../../world/zones/zoned-rule-changes.ts';
 import { homeFound, routedIn } from '../../wire/economy/homes.ts';
+import { ORDERS } from '../../wire/economy/orders.ts';
 
 /** Primaries report visits again, shards name homes again, and `later-moves.ts` checks the letters of zones. */
 const UNCOUNTED = [visitsChanged.name, zoneVisitsChanged.name, letterPiece.name, homeFound.name];
@@ -100,7 +101,7 @@ function isStudios(log: WatchedLog, event: string, call: string): boolean {
 /** Returns the features through which a studio's rules can reach other logs. */
 export function exchangingFeatures(parts: readonly RunningFeature[]): readonly Feature[] {
   const features = parts.flatMap(({ feature }) => (feature.events === undefined ? [] : [feature]));
-  return [...studioFeatures(features), ...features.filter(({ name }) => name === REPLIES)];
+  return [...studioFeatures(features), ...features.filter(({ name }) => name === REPLIES || name === ORDERS)];
 }
 
 /** Each method returns the events since its last call. */

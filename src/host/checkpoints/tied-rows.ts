@@ -12,6 +12,7 @@ import type { Value } from '../../world/tables/slots.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { LaterPlots } from './later-plots.ts';
 import type { MovedPaths } from './later-renames.ts';
+import { ORDERS } from '../../wire/economy/orders.ts';
 
 interface Tie {
   parent: Tie | undefined;
@@ -27,7 +28,8 @@ interface TableTies {
 
 /** Returns the tables that a studio's rules write. Stock features declare what stays of theirs. */
 export function tiedTablesOf({ feature, state }: RunningFeature): readonly Table[] {
-  if (feature.name === REPLIES || feature.name === PLOTS) return feature.tables?.(state) ?? [];
+  if (feature.name === REPLIES || feature.name === ORDERS || feature.name === PLOTS)
+    return feature.tables?.(state) ?? [];
   return isOwnFeature(feature) ? (feature.keeping?.tables(state) ?? []) : [];
 }
 

@@ -21,7 +21,7 @@ import { nestedContextOf } from '../../world/nested-context.ts';
 import type { RunningFeature } from '../../world/running-features.ts';
 import { Shards } from '../../world/shards/state.ts';
 import { EffectWatch, noEffects } from './effects.ts';
-import { hasGameRules, isAuthored, writtenTables } from './feature-roles.ts';
+import { isAuthored, isRepeated, writtenTables } from './feature-roles.ts';
 import { intercept } from './intercept.ts';
 import type { RecordedEntry } from './play-record.ts';
 import { chanceBy, type Choices, noChoices, type Rule, type RuleContext, type RuleRun } from './rule-run.ts';
@@ -96,7 +96,7 @@ export class DividedLog implements FeatureWatcher {
       intercept(state.register.placed, 'vacate', (vacate) => this.#keepUp(feature, vacate));
     } else if (state instanceof Shards) {
       intercept(state, 'fetch', (fetch) => noted(fetch(), (isComing) => (this.#isWaiting ||= isComing)));
-    } else if (isAuthored(state) && hasGameRules(feature)) {
+    } else if (isAuthored(state) && isRepeated(feature)) {
       state.call.tap = this.#tapOf(feature, state);
       intercept(state.turns, 'postpone', (postpone) => this.#keepUp(feature, postpone));
       if (state.timers === undefined) intercept(state.due, 'postpone', (postpone) => this.#keepUp(feature, postpone));

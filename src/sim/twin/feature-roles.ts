@@ -14,9 +14,10 @@ import { STAYS } from '../../world/maps/stays.ts';
 import { PLOTS } from '../../world/maps/terrain.ts';
 import type { Table } from '../../world/tables/table.ts';
 import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
+import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
 
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
-const SURROUNDINGS: ReadonlySet<string> = new Set([SANCTIONS, PLOTS, MIRRORS, REGION_VISITS, REPLIES, WHEREABOUTS]);
+const SURROUNDINGS: ReadonlySet<string> = new Set([SANCTIONS, PLOTS, MIRRORS, ORDERS, REGION_VISITS, REPLIES, WHEREABOUTS]);
 
 interface Part {
   readonly feature: Feature;
@@ -29,6 +30,11 @@ export function hasGameRules({ name, isEverywhere, asksLogs }: Feature): boolean
   return !name.startsWith('$') && name !== SHARDS && name !== EVENTS && isEverywhere !== true && asksLogs === undefined;
 }
 
+/** The whole world also repeats the rules of `$goods`, because they change the ledger. */
+export function isRepeated(feature: Feature): boolean {
+  return hasGameRules(feature) || feature.name === GOODS;
+}
+
 export function surroundingTables(parts: readonly Part[]): readonly Table[] {
   return parts.flatMap(({ feature, state }) =>
     SURROUNDINGS.has(feature.name) ? (state as Pick<FeatureState, 'tables'>).tables : [],
@@ -37,7 +43,7 @@ export function surroundingTables(parts: readonly Part[]): readonly Table[] {
 
 /** Returns the tables that must have the same rows on both sides. Hidden tables count and wait for each log apart. */
 export function gameTables({ feature, state }: Part): readonly Table[] {
-  return hasGameRules(feature) ? (feature.tables?.(state) ?? []).filter(({ name }) => !name.includes('$')) : [];
+  return isRepeated(feature) ? (feature.tables?.(state) ?? []).filter(({ name }) => !name.includes('$', 1)) : [];
 }
 
 /** Returns the tables in which a rule must make the same changes on both sides. A `move` changes a stay. */

@@ -22,6 +22,8 @@ const BAG = /^bag:\d{16}:[1-9]\d{0,3}$/;
 
 /** A rule gets this refusal if it deletes a row whose bag holds goods. */
 export const BAG_NOT_EMPTY = 'bag-not-empty';
+/** A regional rule gets this refusal if it deletes a row whose bag has an open order. */
+export const BAG_BUSY = 'bag-busy';
 
 /** This feature has the staff call `holdings.move`. */
 export const BAG_STAFF = '$bag-staff';

@@ -6,7 +6,7 @@ import type { AppliedEntry } from '../../protocols/state-machine.ts';
 import { decodeCommandHead, decodeReply } from '../../wire/calls/command.ts';
 import { awaitsReply, REPLIES, REQUESTS } from '../../wire/events/requests.ts';
 import type { FeatureRegistry } from '../feature-versions.ts';
-import type { Command, Feature, Surroundings } from '../feature.ts';
+import type { Command, EventTaker, Feature, Surroundings } from '../feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../group-machine.ts';
 import { ItemLedger } from '../ledger/item-ledger.ts';
 import { nestedContextOf } from '../nested-context.ts';
@@ -14,6 +14,7 @@ import { catalogueOf } from '../world-setup.ts';
 import { AuditTrail, type GoodsActivity } from './audit-trail.ts';
 import { type RequestActivity, RequestTrail } from './request-trail.ts';
 import { homeHooksOf } from '../homes/home-hooks.ts';
+import { GOODS, ORDERS, type SentOrder } from '../../wire/economy/orders.ts';
 
 /** A few sentences show what is wrong. */
 const FAULTS_MAX = 10;
@@ -46,7 +47,7 @@ interface ReplayedLog {
 /** `versions` has the features of each version of a world's code. Returns `undefined` if there is nothing to check. */
 export function economyScopeOf(versions: readonly (readonly Feature[])[]): EconomyScope | undefined {
   const hasCatalogue = versions.some((features) => catalogueOf(features) !== undefined);
-  const hasRequests = versions.flat().some(({ name }) => name === REQUESTS);
+  const hasRequests = versions.flat().some(({ name }) => name === REQUESTS || name === GOODS);
   return hasCatalogue || hasRequests ? { hasCatalogue, hasRequests } : undefined;
 }
 
@@ -116,15 +117,32 @@ export class EconomyReplay {
     if (awaitsReply(reply) && decodeReply(reply).order === entry.index)
       this.#requests.asked(decodeCommandHead(entry.command), place);
     // Shards answer late too, but only regions take replies.
-    if (late.length > 0 && log.versioned.features().some((feature) => feature.name === REPLIES))
+    if (
+      late.length > 0 &&
+      log.versioned.features().some((feature) => feature.name === REPLIES || feature.name === ORDERS)
+    )
       for (const each of late) this.#requests.replied(each, place);
     const ledger = log.slotFaults.length === 0 ? ledgerIn(log) : undefined;
     if (ledger !== undefined)
       log.slotFaults.push(...slotFaults(ledger).map((fault) => `after ${entry.index}, ${fault}`));
   }
 
+  /** Returns the same feature, which reports the command of each order and cost. */
+  #watchOrders(feature: Feature): Feature {
+    const value = feature.events?.map((taker): EventTaker => ({
+      ...taker,
+      take: (state, args, context) => {
+        const { by, isAwaited = true } = args as Partial<SentOrder>;
+        if (by !== undefined && isAwaited) this.#requests.ordered(by);
+        taker.take(state, args, context);
+      },
+    }));
+    return Object.create(feature, { events: { value } }) as Feature;
+  }
+
   /** Returns the same feature, whose requests report each run of their rule. */
   #watch(feature: Feature, log: string): Feature {
+    if (feature.name === GOODS) return this.#watchOrders(feature);
     const commands = Object.entries(feature.commands);
     if (!commands.some(([, { isRequest }]) => isRequest === true)) return feature;
     const watched = (command: Command): Command => ({

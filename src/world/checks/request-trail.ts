@@ -52,6 +52,11 @@ export class RequestTrail {
     this.#of(id).decided.set(entry, isDone);
   }
 
+  /** The economy has got a command's order or cost. A command may have both, so they count as one decision. */
+  ordered(id: CommandId): void {
+    this.decided(id, 'the economy', true);
+  }
+
   replied(late: LateAnswer, entry: string): void {
     const trail = this.#of(late);
     trail.replied.push(entry);

@@ -41,6 +41,8 @@ export interface HomeHooks {
   readonly isLacking: boolean;
   /** Returns `false` while too much work waits. The log then takes only the events of other shards. */
   takesFrom(origin: number): boolean;
+  /** Returns whether this log has exchanged letters with another shard of that number. */
+  isShard(log: number): boolean;
   /** Returns whether the guard watches this feature's rules. */
   watches(feature: string): boolean;
   /** Returns the reply of `read`, or the refusal that says where to ask. */

@@ -70,6 +70,10 @@ export class HomeLog implements HomeHooks {
     return jobs.size < JOBS_MAX / 2 || peers.has(origin);
   }
 
+  isShard(log: number): boolean {
+    return this.shard.state.peers.has(log);
+  }
+
   begin(step: Step): void {
     this.guard.reset();
     this.shard.step = step;

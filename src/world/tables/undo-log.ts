@@ -166,6 +166,17 @@ export class UndoLog {
     return rows;
   }
 
+  /** Returns the rows that the entry under way has deleted from a table, as they were. */
+  deletedFrom(table: string): readonly AnyRow[] {
+    const rows: AnyRow[] = [];
+    for (let at = 0; at < this.#count; at += STRIDE) {
+      const { followed, rowIn } = this.#changes[at] as Undoable;
+      if (this.#changes[at + 2] === DELETED && followed?.name === table && rowIn !== undefined)
+        rows.push(rowIn(this.#changes[at + 1] as number) as AnyRow);
+    }
+    return rows;
+  }
+
   /** This moment, for `undo`. It is one of the entry under way. */
   mark(): number {
     return this.#count;

@@ -19,6 +19,7 @@ import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
 import { eventSubject, noteEvent } from './waiting-rules.ts';
 import type { WaitingEvent } from './zone-state.ts';
 import type { Zone } from './zone.ts';
+import { isRevised } from '../revision.ts';
 
 /** With this many waiting, the log takes no events from outside its region. Their senders keep them. */
 export const WAITING_MAX = 4_096;
@@ -61,11 +62,13 @@ export class WaitingEvents {
     const seed = retried?.seed ?? this.#reruns.newSeed(part.feature.name);
     const takeBack = zone.means.mark();
     const hops = retried?.hops ?? 0;
+    // A zone knows only some other zones, so the region's log goes on with its search.
+    const seeks = hops === 0 || (hops === 1 && zone.isRegion && isRevised(zone.here));
     // A handler may throw for want of a row that another log has made. That is no fault, because the event goes there.
-    this.#watch.begin(zone, hops === 0 ? { mode: 'command' } : undefined);
+    this.#watch.begin(zone, seeks ? { mode: 'command' } : undefined);
     const result = this.#reruns.seeded(seed, run);
     const needs = this.#watch.end();
-    const to = hops === 0 ? (nextLog(zone, needs) ?? logOfUnknown(zone, needs)) : nextLog(zone, needs);
+    const to = seeks ? (nextLog(zone, needs) ?? logOfUnknown(zone, needs)) : nextLog(zone, needs);
     const id = retried?.id ?? Infinity;
     const mustWait = isLacking(needs) || isPaused(zone) || isBehindOthers(zone, needs.players, id);
     if (to === undefined && !mustWait) return result;

@@ -7,6 +7,7 @@ import type { Feature } from '../feature.ts';
 import { INDIVISIBLE, isIndivisible } from '../findings/findings.ts';
 import { PLOTS } from '../maps/terrain.ts';
 import { traitsOf } from '../stock-mark.ts';
+import { ORDERS } from '../../wire/economy/orders.ts';
 
 export interface ZonedFeatures {
   /** The features of a zone's log, in the order of the region's: the zoned ones, and those that every log has. */
@@ -60,6 +61,7 @@ function faultsOf(feature: Feature, reason: Feature | undefined): readonly strin
 }
 
 function becauseOf({ name }: Feature): string {
+  if (name === ORDERS) return 'it lists the goods';
   if (name === PLOTS) return 'the world has maps';
   if (name === REGION_VISITS) return 'it has .joined, .left or a mirror';
   return name.startsWith('$') ? 'the world has requests or mirrors' : `it shares tables with "${name}"`;

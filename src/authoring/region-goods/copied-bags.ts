@@ -1,0 +1,83 @@
+// Keeps each copy of a bag with its row: when the row changes zones, ends without a rule, or is restored.
+//
+// `feature-zoning.ts`, `logged-feature.ts` and `orders-feature.ts` call it.
+// Invariant: if a row is gone and its bag holds goods, the economy hears of it.
+import { bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { reviewed } from '../../wire/economy/orders.ts';
+import type { EntryContext } from '../../world/feature.ts';
+import { hasSpareRoom, NO_ROOM_MS } from '../../world/spare-room.ts';
+import type { Fields, Plan } from '../../world/tables/plan.ts';
+import type { AnyRow } from '../../world/tables/row-form.ts';
+import { decodeCarried } from '../../world/zones/carried-values.ts';
+import { keyText, TableZoning, type ZonedState } from '../../world/zones/table-zoning.ts';
+import type { CarriedRow, Partition } from '../../world/zones/zoning.ts';
+import { copiesPlan, economyOf, type OrdersState, sendToEconomy } from './orders-state.ts';
+
+/** One entry doubts this many copies, and the next entry goes on. */
+const CHECKED_PER_ENTRY_MAX = 4_096;
+
+/** Only a regional feature that lists the goods has `orders`. */
+export interface BagsState extends ZonedState {
+  readonly orders?: OrdersState | undefined;
+}
+
+/** No partition has these rows by itself. `takeCopies` takes them one by one. */
+export const copiesZoning: TableZoning<OrdersState> = new TableZoning([
+  { name: copiesPlan.name, plan: copiesPlan as object as Plan<Fields>, home: { kind: 'row', column: 'bag', of: '' } },
+]);
+
+/** Takes the copies of a row that leaves the log. */
+export function takeCopies(
+  { orders, tables }: BagsState,
+  { table, bytes, anchor }: CarriedRow,
+  partition: Partition,
+): readonly CarriedRow[] {
+  const plan = tables.find(({ name }) => name === table)?.plan;
+  if (orders === undefined || plan?.bags === undefined) return [];
+  return bagsIn(plan, decodeCarried(bytes)?.row).flatMap((bag) => {
+    if (partition.kind === 'player') orders.carried.put({ bag, player: partition.player });
+    const taken = copiesZoning.take(orders, { kind: 'row', table: copiesPlan.name, key: keyText(bag) });
+    return taken.map((copy) => (anchor === undefined ? copy : { ...copy, anchor }));
+  });
+}
+
+/** Forgets the bags of the rows that the entry has deleted, by a rule or otherwise. */
+export function forgetDeleted({ orders, tables, undoLog }: BagsState): void {
+  for (const table of tables) {
+    for (const row of table.plan.bags === undefined ? [] : undoLog.deletedFrom(table.name)) {
+      // A row can leave and return in one entry.
+      const kept = bagsIn(table.plan, table.get(table.keyOf(row)));
+      for (const bag of bagsIn(table.plan, row)) if (!kept.includes(bag)) orders?.forget(bag);
+    }
+  }
+}
+
+/** Asks the economy again for the copies that may have missed news. */
+export function checkCopies(state: OrdersState): void {
+  const { copies, doubts } = state;
+  const beforeMs = doubts.get(0)?.beforeMs;
+  if (beforeMs === undefined) return;
+  const doubted = copies.inOrder('trustedMs', { below: beforeMs, max: CHECKED_PER_ENTRY_MAX });
+  for (const { bag } of doubted) {
+    // The question counts as the bag's only open order, because the answers to earlier ones may be lost.
+    copies.update(bag, { openOrders: 1, isEmptying: false, trustedMs: beforeMs });
+    state.review(bag, false);
+  }
+  if (doubted.length < CHECKED_PER_ENTRY_MAX) doubts.delete(0);
+}
+
+export function sendReviews({ reviews }: OrdersState, context: EntryContext): void {
+  for (let row = reviews.oldest; row !== undefined && row.dueMs <= context.nowMs; row = reviews.oldest) {
+    const { bag, isGone } = row;
+    if (hasSpareRoom(context, economyOf(context)) && sendToEconomy(reviewed, { bag, isGone }, context))
+      reviews.delete(bag);
+    else reviews.update(bag, { dueMs: context.nowMs + NO_ROOM_MS });
+  }
+}
+
+function bagsIn({ bags = [] }: Plan<Fields>, row: object | undefined): readonly number[] {
+  return bags
+    .map((column) => (row as AnyRow | undefined)?.[column])
+    .filter(isBag)
+    .map(bagNumber);
+}

@@ -1,0 +1,34 @@
+// The types of a regional command's `costs`.
+import type { Rejection } from '../../wire/calls/offer.ts';
+import type { StackCounts, Stacks } from '../../wire/economy/goods.ts';
+
+/** The economy may refuse a command's cost with these reasons. */
+export const costRefusals = [
+  'not-open',
+  'not-enough-gold',
+  'not-enough-items',
+  'unknown-kind',
+  'not-yours',
+  'item-locked',
+  'item-equipped',
+] as const;
+/** The reasons for which a player can't pay a command's cost. */
+export type CostRefusal = (typeof costRefusals)[number];
+
+/** The goods that a command costs. The player pays all of them, or none. */
+export interface Cost {
+  /** The amount of gold. */
+  readonly gold?: number;
+  /** The IDs of the items. */
+  readonly items?: readonly number[];
+  /** The amounts of stacks and currencies, such as `{ wood: 5 }`. */
+  readonly stacks?: StackCounts | Stacks | undefined;
+}
+
+export interface Costing<Args, Paid> {
+  /** Returns what a regional command costs, or `undefined` if it's free. The player pays only if the rule succeeds. */
+  readonly costs?: (args: Args) => Paid;
+}
+
+/** A command without `costs` has none of these refusals. */
+export type Unpaid<Paid> = Paid extends Cost ? Rejection<CostRefusal> : never;

@@ -1,0 +1,52 @@
+// The types by which a regional rule orders moves of goods, and reads a bag.
+import type { Rejection } from '../../wire/calls/offer.ts';
+import type { Bag } from '../../wire/economy/bags.ts';
+import type { Props } from '../../wire/economy/item-catalogue.ts';
+import type { Restriction } from '../../wire/economy/restriction-calls.ts';
+import type { MoveOptions, MoveRefusal, Owner } from '../bags/goods-moves.ts';
+import type { ItemHoldings, ItemStake, OwnedItem } from '../item-holdings.ts';
+import type { CostRefusal } from './cost-types.ts';
+
+/** The reasons for which an order can be refused. `no-such-bag` means that no row of this region has the bag. */
+export type OrderRefusal = Exclude<MoveRefusal, Restriction> | 'no-such-bag';
+
+/** The economy decides an order after the rule has succeeded. If a command returns it, the player gets that answer. */
+export interface Order<Reason extends string = OrderRefusal> {
+  /** Only the compiler knows this field. The outcome doesn't exist yet while your rule runs. */
+  readonly '~asked': void | (Reason extends string ? Rejection<Reason> : never);
+  /** Passes the outcome and these values to the feature's rule `.reported(name, …)`. Returns the same order. */
+  reportTo(name: string, values?: object): Order<Reason>;
+}
+
+type GiveOptions<P> = Parameters<ItemHoldings<P>['give']>[2];
+
+/** The methods of `holdings.with()` in a regional feature. Queries can use only `of`, `item` and `kind`. */
+export interface RegionGoods<P = Props, Slot extends string = string> extends Pick<ItemHoldings, 'kind'> {
+  /** Returns the region's copy of a bag's goods, or `undefined` if no row here has the bag. It lacks open orders. */
+  of(bag: Bag): ReturnType<ItemHoldings<P, Slot>['of']>;
+  /** Returns an item from the region's copy of a bag. */
+  item(bag: Bag, item: number): OwnedItem<P, Slot> | undefined;
+  /** Returns whether a bag holds nothing and has no open order. A rule can then delete its row. */
+  isEmpty(bag: Bag): boolean;
+  /** Orders a move between players and bags. The economy moves all of these goods, or none. */
+  move(from: Owner, to: Owner, stake: ItemStake | 'all', options?: MoveOptions): Order;
+  /** Orders new items, a stack or a currency for a player or a bag. */
+  give(
+    owner: Owner,
+    kind: string,
+    options?: GiveOptions<P>,
+  ): Order<'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | 'no-such-bag'>;
+  /** Orders the economy to destroy goods. After `take(bag, 'all')`, the same rule can delete the bag's row. */
+  take(owner: Owner, stake: ItemStake | 'all', options?: MoveOptions): Order<Exclude<CostRefusal, 'item-equipped'> | 'no-such-bag'>;
+}
+
+/** An order travels as the JSON of this value. */
+export type OrderedWork =
+  | ({
+      readonly kind: 'move';
+      readonly from: Owner;
+      readonly to: Owner;
+      readonly stake: ItemStake | 'all';
+    } & MoveOptions)
+  | { readonly kind: 'give'; readonly to: Owner; readonly given: string; readonly options: GiveOptions<Props> }
+  | ({ readonly kind: 'take'; readonly from: Owner; readonly stake: ItemStake | 'all' } & MoveOptions);

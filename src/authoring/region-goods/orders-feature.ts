@@ -1,0 +1,94 @@
+// The feature `$orders`, which takes the economy's answers in a region: contents of bags, outcomes and reservations.
+//
+// `region-goods.ts` adds it to a world whose regional features list the goods.
+// 1. An outcome runs its rule of `.reported()` and answers its player in one entry. So it takes effect once.
+// 2. The economy sends a bag's contents ahead of the outcome, and both follow the row. So a player reads their own move.
+import { type Decision, done, InvalidInputError } from '../../base/errors.ts';
+import { shape } from '../../wire/calls/call-shape.ts';
+import { contentsSent, decided, type OrderOutcome, ORDERS, reserved, settled } from '../../wire/economy/orders.ts';
+import { integer, nothing, object } from '../../wire/schema.ts';
+import { command, type EventContext, type Feature, taker } from '../../world/feature.ts';
+import { isIdle, vouched } from '../../world/idle-promise.ts';
+import { ofTables } from '../../world/tables/of-tables.ts';
+import { playerTable, TableZoning } from '../../world/zones/table-zoning.ts';
+import { type RuleOptions, runRule } from '../entry.ts';
+import type { FeatureState } from '../feature-state.ts';
+import type { ReportedRun } from '../plan.ts';
+import { answerCommand, partNamed, replyTo } from '../replies-feature.ts';
+import { checkCopies, sendReviews } from './copied-bags.ts';
+import { namesIn, pursueCosts, rejectionOf, takeReserved, takeSettled } from './costs.ts';
+import { costsPlan, OrdersState } from './orders-state.ts';
+
+export interface ReportRule extends ReportedRun {
+  readonly feature: string;
+  readonly options: RuleOptions;
+}
+
+/** `settling-calls.ts` expects these counts. No job of a player waits here. */
+const wentBack = shape(nothing, object({ asked: integer(0, 0), unasked: integer(0, 0) }), []);
+
+export function ordersFeature(rules: readonly ReportRule[]): Feature<OrdersState> {
+  return vouched<Feature<OrdersState>>({
+    ...ofTables(() => new OrdersState()),
+    name: ORDERS,
+    promise: 'regional',
+    version: 1,
+    needs: [],
+    zoning: new TableZoning([playerTable(costsPlan.name, costsPlan)]),
+    tables: ({ tables }) => tables,
+    commands: {
+      wentBack: command('service', wentBack, (state: OrdersState, _none, { nowMs }) => {
+        state.doubts.put({ id: 0, beforeMs: nowMs + 1 });
+        return done({ asked: 0, unasked: 0 });
+      }),
+    },
+    queries: {},
+    events: [
+      taker(contentsSent, (state: OrdersState, piece, context) => {
+        state.zoned.follow(context);
+        state.store(piece);
+      }),
+      taker(decided, (state: OrdersState, outcome, context) => takeOutcome(state, outcome, rules, context)),
+      taker(reserved, takeReserved),
+      taker(settled, takeSettled),
+    ],
+    // oxlint-disable-next-line eslint/max-params -- logs hand the context to those that name it
+    advance(state, _nowMs, _tell, _here, context) {
+      if (context === undefined) return;
+      checkCopies(state);
+      sendReviews(state, context);
+      pursueCosts(state, context);
+    },
+    due(state) {
+      if (state.doubts.size > 0) return 0;
+      const dueMs = Math.min(state.reviews.oldest?.dueMs ?? Infinity, state.costs.first('dueMs')?.dueMs ?? Infinity);
+      return dueMs === Infinity ? undefined : dueMs;
+    },
+    [isIdle]: () => true,
+  });
+}
+
+/** If the rule throws, the log keeps the outcome as a skipped event, and the player waits until a retry. */
+function takeOutcome(
+  state: OrdersState,
+  sent: OrderOutcome,
+  rules: readonly ReportRule[],
+  context: EventContext,
+): void {
+  const { by, isAwaited, report, refusal } = sent;
+  const outcome = (): Decision<null> => (refusal === null ? done(null) : rejectionOf(refusal));
+  const part = report === null ? undefined : partNamed(report.feature, context);
+  const rule = rules.find(({ feature, name }) => feature === part?.feature.name && name === report?.name);
+  state.zoned.follow(context);
+  if (rule === undefined || report === null) {
+    for (const bag of sent.bags.slice(0, 1)) state.find(bag);
+  } else {
+    const { name, run, options } = rule;
+    const [own, read] = [part?.state as FeatureState, options.reports?.get(name)];
+    runRule(own, context, options, (given) => run(given, outcome(), read?.(JSON.parse(report.note))));
+    if (own.call.isCrowded)
+      throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
+  }
+  if (isAwaited)
+    answerCommand({ ...by, feature: ORDERS, reply: replyTo(namesIn(by.call), outcome(), context) }, context);
+}

@@ -1,0 +1,123 @@
+// The part that a regional feature gets when it lists the result of `holdings.with()`.
+//
+// Its methods read the region's copies of bags, and place orders. The goods themselves never leave the economy.
+import { type Decision, InvalidInputError, rejected } from '../../base/errors.ts';
+import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { BAG_BUSY, BAG_NOT_EMPTY, bagNumber, isBag } from '../../wire/economy/bags.ts';
+import { stackList } from '../../wire/economy/goods.ts';
+import { type Catalogue, CatalogueIndex } from '../../wire/economy/item-catalogue.ts';
+import { ORDERS } from '../../wire/economy/orders.ts';
+import { bagColumnsOf, type DroppedBag } from '../bags/row-bags.ts';
+import type { Capability } from '../capability.ts';
+import type { Call } from '../entry.ts';
+import type { ItemStake } from '../item-holdings.ts';
+import type { RegionGoods } from './order-types.ts';
+import { type Copy, isBusy, isEmpty, type OrdersState } from './orders-state.ts';
+import { checkedStake, RuleOrders } from './rule-orders.ts';
+import type { Parts } from '../context.ts';
+
+type Reading = Pick<RegionGoods, 'of' | 'item' | 'kind' | 'isEmpty'>;
+
+export function regionPart(
+  catalogue: Catalogue,
+): Capability<RegionGoods, 'regional'> & { readonly catalogue: Catalogue } {
+  const index = new CatalogueIndex(catalogue);
+  return {
+    kind: 'capability',
+    of: ORDERS,
+    guarantee: 'regional',
+    readsTables: true,
+    catalogue,
+    open(needed, underWay) {
+      const [state, call] = [needed as OrdersState, underWay as Call];
+      const orders = (call.orders ??= new RuleOrders(state, call)) as RuleOrders;
+      call.onNewBag = (bag) => state.add(bag, call.nowMs);
+      call.onDroppedBag = (dropped) => droppedRefusal(state, dropped);
+      return { ...reading(state, index), ...ordering(orders, index) };
+    },
+    look: (state) => ({ ...ONLY_LOOKS, ...reading(state as OrdersState, index) }),
+  };
+}
+
+export function listsGoods({ parts }: { readonly parts: Parts }): boolean {
+  return Object.values(parts).some((part) => part.kind === 'capability' && part.of === ORDERS);
+}
+
+export function hasBags({ parts }: { readonly parts: Parts }): boolean {
+  return Object.values(parts).some((part) => part.kind === 'table' && bagColumnsOf(part.columns).length > 0);
+}
+
+function refuseChange(): never {
+  throw new InvalidInputError("goods can't be changed here: a query only reads, so make it a command");
+}
+
+function refusePlayer(): never {
+  throw new InvalidInputError(
+    "a region knows only the goods in its rows' bags: use costs or mirror(goods), or call holdings.mine from the client",
+  );
+}
+
+const ONLY_LOOKS = {
+  move: refuseChange,
+  give: refuseChange,
+  take: refuseChange,
+  has: refusePlayer,
+  kindsOf: refusePlayer,
+  equipped: refusePlayer,
+};
+
+function reading(state: OrdersState, index: CatalogueIndex): Reading {
+  // A publish may have added properties since the economy sent a copy.
+  const defaults = index.unpack('');
+  const copyOf = (bag: unknown): Copy | undefined => (isBag(bag) ? state.find(bagNumber(bag)) : refusePlayer());
+  const of: Reading['of'] = (bag) => {
+    const json = copyOf(bag)?.json;
+    if (json === undefined) return undefined;
+    const {
+      gold = 0,
+      items = [],
+      stacks = {},
+    } = JSON.parse(json || '{}') as Partial<NonNullable<ReturnType<Reading['of']>>>;
+    addSteps(STEPS_OF.read + items.length);
+    const owned = items.map(({ id, kind, props }) => ({
+      id,
+      kind,
+      props: { ...defaults, ...props },
+      slot: null,
+      locked: false,
+    }));
+    return { gold, items: owned, stacks };
+  };
+  return {
+    of,
+    item: (bag, item) => of(bag)?.items.find(({ id }) => id === item),
+    kind: (name) => (index.isStack(name) ? 'stack' : index.has(name) ? 'item' : undefined),
+    isEmpty(bag) {
+      const copy = copyOf(bag);
+      return copy !== undefined && isEmpty(copy);
+    },
+  };
+}
+
+/** A wrong argument throws here, where the rule can still be undone. */
+function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, keyof Reading> {
+  const checked = (stake: ItemStake | 'all'): ItemStake | 'all' => (stake === 'all' ? stake : checkedStake(stake));
+  return {
+    move: (from, to, stake, { endOffers = false } = {}) =>
+      orders.place({ kind: 'move', from, to, stake: checked(stake), endOffers }) as never,
+    take: (from, stake, { endOffers = false } = {}) => orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
+    give(to, given, { count = 1, props } = {}) {
+      stackList([{ kind: given, count }]);
+      index.pack(props ?? {});
+      return orders.place({ kind: 'give', to, given, options: { count, props } }) as never;
+    },
+  };
+}
+
+function droppedRefusal({ copies }: OrdersState, { bag, table }: DroppedBag): Decision<never> | undefined {
+  const copy = copies.get(bagNumber(bag));
+  if (copy === undefined || isEmpty(copy) || (isBusy(copy) && copy.isEmptying)) return undefined;
+  return isBusy(copy)
+    ? rejected(BAG_BUSY, `a row of ${table} can't be deleted while its bag has an open order`)
+    : rejected(BAG_NOT_EMPTY, `a row of ${table} can't be deleted while its bag holds goods`);
+}
