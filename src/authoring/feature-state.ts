@@ -238,8 +238,6 @@ export class TablePlans {
       call,
       due,
       timers: due instanceof DueRows ? due : undefined,
-      placeOfObject: objectPlaces(needed),
-      plots: needed.get(PLOTS) as Plots | undefined,
       turns,
       parts: parts as Context,
       reading: reading as Context,
@@ -249,10 +247,9 @@ export class TablePlans {
       last,
       hidden,
       held,
-      ledger: needed.get(holdings.of) as Ledger | undefined,
       visitors,
-      orders: needed.get(ORDERS) as OrdersState | undefined,
       waitsFor: this.#waiting(needed),
+      ...engineStates(needed),
     };
   }
 
@@ -387,6 +384,15 @@ export class TablePlans {
     if (found?.traits.includes('time') === true) return { part, column };
     throw new InvalidInputError(`"${this.#name}" waits for ${at}, which is no column of time: make it t.time`);
   }
+}
+
+function engineStates(needed: NeededStates): Pick<FeatureState, 'plots' | 'ledger' | 'orders' | 'placeOfObject'> {
+  return {
+    plots: needed.get(PLOTS) as Plots | undefined,
+    ledger: needed.get(holdings.of) as Ledger | undefined,
+    orders: needed.get(ORDERS) as OrdersState | undefined,
+    placeOfObject: objectPlaces(needed),
+  };
 }
 
 interface OwnTable {

@@ -82,7 +82,7 @@ export const FIRST_LEVELS = {
   owners: 3,
   /** Rows and players may be shown only to some groups. */
   audiences: 3,
-  /** Rows may own goods, rules have `move` and `try`, and kinds may be untradeable. */
+  /** Rows may own goods, regions order them, rules have `move` and `try`, and kinds may be untradeable. */
   bags: 3,
   /** A difference in the twin test refuses `shard add`, `zone split` and `publish`. */
   'binding-twin': 3,

@@ -1,5 +1,8 @@
 // A small sandbox with chests, corpses and costs, for the tests of goods in regions.
-import { call, feature, holdings, reject, t, table, takes, world } from '../../src/index.ts';
+import { call } from '../../src/authoring/call.ts';
+import { feature, holdings, reject, t, table } from '../../src/authoring/index.ts';
+import { takes } from '../../src/authoring/takes.ts';
+import { world } from '../../src/authoring/world.ts';
 
 export const wares = holdings.with({
   kinds: [{ kind: 'axe' }, { kind: 'wood', stack: 50 }],
@@ -12,7 +15,7 @@ const named = { id: t.int };
 export const campOf = (price = 5) =>
   feature('regional', {
     goods: wares,
-    chests: table({ id: t.id, place: t.place, rotsAt: t.time.optional, level: t.counter, bag: wares.bag(48) }),
+    chests: table({ id: t.id, place: t.place, rotsAt: t.time.optional, level: t.int.default(0), bag: wares.bag(48) }),
     packs: table({ player: t.player.key, refused: t.counter, bag: wares.bag(4) }),
   })
     .commands({

@@ -46,6 +46,7 @@ import { afterPromotions, inLooks, inScenes } from './wilds.ts';
 import { inWitnesses } from './witnesses.ts';
 import { inZones } from './zones.ts';
 import { inHomes } from './homes.ts';
+import { inOrders } from './orders.ts';
 
 export const plantedFaults: readonly SoughtFault[] = [
   ...sought('groups', inElections, inLogs, inReads, inJournal, inSnapshots, inStates, inAnswers),
@@ -72,6 +73,7 @@ export const plantedFaults: readonly SoughtFault[] = [
     inRewinds,
     inRanks,
     inRequests,
+    inOrders,
     inRealm,
     inCharacters,
     inStackOffers,

@@ -37,7 +37,11 @@ export interface RegionGoods<P = Props, Slot extends string = string> extends Pi
     options?: GiveOptions<P>,
   ): Order<'not-open' | 'unknown-kind' | 'bag-full' | 'too-many-items' | 'no-such-bag'>;
   /** Orders the economy to destroy goods. After `take(bag, 'all')`, the same rule can delete the bag's row. */
-  take(owner: Owner, stake: ItemStake | 'all', options?: MoveOptions): Order<Exclude<CostRefusal, 'item-equipped'> | 'no-such-bag'>;
+  take(
+    owner: Owner,
+    stake: ItemStake | 'all',
+    options?: MoveOptions,
+  ): Order<Exclude<CostRefusal, 'item-equipped'> | 'no-such-bag'>;
 }
 
 /** An order travels as the JSON of this value. */

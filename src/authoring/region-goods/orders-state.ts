@@ -39,7 +39,13 @@ const copyColumns = {
   trustedMs: count,
 };
 export type Copy = RowOf<typeof copyColumns>;
-export const copiesPlan = { ...HIDDEN, name: `${ORDERS}.copies`, columns: copyColumns, key: 'bag', ordered: ['trustedMs'] } as const;
+export const copiesPlan = {
+  ...HIDDEN,
+  name: `${ORDERS}.copies`,
+  columns: copyColumns,
+  key: 'bag',
+  ordered: ['trustedMs'],
+} as const;
 
 const costColumns = {
   id: anyText,
@@ -76,7 +82,10 @@ export class OrdersState {
     this.undoLog,
   );
   /** It has a row after a restore, until the log has asked again for all copies from before that time. */
-  readonly doubts = createTable({ ...HIDDEN, name: `${ORDERS}.doubts`, columns: { id: count, beforeMs: count }, key: 'id' }, this.undoLog);
+  readonly doubts = createTable(
+    { ...HIDDEN, name: `${ORDERS}.doubts`, columns: { id: count, beforeMs: count }, key: 'id' },
+    this.undoLog,
+  );
   readonly tables = [
     this.copies,
     this.costs,

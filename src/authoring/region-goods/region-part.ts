@@ -105,7 +105,8 @@ function ordering(orders: RuleOrders, index: CatalogueIndex): Omit<RegionGoods, 
   return {
     move: (from, to, stake, { endOffers = false } = {}) =>
       orders.place({ kind: 'move', from, to, stake: checked(stake), endOffers }) as never,
-    take: (from, stake, { endOffers = false } = {}) => orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
+    take: (from, stake, { endOffers = false } = {}) =>
+      orders.place({ kind: 'take', from, stake: checked(stake), endOffers }) as never,
     give(to, given, { count = 1, props } = {}) {
       stackList([{ kind: given, count }]);
       index.pack(props ?? {});

@@ -17,7 +17,15 @@ import { SANCTIONS } from '../../wire/staff/sanction-calls.ts';
 import { GOODS, ORDERS } from '../../wire/economy/orders.ts';
 
 /** The rows of these features depend on when messages arrive, at any size. The whole world gets them with each rule. */
-const SURROUNDINGS: ReadonlySet<string> = new Set([SANCTIONS, PLOTS, MIRRORS, ORDERS, REGION_VISITS, REPLIES, WHEREABOUTS]);
+const SURROUNDINGS: ReadonlySet<string> = new Set([
+  SANCTIONS,
+  PLOTS,
+  MIRRORS,
+  ORDERS,
+  REGION_VISITS,
+  REPLIES,
+  WHEREABOUTS,
+]);
 
 interface Part {
   readonly feature: Feature;

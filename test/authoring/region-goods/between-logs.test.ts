@@ -171,7 +171,18 @@ test('staff recover the goods of a row that a log has lost, for a month', () => 
   camp.region.restore(before);
   camp.pass(1_000);
   const [{ bag }] = camp.abandoned();
-  assert.equal(said(camp.economy.serve('$bags.move', { bag, player: BOB, gold: 0, items: [], stacks: [{ kind: 'wood', count: 20 }] })), null);
+  assert.equal(
+    said(
+      camp.economy.serve('holdings.move', {
+        bag,
+        player: BOB,
+        gold: 0,
+        items: [],
+        stacks: [{ kind: 'wood', count: 20 }],
+      }),
+    ),
+    null,
+  );
   assert.deepEqual([camp.wood(BOB), camp.abandoned().length], [[20, 0], 2]);
   camp.pass(30 * 86_400_000);
   assert.deepEqual(camp.abandoned(), []);

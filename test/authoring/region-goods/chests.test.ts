@@ -5,7 +5,13 @@ import { simulate } from 'bluemarble/test';
 import { campWorld, ROT_MS } from '../../support/camp-world.ts';
 import { untilNight } from '../../support/nightly.ts';
 
-type ReasonOf<Answer> = Answer extends { readonly reason: infer Reason } ? (Reason extends string ? (string extends Reason ? never : Reason) : never) : never;
+type ReasonOf<Answer> = Answer extends { readonly reason: infer Reason }
+  ? Reason extends string
+    ? string extends Reason
+      ? never
+      : Reason
+    : never
+  : never;
 
 const place = { lat: 488_566_000, lon: 23_522_000 };
 
@@ -50,7 +56,7 @@ test('neither does the moment at which the leaders die', { skip: untilNight }, a
   for (const seed of [1, 5, 8, 13]) await emptyOneChest({ seed, twin: seed > 5 });
 });
 
-test("a watch follows a chest, and a hold stops a player's moves and costs", async () => {
+test('a watch follows a chest, a hold stops moves and costs, and an erasure leaves nothing reserved', async () => {
   const game = await simulate(campWorld);
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const id = await ann.camp.spawn({ place, axes: 0 }).orThrow();
@@ -70,6 +76,17 @@ test("a watch follows a chest, and a hold stops a player's moves and costs", asy
     .orThrow();
   await assert.rejects(ann.camp.put({ id, wood: 2 }).orThrow(), /goods-held/);
   await assert.rejects(ann.camp.upgrade({ id }).orThrow(), /goods-held/);
-  assert.deepEqual(await game.call('$goods.abandoned', {}).orThrow(), []);
+  // The erasure meets commands that are under way.
+  const { player } = bob.session;
+  await bob.camp.chop({ count: 50 }).orThrow();
+  const erased = game.call('erasures.erase', { player, by: 'mia', days: 0 });
+  for (let call = 0; call < 10; call++) {
+    bob.camp.upgrade({ id: 0 }).catch(() => 'signed out');
+    await game.pass('5 ms');
+  }
+  await erased.orThrow();
+  await game.pass('2 s');
+  const audit = (await game.call('holdings.audit').orThrow()) as { readonly stacks: unknown };
+  assert.deepEqual(audit.stacks, [{ kind: 'wood', minted: 59, held: 59, locked: 0 }]);
   game.check();
 });

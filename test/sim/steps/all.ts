@@ -32,6 +32,7 @@ import { walkScenario } from './walk-scenario.ts';
 import { wallsScenario } from './walls-scenario.ts';
 import { witnessScenario } from './witness-scenario.ts';
 import { zoneScenario } from './zone-scenario.ts';
+import { chestScenario } from './chest-scenario.ts';
 
 const FIRST = 60;
 
@@ -75,6 +76,7 @@ export const scenarios: readonly Scenario[] = [
   witnessScenario,
   deposedScenario,
   homesScenario,
+  chestScenario,
 ];
 
 /**

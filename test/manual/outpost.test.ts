@@ -1,0 +1,19 @@
+// The outpost of the manual.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import outpost from '../../examples/outpost.ts';
+import { LinkedHomes } from '../support/linked-homes.ts';
+
+test('a player of another shard chops, builds and stores without waiting for the first answer', () => {
+  const homes = new LinkedHomes(outpost);
+  const [{ region }, place] = [homes, { lat: 0, lon: -1_000_000_000 }];
+  homes.enter(1, homes.shards[1]);
+  region.ask(1, 'outpost.chop');
+  region.ask(1, 'outpost.build', { place }, place);
+  homes.pass(1_000);
+  const [{ id }] = region.stateOf('outpost').reading.chests.all();
+  region.ask(1, 'outpost.store', { id, wood: 2 }, place);
+  homes.pass(1_000);
+  assert.deepEqual(region.query(1, 'outpost.look', { id }).value.stacks, { wood: 2 });
+  assert.deepEqual([homes.goodsOf(1).stacks, homes.faults], [[{ kind: 'wood', count: 1, locked: 0 }], []]);
+});
