@@ -1,8 +1,9 @@
 // Tile layers in a region's log: through rollbacks, restarts, bad input and publishes.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { feature, layer, noise, t, tilemaps, world } from 'bluemarble';
+import { feature, layer, noise, removed, t, tilemaps, world } from 'bluemarble';
 import type { FeatureState } from '../../../src/authoring/feature-state.ts';
+import { readMaps } from '../../../src/authoring/maps/rule-maps.ts';
 import { Random } from '../../../src/base/random.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { countStep, stepsTaken, withinBudget } from '../../../src/base/step-budget.ts';
@@ -204,6 +205,28 @@ test('large plots overlap no other plot, and hold the largest map', () => {
     const units = 90 * (plot < PLOT_COUNT ? 4_096 : 16_384);
     assert.deepEqual([plotAt({ lat, lon }), plotAt({ lat: lat - units, lon: lon + units })], [plot, plot]);
   }
+});
+
+test('a large plot has distances only while it has a map', () => {
+  const { distance } = readMaps(new LayeredLog().plots);
+  const [isle, empty] = [originOf(PLOT_COUNT), originOf(PLOT_COUNT + 1)];
+  assert.deepEqual([distance(isle, isle), distance(empty, empty)], [0, Infinity]);
+});
+
+test('a renamed layer keeps its edits, and only `removed` deletes them', () => {
+  const log = new LayeredLog();
+  const publish = (parts: object) => {
+    const maps = tilemaps({ isle: ISLE }, { start: 'isle', removed: ['town', 'vault'] });
+    const file = world({ home: feature('regional', { maps, ...parts }) }, { apiLevel: 3 });
+    return log.publish(file.filter(({ promise }) => promise === 'regional'));
+  };
+  const stops = () => log.plots.register.start.layers?.stopsAt(5, 1);
+  set(log, at(5), WALL);
+  assert.match(publish({}) ?? '', /home\.land is gone/);
+  assert.equal(stops(), 3);
+  assert.deepEqual([publish({ soil: forest.was('land') }), stops()], [undefined, 3]);
+  assert.deepEqual([publish({ soil: removed }), stops()], [undefined, undefined]);
+  log.restart();
 });
 
 test('mistakes in a declaration get a sentence', () => {
