@@ -4,6 +4,7 @@
 // So scattered edits share a row's overhead, and a write among dense edits copies little.
 // 1. `x` and `y` count from the plot's origin, so a shifted map changes no row.
 // 2. A split row stays as a marker. So a tile always leads to the same rows, whichever of them a restore keeps.
+import { octetsOf, octetText } from '../../base/bytes.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import type { LayerColumn } from '../../base/tile-layers.ts';
@@ -22,7 +23,7 @@ import {
 import { indexIn, type Tile, type TileForm } from './tile-form.ts';
 
 // Stored keys and rows depend on these figures, so they stay as they are.
-const ROW_TILES_MAX = 512;
+const ROW_TILES_MAX = 1_024;
 const BLOCK_SIDE = 256;
 /** A shifted map begins up to this many tiles before its plot's origin. */
 const MARGIN_TILES = 2_048;
@@ -128,7 +129,9 @@ export class LayerEdits {
     const depth = 32 - Math.clz32(number);
     const { at, count } = search(row, ((2 * number + 1) << (OFFSET_BITS - depth)) - (1 << OFFSET_BITS));
     const storeHalf = (key: number, from: number, to: number): void => {
-      const half = { $key: key, $place, $tiles: $tiles.slice(from * OFFSET_BYTES, to * OFFSET_BYTES) };
+      // A slice would keep the whole text in memory, so this copies it.
+      const offsets = octetText(octetsOf($tiles.slice(from * OFFSET_BYTES, to * OFFSET_BYTES)));
+      const half = { $key: key, $place, $tiles: offsets };
       this.#store(
         this.#filled(half, (column) => packValues(column, unpackValues(textIn(row, column), count).slice(from, to))),
       );

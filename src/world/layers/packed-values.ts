@@ -114,7 +114,8 @@ function legendOf(text: string): Legend {
   const meanings = JSON.parse(line) as Meanings;
   const legend = { meanings, start: line.length + 1, width: widthOf(meanings) };
   if (legends.size >= LEGENDS_MAX) legends.clear();
-  legends.set(line, legend);
+  // The slice would keep its whole text in memory.
+  legends.set(octetText(octetsOf(line)), legend);
   return legend;
 }
 

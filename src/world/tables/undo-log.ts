@@ -50,6 +50,8 @@ const MOVED = null;
 export const CHANGES_MAX = 100_000;
 /** A longer list of changes isn't kept for the next entry. */
 const KEPT_MAX = 4_096;
+/** A longer list is cleared when its entry ends. */
+const UNCLEARED_MAX = 256;
 
 export class UndoLog {
   /** Called before a change while the log is empty. The rollback scope learns from it which states an entry touches. */
@@ -244,6 +246,8 @@ export class UndoLog {
   }
 
   #keepFirst(count: number): void {
+    // A layer's rows take kilobytes each, so hundreds of replaced ones would keep megabytes.
+    if (count === 0 && this.#count > UNCLEARED_MAX) this.#changes.fill(undefined);
     this.#count = count;
     // Each keeps alive what an entry replaced: harmless for a few, not for a million.
     if (count === 0 && this.#changes.length > KEPT_MAX) this.#changes = new Array(256).fill(undefined);

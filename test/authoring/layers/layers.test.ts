@@ -8,6 +8,8 @@ import { Random } from '../../../src/base/random.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { countStep, stepsTaken, withinBudget } from '../../../src/base/step-budget.ts';
 import { tileOf } from '../../../src/base/tile-layers.ts';
+import { serviceQuery, serviceValue } from '../../../src/wire/calls/command.ts';
+import { EDIT_ROWS, editRows, findPersonal } from '../../../src/wire/personal.ts';
 import { originOf, PLOT_COUNT, plotAt } from '../../../src/world/maps/plot-grid.ts';
 import { PLOTS, saveStays } from '../../../src/world/maps/terrain.ts';
 import { COLUMNS, forest, ISLE, LayeredLog } from '../../support/layered-world.ts';
@@ -29,7 +31,7 @@ test('random edits agree with a plain map, through splits of rows, rollbacks and
   const points = Array.from({ length: 3_000 }, (_, n) =>
     n % 10 === 0
       ? at(random.integer(0, 16_383), random.integer(0, 16_383))
-      : at(16_383 - random.integer(0, 300), 16_383 - random.integer(0, 12)),
+      : at(16_383 - random.integer(0, 300), 16_383 - random.integer(0, 40)),
   );
   const expected = ({ x, y }: { x: number; y: number }) => model.get(`${x} ${y}`) ?? (x % 100 === 99 ? TREE : GRASS);
   for (let round = 1; round <= 12; round++) {
@@ -47,6 +49,8 @@ test('random edits agree with a plain map, through splits of rows, rollbacks and
     for (const some of isRejected ? [0, 1_000, 2_000].map((from) => points.slice(from, from + 1_000)) : [])
       assert.deepEqual(log.call('tiles', some), some.map(expected));
   }
+  const rows = [...((log.stateOf('home') as FeatureState).tables[0] ?? [])];
+  assert.ok(rows.some((row) => '$tiles' in row && row.$tiles === ''), 'a row has split');
   assert.doesNotMatch(JSON.stringify(log.audited), /home\.land/);
 });
 
@@ -227,6 +231,17 @@ test('a renamed layer keeps its edits, and only `removed` deletes them', () => {
   assert.deepEqual([publish({ soil: forest.was('land') }), stops()], [undefined, 3]);
   assert.deepEqual([publish({ soil: removed }), stops()], [undefined, undefined]);
   log.restart();
+});
+
+test("an export has no tiles, and an erasure leaves the player's walls", () => {
+  const log = new LayeredLog();
+  set(log, at(5), WALL);
+  log.call('go', at(3));
+  const call = { name: '$personal', shape: findPersonal };
+  const { rows } = serviceValue(call, log.read(serviceQuery(call, { player: 1, from: null }))) ?? assert.fail();
+  assert.deepEqual(rows.map(({ of }) => of), ['$plots.stays']);
+  log.serve(EDIT_ROWS, editRows, rows.flatMap(({ of, key, erased }) => (erased ? [{ of, key, ...erased }] : [])));
+  assert.deepEqual([log.plots.stays.rows.size, log.call('tiles', [at(5)])], [0, [WALL]]);
 });
 
 test('mistakes in a declaration get a sentence', () => {

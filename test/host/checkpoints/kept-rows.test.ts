@@ -1,7 +1,7 @@
 // The rows that a restore keeps fit the region's maps, zones, and renamed tables.
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { event, feature, reject, t, table, takes, tilemaps, world } from 'bluemarble';
+import { event, feature, layer, reject, t, table, takes, tilemaps, world } from 'bluemarble';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
@@ -86,6 +86,31 @@ test('an instance with a kept row stays with its player, and the other instances
   assert.deepEqual(read(ANN, 'lying'), ['yard', 'yard', 'cellar']);
   assert.deepEqual([read(ANN, 'where'), read(BOB, 'where')], ['cellar', 'yard']);
   assert.ok(!ids.includes(act(BOB, 'descend')), 'no instance gets the ID of one that went back');
+});
+
+test('a tile that was paid for stays, also in an empty half of a split row, and distant edits go back', async (context) => {
+  const maps = tilemaps({ yard: { width: 600, height: 256, objects: ROOM.objects } }, { start: 'yard' });
+  const [paid, distant] = [{ x: 0, y: 200 }, { x: 599, y: 0 }];
+  const field = feature('regional', { maps, land: layer({ isDug: t.flag.default(false) }) })
+    .commands({
+      dig: takes({ count: t.int }, ({ land }, { count }) => {
+        for (let n = 0; n < count; n++) land.set({ x: n % 100, y: n / 100 }, { isDug: true });
+      }),
+      roam: ({ land }) => land.set(distant, { isDug: true }),
+      mine(call) {
+        call.land.set(paid, { isDug: true });
+        return call.ask(bag, 'bank');
+      },
+    })
+    .queries({ dug: ({ land }) => [paid, distant].map((at) => land.get(at)?.isDug ?? null) });
+  const { region, act, read, restoreTo } = begin(context, world({ bag, field }, { apiLevel: 3, stock: [] }));
+  act(BOB, 'dig', { count: 1 });
+  const before = region.index;
+  act(BOB, 'dig', { count: 1_025 });
+  act(BOB, 'roam');
+  region.ask(ANN, 'field.mine');
+  await restoreTo(before);
+  assert.deepEqual(read(ANN, 'dug'), [true, false]);
 });
 
 test('no row comes back into an instance that stays closed', async (context) => {
