@@ -5,16 +5,18 @@ import { feature, layer, noise, t, takes, tilemaps, world } from '../src/index.t
 import { encodeCommand, OF_A_SERVICE } from '../src/wire/calls/command.ts';
 import { encodeWith, integer } from '../src/wire/schema.ts';
 import { createGroupMachine } from '../src/world/group-machine.ts';
-import { heapBytes } from './heap.ts';
+import { collectGarbage, heapBytes } from './heap.ts';
 import { mustApply, prove } from './proof.ts';
 import { table } from './spread.ts';
 
 const SIDE = 16_384;
 const TILES = 1_000_000;
 const TILES_PER_CALL = 500;
+const WARM_UP_TILES = 20_000;
 const BYTES_PER_TILE_MAX = 8;
 const KINDS = ['wall', 'floor', 'field', 'stump'] as const;
 
+type Log = ReturnType<typeof logWith>;
 type Layout = (n: number) => { readonly x: number; readonly y: number };
 
 const LAYOUTS: Readonly<Record<string, Layout>> = {
@@ -31,19 +33,23 @@ const LAYOUTS: Readonly<Record<string, Layout>> = {
 
 export async function benchLayers(rounds: number): Promise<void> {
   const cases = Array.from({ length: rounds }, () => Object.entries(LAYOUTS)).flat();
-  const lines = cases.map(([name, layout]) => ({ 'a million edits': name, ...measure(layout) }));
+  // All logs stay in memory. Otherwise a case would subtract the bytes of the one before it.
+  const logs = cases.map(([name, layout]) => ({ name, written: logWith(layout), loaded: logWith(layout) }));
+  const lines = logs.map(({ name, written, loaded }) => ({ 'a million edits': name, ...measure(written, loaded) }));
   process.stdout.write(table(lines, 'for each tile, with a word and a number from 0 to 100; times are CPU time'));
 }
 
-function measure(layout: Layout): Record<string, string> {
-  const [written, loaded] = [logWith(layout), logWith(layout)];
+function measure(written: Log, loaded: Log): Record<string, string> {
+  // Compiled code is no part of the tiles. A second collection frees the buffers that the first has found.
+  loaded.runAll('build', WARM_UP_TILES);
+  collectGarbage();
   const before = heapBytes();
   const setMicros = written.runAll('build');
   const bytes = (heapBytes() - before) / TILES;
   const snapshot = written.machine.snapshot();
   loaded.machine.restore(snapshot);
   const getMicros = loaded.runAll('check');
-  prove(bytes < BYTES_PER_TILE_MAX, `a tile takes ${bytes} bytes`);
+  prove(bytes > snapshot.length / TILES && bytes < BYTES_PER_TILE_MAX, `a tile takes ${bytes} bytes`);
   return {
     'bytes of memory': bytes.toFixed(1),
     'saved bytes': (snapshot.length / TILES).toFixed(1),
@@ -54,9 +60,9 @@ function measure(layout: Layout): Record<string, string> {
 
 function logWith(layout: Layout) {
   const machine = createGroupMachine(worldWith(layout).filter(({ promise }) => promise === 'regional'));
-  const runAll = (call: 'build' | 'check'): number => {
+  const runAll = (call: 'build' | 'check', tiles = TILES): number => {
     const start = process.cpuUsage();
-    for (let from = 0; from < TILES; from += TILES_PER_CALL) {
+    for (let from = 0; from < tiles; from += TILES_PER_CALL) {
       const command = encodeCommand({
         ...OF_A_SERVICE,
         call: `home.${call}`,
@@ -66,7 +72,7 @@ function logWith(layout: Layout) {
       mustApply(machine, { index, timeMs: 1_000, command });
     }
     const { user, system } = process.cpuUsage(start);
-    return (user + system) / TILES;
+    return (user + system) / tiles;
   };
   return { machine, runAll };
 }

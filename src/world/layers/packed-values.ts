@@ -21,6 +21,8 @@ interface Legend {
 
 /** Rows travel between zones as JSON, where a control character takes six bytes. This makes small numbers letters. */
 const PRINTABLE = 0x40;
+/** All split rows share this text. */
+const NO_VALUES = '{"values":[]}\n';
 const TEXT_BYTES_MAX: number = 2 ** 20;
 /** Beyond this many legends, all are forgotten and parsed again. */
 const LEGENDS_MAX = 256;
@@ -46,6 +48,7 @@ export function spliced(text: string, from: number, removed: number, added: stri
 
 /** If all values are equal, the text holds that value for any number of tiles. */
 export function packValues(column: LayerColumn, all: readonly TileValue[]): string {
+  if (all.length === 0) return NO_VALUES;
   const values = [...new Set(all)];
   const meanings = column.kind === 'integer' && values.length > 1 ? { min: column.min, max: column.max } : { values };
   const line = JSON.stringify(meanings).replaceAll(

@@ -50,7 +50,10 @@ test('random edits agree with a plain map, through splits of rows, rollbacks and
       assert.deepEqual(log.call('tiles', some), some.map(expected));
   }
   const rows = [...((log.stateOf('home') as FeatureState).tables[0] ?? [])];
-  assert.ok(rows.some((row) => '$tiles' in row && row.$tiles === ''), 'a row has split');
+  assert.ok(
+    rows.some((row) => '$tiles' in row && row.$tiles === ''),
+    'a row has split',
+  );
   assert.doesNotMatch(JSON.stringify(log.audited), /home\.land/);
 });
 
@@ -239,8 +242,15 @@ test("an export has no tiles, and an erasure leaves the player's walls", () => {
   log.call('go', at(3));
   const call = { name: '$personal', shape: findPersonal };
   const { rows } = serviceValue(call, log.read(serviceQuery(call, { player: 1, from: null }))) ?? assert.fail();
-  assert.deepEqual(rows.map(({ of }) => of), ['$plots.stays']);
-  log.serve(EDIT_ROWS, editRows, rows.flatMap(({ of, key, erased }) => (erased ? [{ of, key, ...erased }] : [])));
+  assert.deepEqual(
+    rows.map(({ of }) => of),
+    ['$plots.stays'],
+  );
+  log.serve(
+    EDIT_ROWS,
+    editRows,
+    rows.flatMap(({ of, key, erased }) => (erased ? [{ of, key, ...erased }] : [])),
+  );
   assert.deepEqual([log.plots.stays.rows.size, log.call('tiles', [at(5)])], [0, [WALL]]);
 });
 

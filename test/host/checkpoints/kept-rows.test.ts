@@ -90,7 +90,10 @@ test('an instance with a kept row stays with its player, and the other instances
 
 test('a tile that was paid for stays, also in an empty half of a split row, and distant edits go back', async (context) => {
   const maps = tilemaps({ yard: { width: 600, height: 256, objects: ROOM.objects } }, { start: 'yard' });
-  const [paid, distant] = [{ x: 0, y: 200 }, { x: 599, y: 0 }];
+  const [paid, distant] = [
+    { x: 0, y: 200 },
+    { x: 599, y: 0 },
+  ];
   const field = feature('regional', { maps, land: layer({ isDug: t.flag.default(false) }) })
     .commands({
       dig: takes({ count: t.int }, ({ land }, { count }) => {
