@@ -80,7 +80,7 @@ export function tilemaps<Name extends string, const Instanced extends NoInfer<Na
   const blueprints = names.map((name) => {
     const shift = shifts.get(name) ?? { x: 0, y: 0 };
     const use = { name, isStart: name === start, isInstanced: instanced.includes(name), metresPerTile, shift, spawns };
-    const given = maps[name as Name];
+    const given: MapData | PlainGrid | BlankMap = maps[name as Name];
     if (isBlankMap(given)) return [name, blankBlueprintOf(given, use)] as const;
     return [name, blueprintOf(mapDataOf(withBlocks(given, blocks), name), use)] as const;
   });
