@@ -33,7 +33,7 @@ export type { Player, Position, Session, ThingInSight } from './player.ts';
 export type { ClientState, StoredSession } from './session-terms.ts';
 export type { StockCalls } from './stock-world.ts';
 export type { ThingChange } from './things.ts';
-export type { ThingOf, ThingTable, TypedThings } from './typed-things.ts';
+export type { ThingOf, TypedThings } from './typed-things.ts';
 export type { Pending, Pushed, WorldCalls } from './world-calls.ts';
 export type { OwnCall, OwnCalls } from '../wire/calls/feature-calls.ts';
 export type { RegionLost, StatedBound } from '../wire/clients/player.ts';

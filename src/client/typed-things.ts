@@ -10,26 +10,23 @@ type TablesIn<Name, Offer> = Offer extends { readonly things: infer Tables }
   : never;
 type AllThings<Offers> = { [Name in keyof Offers]: TablesIn<Name, Offers[Name]> }[keyof Offers];
 
-/** Names the tables of your own features that players see, as `feature.table`. */
-export type ThingTable<World> = AllThings<KnownOffer<World>>['of' & keyof AllThings<KnownOffer<World>>] & string;
-
 /** The `of`, `key` and `row` of a table's things. `row` has only the `.seen` columns. */
 export type ThingOf<World, Table> = Extract<AllThings<KnownOffer<World>>, { readonly of: Table }>;
 
-/** The methods of `position` that know the world's tables. */
-export type TypedThings<World, Seen> = [AllThings<KnownOffer<World>>] extends [never]
-  ? unknown
-  : {
-      /** Returns one table's things in sight, with typed keys and rows: `thingsOf('woods.herbs')`. */
-      thingsOf<Table extends ThingTable<World>>(
-        table: Table,
-      ): readonly Shown<Omit<Seen, 'of' | 'key' | 'row'> & ThingOf<World, Table>>[];
-      /** Returns whether a thing belongs to this table, and narrows its type. Use it in `onThing`, or on `map.things`. */
-      isOf<Thing extends { readonly of: string }, Table extends ThingTable<World>>(
-        thing: Thing,
-        table: Table,
-      ): thing is Thing & ThingOf<World, Table>;
-    };
+interface TableMethods<Thing extends Named, Seen> {
+  /** Returns one table's things in sight, with typed keys and rows: `thingsOf('woods.herbs')`. */
+  thingsOf(table: Thing['of']): readonly Shown<Omit<Seen, 'of' | 'key' | 'row'> & Thing>[];
+  /** Returns whether a thing belongs to this table, and narrows its type. Use it in `onThing`, or on `map.things`. */
+  isOf(thing: Named, table: Thing['of']): thing is Thing;
+}
+type Takers<Thing, Seen> = Thing extends Named ? (methods: TableMethods<Thing, Seen>) => void : never;
+
+/**
+ * The methods of `position` that know your tables. Each table adds an overload, so a player still fits a function that
+ * was written for a world with fewer features.
+ */
+export type TypedThings<World, Seen> =
+  Takers<AllThings<KnownOffer<World>>, Seen> extends (methods: infer All) => void ? All : unknown;
 
 interface Named {
   readonly of: string;

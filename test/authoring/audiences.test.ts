@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import type { Player as ClientPlayer } from '../../src/client/index.ts';
 import { feature, mirror, t, table, takes, tilemaps, world } from '../../src/index.ts';
+import { guilds } from '../../src/presets/stock.ts';
 import type { PlayerLink } from '../../src/runtime/ports.ts';
 import { Gateway } from '../../src/services/gateway/gateway.ts';
 import { Sharing } from '../../src/services/sharing.ts';
@@ -292,6 +293,26 @@ test('a publish brings and removes .sight, and an erasure reveals no row', { ski
   assert.deepEqual(kindsOf(all.eve), []);
 });
 
+test('a player whom a stock guild expels stops seeing its members', { skip: untilNight }, async () => {
+  const camp = feature('regional', { guild: mirror(guilds) }).sight(({ guild, player }) => {
+    const own = guild.of(player);
+    const groups = own ? [`guild:${own.guild}`] : [];
+    return { groups, shownTo: groups };
+  });
+  const game = await simulate(world({ camp }, { apiLevel: 3, stock: [guilds] }), { walking: true, shards: 2 });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  const { player } = bob.session;
+  for (const each of [ann, bob]) await each.position.enter(PARIS).orThrow();
+  const { guild } = await ann.guilds.found({ name: 'Owls' }).orThrow();
+  await ann.guilds.invite({ player }).orThrow();
+  await bob.guilds.accept({ guild }).orThrow();
+  await game.pass('1 s');
+  assert.deepEqual([ann.position.others.size, bob.position.others.size], [1, 1]);
+  await ann.guilds.kick({ player }).orThrow();
+  await game.pass('200 ms');
+  assert.deepEqual([ann.position.others.size, bob.position.others.size], [0, 0]);
+});
+
 test("a world is refused if it couldn't keep a secret", () => {
   const columns = { id: t.id, place: t.place, kind: t.int.seen, owner: t.player };
   const refused = [
@@ -305,6 +326,10 @@ test("a world is refused if it couldn't keep a secret", () => {
   assert.throws(() => world({ clans, field }), /write \{ apiLevel: 3 \}/);
   assert.throws(() => world({ clans, field: field.sight(() => ({})) }, LEVEL), /a world has one/);
 });
+
+export const larger = world({ clans, field, more: feature('regional', { herbs: parts.drops }) }, LEVEL);
+/** A released program may hand a player to a helper that knows only some features. */
+export const narrowed = (me: ClientPlayer<typeof larger>): ClientPlayer<typeof earth> => me;
 
 /** Only the compiler reads this function. */
 export function useTypes(me: ClientPlayer<typeof earth>): readonly unknown[] {
