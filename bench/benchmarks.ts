@@ -29,6 +29,7 @@ import { benchPageFrames } from './page-frames.ts';
 import { benchPageWatchers } from './page-watchers.ts';
 import { benchPromotion } from './promotion.ts';
 import { benchRanks } from './ranks.ts';
+import { benchBase } from './base.ts';
 import { benchRequests } from './requests.ts';
 import { benchRulesChange } from './rules-change.ts';
 import { benchSagas } from './sagas.ts';
@@ -199,6 +200,7 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
     },
     layers: { measures: 'memory and time for each of a million edited tiles', rounds: 1, run: asNode(benchLayers) },
     steps: { measures: 'what the step budget adds to a command', rounds: 5, run: asNode(benchSteps) },
+    base: { measures: 'the time until a player has a base of 5,000 tiles', rounds: 10, run: benchBase },
     requests: {
       measures: 'the latency of a request beside plain commands',
       rounds: 2_000,

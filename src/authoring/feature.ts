@@ -20,6 +20,7 @@ import type {
   ReadParts,
   ToldIn,
 } from './context.ts';
+import type { LayersIn } from './layers/layer-api.ts';
 import type { RowLooks } from './look-types.ts';
 import { dueLooks, type LookOptions } from './looks.ts';
 import type { GameMap } from './maps/maps-api.ts';
@@ -145,6 +146,7 @@ export interface Feature<
   readonly parts: P;
   readonly [OFFERED]?: FeatureOffer<K, OfferedCalls<C, C>, OfferedCalls<C, Q>, ToldIn<P, 'push'>> & {
     readonly things: ThingsIn<P>;
+    readonly layers: LayersIn<P>;
   };
   /** Adds commands: calls by which players change something. */
   commands<More extends Calls<CommandContext<K, P>>>(

@@ -77,9 +77,13 @@ export class TileMap {
     return this.#clearShare(from, to, GROUND, closed);
   }
 
-  /** Whether no wall and no closed door lies on the straight line. */
+  /** Whether no wall and no closed door lies on the straight line. A layer never hides the line's last tile. */
   canSee(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
-    return this.#clearShare(from, to, WALL - 1, closed) === 1;
+    const { grid, plot, cover } = this;
+    if (cover === undefined) return this.#clearShare(from, to, WALL - 1, closed) === 1;
+    const last = this.tileAt(to);
+    const stopsAt = (x: number, y: number): number => (this.#tile(x, y) === last ? 0 : cover.stopsAt(x, y));
+    return new TileMap(grid, plot, { stopsAt }).#clearShare(from, to, WALL - 1, closed) === 1;
   }
 
   /** Returns `wanted` if the step is free. Otherwise the step goes along the wall, or ends in front of it. */

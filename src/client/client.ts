@@ -8,6 +8,7 @@ import type { ClientClock } from './client-clock.ts';
 import type { WalkProgress } from './gait.ts';
 import type { KnownCalls } from './known-calls.ts';
 import { knownFields } from './known-fields.ts';
+import { layerOf, type MapLayer } from './map-layers.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import { byPassword, byRegistering, type Proof } from './proofs.ts';
@@ -118,6 +119,11 @@ export class Client {
   /** The player's own position on `map`, in tiles. */
   get point(): Point | undefined {
     return this.#connection.stay.point;
+  }
+
+  /** Returns a layer by its feature and name, such as `building.land`. */
+  layer(name: string): MapLayer {
+    return layerOf(name, () => this.#connection.stay.map);
   }
 
   /** Creates an account and logs in. A player who is already logged in on this client is logged out first. */

@@ -22,7 +22,8 @@ import {
 import { type ThingChange, ThingsInSight } from './things.ts';
 import { InvalidInputError, type Outcome, rejected } from '../base/errors.ts';
 import type { Place } from '../wire/calls/calls.ts';
-import { MAP_PUSH } from '../wire/space/map-calls.ts';
+import { CHUNKS_PUSH } from '../wire/space/chunks.ts';
+import { MAP_PUSH, NEEDS_LAYERS } from '../wire/space/map-calls.ts';
 import { type Entered, enter } from '../wire/space/position-calls.ts';
 import { type Correction, decodeServerMotion, type ServerMotion } from '../wire/space/motion.ts';
 import { decodeThings, type SeenThing, THINGS } from '../wire/space/things.ts';
@@ -43,6 +44,7 @@ export type { Socket, SocketConstructor };
  * - `correction`: the region refused a move, and put the player back. On a map, `point` is the place in tiles, and
  *   the reason `moved` says that a rule has moved the player.
  * - `map`: the player has come to a map, or their speed or the map's tiles have changed.
+ * - `tiles`: layers have changed near the player, or the player has come near other parts of them.
  * - `entered`: the player entered a region, crossed a border, or entered again after a reconnect.
  * - `out`: the player couldn't enter again after a reconnect.
  */
@@ -112,7 +114,7 @@ export class Connection {
       things: () => this.#things.at(this.#nowMs),
       isReady: () => this.session.state === 'ready',
       ask: (call, args, settle) => this.#askPosition(call, args, settle),
-      after: (ms, then) => void clock.after(ms, then),
+      after: (ms, then) => clock.after(ms, then),
       tell: (motion) => this.#tellMotion(motion),
     });
     this.#run(this.session.time(this.#nowMs));
@@ -231,6 +233,16 @@ export class Connection {
     this.call({ ticket: this.ticketFor(settle), call, kind: 'position', promise: 'ephemeral', args });
   }
 
+  /** Released gateways refuse any argument of `position.appear`. So the client names layers only if the world asks. */
+  #askToEnter(place: Place | null, request: number, settle: Settle): void {
+    if (place !== null) return this.#askPosition('position.enter', place, settle);
+    this.#askPosition('position.appear', null, (answer) => {
+      if (answer.kind !== 'rejected' || answer.reason !== NEEDS_LAYERS) settle(answer);
+      else if (request === this.#enterRequests) this.#askPosition('position.appear', { layers: true }, settle);
+      else settle({ kind: 'unavailable', retryAfterMs: 0 });
+    });
+  }
+
   /** Without a place, the player appears where the world has them. */
   #enter(
     place: Place | null,
@@ -240,7 +252,7 @@ export class Connection {
     this.#isOut = false;
     this.#entering += 1;
     const request = ++this.#enterRequests;
-    this.#askPosition(place === null ? 'position.appear' : 'position.enter', place, (answer) => {
+    this.#askToEnter(place, request, (answer) => {
       this.#entering -= 1;
       // A gateway before 0.2.0 doesn't know the call. No world with maps has such a gateway.
       const isUnknown = place === null && answer.kind === 'rejected' && answer.reason === 'unknown-call';
@@ -342,6 +354,7 @@ export class Connection {
       }
       case 'push':
         if (effect.push === CROSSED_PUSH) this.#crossed(effect.value);
+        if (effect.push === CHUNKS_PUSH) return this.#isOut ? undefined : this.stay.heardChunks(effect.value);
         if (effect.push === MAP_PUSH) this.#heardOfMap(effect.value);
         return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
       case 'state':

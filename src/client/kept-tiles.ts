@@ -10,7 +10,7 @@ import { knownFields } from './known-fields.ts';
 /** A tile takes a byte. Beyond this, the client forgets the maps that it visited longest ago. */
 const KEPT_TILES_MAX: number = 2 ** 24;
 
-type NamedGrid = Pick<MapNews, 'hash' | 'width' | 'height'>;
+type NamedGrid = Pick<MapNews, 'hash' | 'width' | 'height' | 'isBlank'>;
 
 export class FetchedGrid implements TileGrid {
   readonly hash: string;
@@ -18,13 +18,14 @@ export class FetchedGrid implements TileGrid {
   readonly height: number;
   readonly tiles: Uint8Array;
   /** The first tile that is still missing. It's `null` once the grid is complete. */
-  next: number | null = 0;
+  next: number | null;
 
-  constructor({ hash, width, height }: NamedGrid) {
+  constructor({ hash, width, height, isBlank = false }: NamedGrid) {
     this.hash = hash;
     this.width = width;
     this.height = height;
-    this.tiles = new Uint8Array(width * height);
+    this.tiles = new Uint8Array(isBlank ? 0 : width * height);
+    this.next = isBlank ? null : 0;
   }
 
   /** Takes the answer of `position.tiles` for `next`. Throws `InvalidInputError` if it doesn't fit the grid. */

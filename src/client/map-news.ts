@@ -4,12 +4,12 @@
 import { knownFields } from './known-fields.ts';
 import { LAT_MAX, LON_HALF_TURN } from '../base/earth.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { SIDE_TILES_MAX } from '../base/tile-grid.ts';
+import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../base/tile-grid.ts';
 import { type DoorColumn, MAP_PUSH, type MapNews } from '../wire/space/map-calls.ts';
 import { boolean, integer, nullable, object, text } from '../wire/schema.ts';
 
 const NAME_MAX = 1_024;
-const side = integer(1, SIDE_TILES_MAX);
+const side = integer(1, BLANK_SIDE_TILES_MAX);
 const place = object({ lat: integer(-LAT_MAX, LAT_MAX), lon: integer(-LON_HALF_TURN, LON_HALF_TURN) });
 const door = object({ of: text(1, NAME_MAX), column: text(1, NAME_MAX) });
 const wholeFields = object({
@@ -27,11 +27,13 @@ const wholeFields = object({
 /** Throws `InvalidInputError` for what no gateway sends. */
 export function readMapNews(value: unknown): MapNews {
   const fields = knownFields(wholeFields, value, MAP_PUSH);
-  const { metresPerTile, speed, doors } = value as Readonly<Record<string, unknown>>;
+  const { metresPerTile, speed, doors, isBlank, hasLayers } = value as Readonly<Record<string, unknown>>;
   const areNumbers = typeof metresPerTile === 'number' && typeof speed === 'number';
   if (!areNumbers || metresPerTile <= 0 || speed < 0 || !Array.isArray(doors)) {
     throw new InvalidInputError(`${MAP_PUSH} lacks the side of a tile, the speed or the doors`);
   }
+  if (isBlank !== true && Math.max(fields.width, fields.height) > SIDE_TILES_MAX)
+    throw new InvalidInputError(`${MAP_PUSH} names more tiles than a drawn map has`);
   const columns = doors.map((each): DoorColumn => knownFields(door, each, MAP_PUSH));
-  return { ...fields, metresPerTile, speed, doors: columns };
+  return { ...fields, metresPerTile, speed, doors: columns, isBlank: isBlank === true, hasLayers: hasLayers === true };
 }

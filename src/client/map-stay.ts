@@ -1,15 +1,19 @@
 // Follows the player from map to map: it takes the gateway's news, fetches the tiles, and judges corrections.
 //
 // `connection.ts` owns one. It has no effect until the game enters without a place.
-// Invariants: only the latest push decides the map. The game gets a map only with all its tiles, and can't move before.
+// Invariants: only the latest push decides the map. The game gets a map only with all its drawn tiles and the
+// chunks around the player, and can't move before.
 import { type Frame, Gait, isSame, type WalkProgress } from './gait.ts';
 import { type FetchedGrid, KeptTiles } from './kept-tiles.ts';
+import { KnownChunks } from './known-chunks.ts';
+import { areasOf, type TilesChange } from './map-layers.ts';
 import { readMapNews } from './map-news.ts';
 import type { MotionLane } from './motion.ts';
 import { checkedPoint, KnownMap, type PlayerMap, type Sight } from './player-map.ts';
 import type { ThingChange } from './things.ts';
 import { InvalidInputError, type Outcome } from '../base/errors.ts';
 import type { Point } from '../base/tile-grid.ts';
+import { STOPS_SIGHT, STOPS_STEPS } from '../base/tile-layers.ts';
 import { TileMap } from '../base/tile-map.ts';
 import type { Place } from '../wire/calls/calls.ts';
 import type { MapNews } from '../wire/space/map-calls.ts';
@@ -17,9 +21,12 @@ import type { Correction } from '../wire/space/motion.ts';
 
 /** The pause after a page of tiles that didn't come. */
 const AGAIN_MS = 1_000;
+/** A call of `enter` waits this long for a map with layers. */
+const CHUNKS_WAIT_MS = 15_000;
 
 /** The events that only a player on a map gets. */
 export type MapMotion =
+  | TilesChange
   | { readonly kind: 'map'; readonly map: PlayerMap }
   | { readonly kind: 'correction'; readonly correction: Correction; readonly point?: Point };
 
@@ -28,16 +35,19 @@ export interface StayLink extends Sight {
   readonly lane: MotionLane;
   isReady(): boolean;
   ask(call: string, args: unknown, settle: (outcome: Outcome<unknown>) => void): void;
-  after(ms: number, then: () => void): void;
+  /** Returns a function that cancels the timer. */
+  after(ms: number, then: () => void): () => void;
   tell(motion: MapMotion): void;
 }
 
 export class MapStay {
   readonly #link: StayLink;
   readonly #kept = new KeptTiles();
+  readonly #chunks = new KnownChunks();
   readonly #gait = new Gait();
   #current: { readonly map: KnownMap; readonly grid: FetchedGrid } | undefined;
   #isFetching = false;
+  #cancelWait: (() => void) | undefined;
   /** Each waits for the tiles on behalf of a call of `enter`. */
   readonly #waiting: ((hasMap: boolean) => void)[] = [];
   /** The game hears of this move once the tiles are there. */
@@ -55,7 +65,8 @@ export class MapStay {
   }
 
   get map(): KnownMap | undefined {
-    return this.#current?.grid.next === null ? this.#current.map : undefined;
+    const map = this.#current?.grid.next === null ? this.#current.map : undefined;
+    return map?.news.hasLayers === true && map.chunks?.wasComplete !== true ? undefined : map;
   }
 
   get point(): Point | undefined {
@@ -65,12 +76,12 @@ export class MapStay {
 
   /** Takes the value of `MAP_PUSH`. While the player appears, its place is no move. */
   heard(value: unknown, isAppearing: boolean, nowMs: number): void {
-    const news = newsIn(value);
+    const news = ifValid(() => readMapNews(value));
     if (news === undefined) return;
     const grid = this.#kept.of(news);
     const former = this.#current;
     const isSameMap = former?.grid === grid && former.map.id === news.id && isSame(former.map.news.origin, news.origin);
-    const map = isSameMap ? former.map : new KnownMap(news, new TileMap(grid, news), this.#link);
+    const map = isSameMap && former.map.news.hasLayers === news.hasLayers ? former.map : this.#newMap(news, grid);
     map.news = news;
     map.forgetDoors();
     this.#current = { map, grid };
@@ -82,17 +93,33 @@ export class MapStay {
       lane.put(news.place, nowMs);
     }
     this.#showOrFetch();
+    this.#limitWait();
   }
 
-  /** Calls back once the map is there, or once a page has failed. The client goes on fetching then. */
+  /** Takes the value of `CHUNKS_PUSH`. It ignores a damaged one. */
+  heardChunks(value: unknown): void {
+    const [shown, source] = [this.map, this.#chunks.source];
+    const change = ifValid(() => this.#chunks.heard(value));
+    const { map } = this;
+    if (change === undefined || map?.chunks === undefined) return;
+    map.forgetDoors();
+    if (shown === undefined || source !== this.#chunks.source) return this.#showOrFetch();
+    const { loaded, changed, forgotten } = change;
+    if (loaded.length + changed.length + forgotten.length > 0)
+      this.#link.tell({ kind: 'tiles', loaded: areasOf(loaded, map), changed, forgotten: areasOf(forgotten, map) });
+  }
+
+  /** Calls back once the map is there, a page has failed, or chunks are overdue. The client goes on fetching then. */
   whenShown(then: (hasMap: boolean) => void): void {
-    if (this.#current === undefined || this.map !== undefined) then(this.map !== undefined);
-    else this.#waiting.push(then);
+    if (this.#current === undefined || this.map !== undefined) return then(this.map !== undefined);
+    this.#waiting.push(then);
+    this.#limitWait();
   }
 
   /** The player has left the world, or entered at a place. The tiles stay. */
   forget(): void {
     this.#current = undefined;
+    this.#chunks.forget();
     this.#untoldMove = undefined;
     this.#toldMove = undefined;
     this.#endWaiting(false);
@@ -139,7 +166,20 @@ export class MapStay {
     if (frame === undefined) return this.isOnMap ? 'walking' : 'no-way';
     const { place, progress } = this.#gait.walkTo(frame, frame.map.placeOf(target));
     this.#link.lane.moveTo(place, nowMs, frame.map);
-    return progress;
+    const isEarly = progress === 'no-way' && frame.map.chunks?.areDueAt(frame.map.pointOf(place)) === true;
+    return isEarly ? 'walking' : progress;
+  }
+
+  #newMap(news: MapNews, grid: FetchedGrid): KnownMap {
+    if (news.hasLayers !== true) return new KnownMap(news, new TileMap(grid, news), this.#link);
+    const stopsAt = (x: number, y: number): number => map.chunks?.valueAt(0, x, y) ?? STOPS_STEPS | STOPS_SIGHT;
+    const map = new KnownMap(news, new TileMap(grid, news, { stopsAt }), this.#link, this.#chunks);
+    return map;
+  }
+
+  #limitWait(): void {
+    if (this.#waiting.length > 0 && this.#current?.map.news.hasLayers === true)
+      this.#cancelWait ??= this.#link.after(CHUNKS_WAIT_MS, () => this.#endWaiting(false));
   }
 
   /** A player without a connection stands still, because the world will put them back to where it has them. */
@@ -178,14 +218,16 @@ export class MapStay {
   }
 
   #endWaiting(hasMap: boolean): void {
+    this.#cancelWait?.();
+    this.#cancelWait = undefined;
     for (const then of this.#waiting.splice(0)) then(hasMap);
   }
 }
 
-function newsIn(value: unknown): MapNews | undefined {
-  let news: MapNews | undefined;
-  isValid(() => (news = readMapNews(value)));
-  return news;
+function ifValid<Value>(read: () => Value): Value | undefined {
+  let value: Value | undefined;
+  isValid(() => (value = read()));
+  return value;
 }
 
 function isValid(read: () => unknown): boolean {

@@ -2,10 +2,13 @@
 //
 // `map-stay.ts` makes one for each map that the player comes to. Beneath it, the client computes in latitude and
 // longitude, with the code by which the server checks steps.
+import type { KnownChunks } from './known-chunks.ts';
+import { areasOf, type LayerSource, type TileArea } from './map-layers.ts';
 import type { Seen } from './motion.ts';
 import type { Velocity } from '../base/dead-reckoning.ts';
 import { InvalidInputError } from '../base/errors.ts';
-import { GROUND, type Point, WATER } from '../base/tile-grid.ts';
+import { drawnAt, GROUND, type Point, WATER } from '../base/tile-grid.ts';
+import type { LayerDescription } from '../base/tile-layers.ts';
 import type { ClosedTiles, TileMap, Walls } from '../base/tile-map.ts';
 import { findPath, VISITS_MAX } from '../base/tile-path.ts';
 import type { Place } from '../wire/calls/calls.ts';
@@ -13,7 +16,7 @@ import { coveredTiles, COVERS, type MapNews } from '../wire/space/map-calls.ts';
 import type { SeenThing } from '../wire/space/things.ts';
 
 /** No game has a reason to name a point farther from a map's corner, in tiles. */
-const COORDINATE_MAX = 10_000;
+const COORDINATE_MAX = 20_000;
 
 /** Another player on the map, at their predicted position. The prediction stops at walls and closed doors. */
 export interface MapPlayer extends Point {
@@ -47,15 +50,17 @@ export interface PlayerMap {
   readonly others: ReadonlyMap<number, MapPlayer>;
   /** The things in sight, by the same numbers as in `position.things`. */
   readonly things: ReadonlyMap<number, MapThing>;
-  /** Returns the kind of the tile under a point. Everything outside the map is a wall. */
+  /** The client knows the layers in these areas around the player. All other tiles of a map with layers count as blocked. */
+  readonly areas: readonly TileArea[];
+  /** Returns the tile under a point as it's drawn, without layers. Everything outside the map is a wall. */
   tileAt(point: Point): 'ground' | 'water' | 'wall';
   /** Whether a door closes the tile under a point. A door that is out of sight counts as open. */
   isClosed(point: Point): boolean;
-  /** Whether a player can stand at a point: on ground, and in no closed door. */
+  /** Whether a player can stand at a point: on ground that no layer and no closed door blocks. */
   isFree(point: Point): boolean;
   /** Whether a player can walk the straight line. */
   canStep(from: Point, to: Point): boolean;
-  /** Whether no wall and no closed door lies on the straight line. Water doesn't stop sight. */
+  /** Whether no wall, layer or closed door hides the straight line. Water doesn't stop sight. */
   canSee(from: Point, to: Point): boolean;
   /** Returns where a step ends: at `wanted` if the line is free, otherwise along the wall or in front of it. */
   slide(from: Point, wanted: Point): Point;
@@ -75,14 +80,16 @@ export interface Sight {
 
 const STANDING: Velocity = { north: 0, east: 0 };
 
-export class KnownMap implements PlayerMap, Walls {
+export class KnownMap implements PlayerMap, Walls, LayerSource {
   readonly tiles: TileMap;
   /** A later push may change the speed and the door columns. */
   news: MapNews;
   readonly #sight: Sight;
+  readonly #chunks: KnownChunks | undefined;
   #closed: ReadonlySet<number> | undefined;
 
-  constructor(news: MapNews, tiles: TileMap, sight: Sight) {
+  constructor(news: MapNews, tiles: TileMap, sight: Sight, chunks?: KnownChunks) {
+    this.#chunks = chunks;
     this.news = news;
     this.tiles = tiles;
     this.#sight = sight;
@@ -116,7 +123,7 @@ export class KnownMap implements PlayerMap, Walls {
     return this.news.speed / this.news.metresPerTile;
   }
 
-  /** The set stays the same object until a door changes. */
+  /** The set stays the same object until a door or a layer changes. */
   get closed(): ClosedTiles {
     this.#closed ??= new Set(
       [...this.#sight.things().values()]
@@ -143,6 +150,23 @@ export class KnownMap implements PlayerMap, Walls {
     return things;
   }
 
+  /** It's `undefined` while the client has no chunks of this map. */
+  get chunks(): KnownChunks | undefined {
+    return this.#chunks?.belongTo(this.news) === true ? this.#chunks : undefined;
+  }
+
+  get areas(): readonly TileArea[] {
+    return areasOf(this.chunks?.all ?? [], this);
+  }
+
+  get layers(): readonly LayerDescription[] {
+    return this.chunks?.source?.layers ?? [];
+  }
+
+  codeAt(layer: number, x: number, y: number): number | undefined {
+    return this.chunks?.valueAt(layer + 1, x, y);
+  }
+
   /** Whether a place lies on this map, and not on another plot. */
   holds(place: Place): boolean {
     return this.tiles.tileAt(place) >= 0;
@@ -153,7 +177,7 @@ export class KnownMap implements PlayerMap, Walls {
   }
 
   tileAt(point: Point): 'ground' | 'water' | 'wall' {
-    const tile = this.tiles.grid.tiles[this.#tileUnder(point)];
+    const tile = drawnAt(this.tiles.grid, this.#tileUnder(point));
     return tile === GROUND ? 'ground' : tile === WATER ? 'water' : 'wall';
   }
 

@@ -11,6 +11,7 @@ import type { Motion } from './connection.ts';
 import { type Carrier, facing, partOf } from './facing.ts';
 import type { WalkProgress } from './gait.ts';
 import type { HeardCalls } from './known-calls.ts';
+import type { TypedLayers } from './map-layers.ts';
 import type { Seen } from './motion.ts';
 import type { PlayerMap } from './player-map.ts';
 import type { ClientState, StoredSession } from './session.ts';
@@ -91,7 +92,7 @@ export interface Position {
   readonly things: ReadonlyMap<number, SeenThing>;
   /** Listens for things that come into sight, change or disappear. */
   onThing(listener: (change: ThingChange) => void): Stop;
-  /** Listens for ticks, corrections and maps, and for the player entering a region or dropping out of the world. */
+  /** Listens for ticks, corrections, maps and changed tiles, and for the player entering a region or dropping out of the world. */
   on(listener: (motion: Motion) => void): Stop;
 }
 
@@ -105,7 +106,7 @@ interface Own<World> {
   /** The player's log-in and connection. */
   readonly session: Session;
   /** The player's position, and the players and things in sight. */
-  readonly position: Position & TypedThings<World, ThingInSight>;
+  readonly position: Position & TypedThings<World, ThingInSight> & TypedLayers<World>;
   /** The ways in which the player logs in, and the account's characters. All characters share it. */
   readonly account: Account<World, Player<World>>;
 }
@@ -277,6 +278,8 @@ export function positionOf(client: Client, carrier: Carrier): Position {
     get things() {
       return client.things;
     },
+    // Only the world's type knows this method.
+    ...{ layer: (name: string) => client.layer(name) },
     onThing: (listener) => client.onThing(listener),
     on: (listener) => client.onMotion(listener),
   };

@@ -320,6 +320,11 @@ export class ReplicaSet implements Group, RuledLog {
     return this.#copy.timeMs(this.#now());
   }
 
+  /** The index of the last applied entry. On a primary, it may be ahead of the committed one. */
+  get applied(): number {
+    return this.#state.applied;
+  }
+
   get standing(): CopySummary {
     return this.#copy.standing;
   }

@@ -7,7 +7,7 @@ import type { Cache } from '../runtime/ports.ts';
 import { PLACEMENT_PUSH } from '../wire/topology/placement.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
-import { hasMaps } from '../world/maps/plots.ts';
+import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
 import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
@@ -252,6 +252,7 @@ function openSpaces(
     hasTakenOver: (log) => copies.sets.get(log)?.hasTakenOver === true,
     failed: failedFeatures(setting),
     hasMaps: () => hasMaps(featuresNow(setting)),
+    needsLayers: () => needsLayers(featuresNow(setting)),
     mapLog: (region) => copies.mapLogs.get(region),
     workTimes: ports.machine.workTimes,
     zoneFault: ({ features }) => zonedFeatures(featuresNow(setting), features).faults[0],

@@ -19,6 +19,15 @@ export interface Layer<Tile = unknown, Seen = unknown> {
   was(name: string): Layer<Tile, Seen>;
 }
 
+/** Lists a feature's layers as clients see them: each with a tile of its `.seen` columns. */
+export type LayersIn<Parts> = {
+  readonly [
+    Name in keyof Parts as Parts[Name] extends { readonly kind: 'layer' } ? Name : never
+  ]: Parts[Name] extends Layer<infer Tile, infer Seen>
+    ? { readonly [Column in Seen & keyof Tile]: Tile[Column] }
+    : never;
+};
+
 type Matching<Tile> = { readonly [Name in keyof Tile]?: readonly Tile[Name][] };
 
 /** The options of `layer`. */

@@ -1,7 +1,7 @@
 // Paints the tiles of a map: ground, water and walls.
 //
 // `map-stage.ts` calls it only when the view, the tiles or the theme have changed. Figures have a canvas of their own.
-import { GROUND, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
+import { drawnAt, GROUND, isBlank, type TileGrid, WALL, WATER } from '../../base/tile-grid.ts';
 import { colourOf } from '../look.ts';
 import type { MapCamera } from './map-camera.ts';
 
@@ -25,22 +25,22 @@ export class GroundPainter {
 
   /** Tiles from number `loaded` on haven't arrived, and stay empty. */
   paint(pen: CanvasRenderingContext2D, camera: MapCamera, grid: TileGrid, loaded: number): void {
-    const { scale, canvas } = camera;
+    const { scale } = camera;
     const corner = camera.pixelOf({ x: 0, y: 0 });
-    this.#picturize(grid, loaded);
     pen.imageSmoothingEnabled = scale < 1;
-    pen.drawImage(this.#picture, corner.x, corner.y, grid.width * scale, grid.height * scale);
+    if (isBlank(grid)) {
+      pen.fillStyle = colourOf('ground');
+      pen.fillRect(corner.x, corner.y, grid.width * scale, grid.height * scale);
+    } else {
+      this.#picturize(grid, loaded);
+      pen.drawImage(this.#picture, corner.x, corner.y, grid.width * scale, grid.height * scale);
+    }
     pen.strokeStyle = colourOf('hair');
     pen.strokeRect(corner.x, corner.y, grid.width * scale, grid.height * scale);
     if (scale < LINES_SCALE) return;
-    const first = camera.pointAt({ x: 0, y: 0 });
-    const last = camera.pointAt({ x: canvas.width, y: canvas.height });
-    const range = {
-      left: Math.max(0, Math.floor(first.x)),
-      top: Math.max(0, Math.floor(first.y)),
-      right: Math.min(grid.width, Math.ceil(last.x)),
-      bottom: Math.min(Math.floor(loaded / grid.width), Math.ceil(last.y)),
-    };
+    const [left, top, right, bottom] = camera.inView;
+    const rows = isBlank(grid) ? grid.height : Math.floor(loaded / grid.width);
+    const range = { left, top, right: right + 1, bottom: Math.min(rows, bottom + 1) };
     pen.globalAlpha = 0.35;
     stroke(pen, edges(camera, grid, range, areBothGround), 'hair');
     stroke(pen, edges(camera, grid, range, isShore), 'region-1');
@@ -57,16 +57,16 @@ export class GroundPainter {
     this.#picture.height = grid.height;
     const image = new ImageData(grid.width, grid.height);
     const pixels = new Uint32Array(image.data.buffer);
-    const values = colours.map(pixelOf);
+    const values = colours.map((colour) => pixelOf(colour));
     for (let tile = 0; tile < loaded; tile++) pixels[tile] = values[grid.tiles[tile] ?? WALL] ?? 0;
     this.#picture.getContext('2d')?.putImageData(image, 0, 0);
   }
 }
 
 /** Converts `#rrggbb` to the four bytes of an image. */
-function pixelOf(colour: string): number {
+export function pixelOf(colour: string, alpha = 255): number {
   const channels = [1, 3, 5].map((at) => Number.parseInt(colour.slice(at, at + 2), 16));
-  return new Uint32Array(Uint8Array.of(...channels, 255).buffer)[0] ?? 0;
+  return new Uint32Array(Uint8Array.of(...channels, alpha).buffer)[0] ?? 0;
 }
 
 function areBothGround(one: number, other: number): boolean {
@@ -85,16 +85,16 @@ function isWallFace(one: number, other: number): boolean {
 function edges(camera: MapCamera, grid: TileGrid, range: Range, isEdge: typeof isShore): Path2D {
   const path = new Path2D();
   const { scale } = camera;
-  const { width, tiles } = grid;
+  const { width } = grid;
   for (let y = range.top; y < range.bottom; y++) {
     for (let x = range.left; x < range.right; x++) {
-      const tile = tiles[y * width + x] ?? WALL;
+      const tile = drawnAt(grid, y * width + x);
       const corner = camera.pixelOf({ x, y });
-      if (x > 0 && isEdge(tile, tiles[y * width + x - 1] ?? WALL)) {
+      if (x > 0 && isEdge(tile, drawnAt(grid, y * width + x - 1))) {
         path.moveTo(corner.x, corner.y);
         path.lineTo(corner.x, corner.y + scale);
       }
-      if (y > 0 && isEdge(tile, tiles[(y - 1) * width + x] ?? WALL)) {
+      if (y > 0 && isEdge(tile, drawnAt(grid, (y - 1) * width + x))) {
         path.moveTo(corner.x, corner.y);
         path.lineTo(corner.x + scale, corner.y);
       }

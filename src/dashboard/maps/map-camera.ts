@@ -2,6 +2,7 @@
 //
 // `map-stage.ts` owns one. It shows the whole map until the reader pans or zooms. It's pure.
 import type { Point } from '../../base/tile-grid.ts';
+import type { Bounds } from '../../wire/space/chunks.ts';
 
 const MARGIN_PIXELS = 16;
 /** A small map isn't blown up beyond this many pixels a tile, unless the reader zooms. */
@@ -32,6 +33,15 @@ export class MapCamera {
 
   get isWhole(): boolean {
     return this.#view === undefined;
+  }
+
+  /** The tiles of the map that the canvas shows. */
+  get inView(): Bounds {
+    const first = this.pointAt({ x: 0, y: 0 });
+    const last = this.pointAt({ x: this.#canvas.width, y: this.#canvas.height });
+    const across = (x: number): number => clamp(Math.floor(x), this.#map.width - 1);
+    const down = (y: number): number => clamp(Math.floor(y), this.#map.height - 1);
+    return [across(first.x), down(first.y), across(last.x), down(last.y)];
   }
 
   resize(canvas: Size, map: Size): void {

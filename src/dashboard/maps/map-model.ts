@@ -4,6 +4,7 @@
 import type { Point, TileGrid } from '../../base/tile-grid.ts';
 import { type FetchedGrid, KeptTiles } from '../../client/kept-tiles.ts';
 import type { Figure, MapList, MapScene, SceneRequest, SceneMap, SeenRow } from '../../wire/page/map-views.ts';
+import { LayerBlocks } from './layer-blocks.ts';
 
 /** Scenes come this often, so a figure takes as long to glide to its new position. */
 const GLIDE_MS = 250;
@@ -20,11 +21,12 @@ export interface Mark extends Point {
   readonly isDoor: boolean;
 }
 
-type Choice = Omit<SceneRequest, 'tilesFrom'>;
+type Choice = Omit<SceneRequest, 'tilesFrom' | 'blocks'>;
 
 const START: Choice = { map: null, player: 0, thing: null };
 
 export class MapModel {
+  readonly blocks: LayerBlocks = new LayerBlocks();
   readonly #kept = new KeptTiles();
   #choice = START;
   #list: MapList | undefined;
@@ -39,7 +41,9 @@ export class MapModel {
 
   get request(): SceneRequest {
     const isChosenShown = this.#choice.map === null || this.#choice.map === this.#map?.id;
-    return { ...this.#choice, tilesFrom: isChosenShown && this.#grid !== undefined ? this.#grid.next : 0 };
+    const tilesFrom = isChosenShown && this.#grid !== undefined ? this.#grid.next : 0;
+    const blocks = isChosenShown && this.#map?.layers && this.blocks.wanted(this.#heardAtMs);
+    return { ...this.#choice, tilesFrom, ...(blocks && { blocks }) };
   }
 
   get list(): MapList | undefined {
@@ -132,6 +136,7 @@ export class MapModel {
     this.#grid = this.#kept.of(map);
     // After a publish or a portal, the page may be one that the former grid lacked.
     if (map.page !== undefined && request.tilesFrom === this.#grid.next) this.#grid.add(map.page);
+    this.blocks.heard(map, request.blocks?.step, nowMs);
     this.#map = map;
     this.#answered = request;
     this.#isClosed = false;

@@ -4,8 +4,12 @@
 import type { JSX } from 'preact';
 import type { SceneMap, SeenRow } from '../../wire/page/map-views.ts';
 import { span, whole } from '../words.ts';
+import { wordHues } from './layer-painter.ts';
 import { labelOf } from './listed-maps.ts';
 import type { MapStage } from './map-stage.ts';
+
+/** The legend names this many words of layers. More would cover the map. */
+const WORDS_MAX = 14;
 
 export interface MapNotesProps {
   readonly stage: MapStage;
@@ -42,6 +46,7 @@ export function MapNotes(props: MapNotesProps): JSX.Element {
         ) : (
           <span class="soft">
             {map.width} × {map.height} tiles of {map.metresPerTile} m
+            {map.layers && model.blocks.step > 1 && `; layers sampled every ${model.blocks.step} tiles`}
             {map.omitted > 0 && `; ${whole(map.omitted)} players and things aren't drawn`}
           </span>
         )}
@@ -73,6 +78,13 @@ function Legend({ map, stage }: Props): JSX.Element {
           </label>
         </li>
       ))}
+      {wordHues(map.layers ?? [])
+        .slice(0, WORDS_MAX)
+        .map(({ layer, word, hue }) => (
+          <li key={`${layer} ${word}`} title={map.layers?.[layer]?.name}>
+            <i style={{ '--hue': `var(--${hue})` }} /> {word}
+          </li>
+        ))}
       {map.doors.length > 0 && (
         <li>
           <i class="door" /> doors {whole(map.doors.length)}, {whole(closed)} closed

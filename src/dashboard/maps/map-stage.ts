@@ -8,6 +8,7 @@ import { distance, Gestures, type ViewMove } from '../gestures.ts';
 import { partOf } from '../part-of.ts';
 import { paintFigures } from './figure-painter.ts';
 import { GroundPainter } from './ground-painter.ts';
+import { LayerPainter } from './layer-painter.ts';
 import { MapCamera } from './map-camera.ts';
 import { MapModel, type Mark } from './map-model.ts';
 
@@ -43,6 +44,7 @@ export class MapStage {
   readonly #figureCanvas = partOf<HTMLCanvasElement>('#map .moving');
   readonly #camera = new MapCamera();
   readonly #ground = new GroundPainter();
+  readonly #layers = new LayerPainter();
   readonly #calm: MediaQueryList = matchMedia('(prefers-reduced-motion: reduce)');
   readonly #hues = new Map<string, string>();
   readonly #hiddenTables = new Set<string>();
@@ -117,6 +119,7 @@ export class MapStage {
   }
 
   themed(): void {
+    this.#layers.themed();
     this.#groundKey = '';
     this.#drawSoon();
   }
@@ -201,9 +204,22 @@ export class MapStage {
     const marks = this.#marks(nowMs);
     const followed = model.isFollowing ? marks.find((mark) => model.isSelected(mark)) : undefined;
     if (followed !== undefined) camera.keepInView(followed);
-    const key = JSON.stringify([map.hash, loadedTiles, camera.canvas, camera.scale, camera.pixelOf({ x: 0, y: 0 })]);
-    if (key !== this.#groundKey)
-      this.#paint(this.#groundCanvas, (pen) => this.#ground.paint(pen, camera, grid, loadedTiles));
+    const { blocks } = model;
+    blocks.lookAt(camera.inView);
+    const key = JSON.stringify([
+      map.hash,
+      loadedTiles,
+      blocks.edition,
+      camera.canvas,
+      camera.scale,
+      camera.pixelOf({ x: 0, y: 0 }),
+    ]);
+    if (key !== this.#groundKey) {
+      this.#paint(this.#groundCanvas, (pen) => {
+        this.#ground.paint(pen, camera, grid, loadedTiles);
+        this.#layers.paint(pen, camera, blocks, map.layers ?? []);
+      });
+    }
     this.#groundKey = key;
     this.#paint(this.#figureCanvas, (pen) =>
       paintFigures(pen, camera, {

@@ -3,12 +3,17 @@
 // `player-session.ts` hands them over once the player is logged in.
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
-import { appear, tiles } from '../../wire/space/map-calls.ts';
+import { appear, NEEDS_LAYERS, tiles } from '../../wire/space/map-calls.ts';
 import { enter, leave, scene, whereabouts } from '../../wire/space/position-calls.ts';
 import type { Schema } from '../../wire/schema.ts';
 import type { MapViewer } from '../space/map-link.ts';
 import type { Viewer } from '../space/presences.ts';
 import type { GatewayParts } from './gateway-parts.ts';
+
+const OLD_CLIENT = rejected(
+  NEEDS_LAYERS,
+  "This world has layers or blank maps, which this client can't show. Update the game's BlueMarble client.",
+);
 
 /** One call of a logged-in player. */
 export interface PositionCall {
@@ -48,8 +53,10 @@ export function answerPositionCall({ presences, profiles, sights }: GatewayParts
       if (given === undefined) return;
       const barred = call.barred();
       if (barred !== undefined) return answer(barred);
-      if (given.value !== null) return presences.enter(player, { place: given.value, viewer, settle: answer });
+      if (given.value !== null && 'lat' in given.value)
+        return presences.enter(player, { place: given.value, viewer, settle: answer });
       if (presences.mapsRegion === undefined) return answer(rejected('no-maps'));
+      if (presences.needsLayers && given.value?.layers !== true) return answer(OLD_CLIENT);
       presences.appear(player, { viewer, settle: answer });
     }
   }

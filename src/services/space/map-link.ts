@@ -4,6 +4,8 @@
 // of each correction. A released client gets only `too-fast`, because it would ignore the other reasons.
 import type { Place } from '../../wire/calls/calls.ts';
 import { parsedJson } from '../../wire/json-checks.ts';
+import type { ChunkMessageOf } from '../../wire/space/chunk-messages.ts';
+import { CHUNKS_PUSH } from '../../wire/space/chunks.ts';
 import { MAP_PUSH, type MapNews } from '../../wire/space/map-calls.ts';
 import { type Correction, encodeCorrection } from '../../wire/space/motion.ts';
 import { formatPush } from '../../wire/clients/player.ts';
@@ -12,10 +14,13 @@ import type { ZoneMessageOf } from '../../wire/zones/zone-space.ts';
 import { MapPresence } from '../../world/space/walking/map-presence.ts';
 import type { TilePages } from './tile-pages.ts';
 
+/** A connection with more unread bytes gets its chunks later, so that they don't crowd out answers and pushes. */
+const CHUNKS_UNREAD_MAX: number = 32 * 1024;
+
 /** A connection that takes pushes. */
 export interface MapViewer {
   /** Returns false if too much waits in the connection. */
-  offer(frame: string): boolean;
+  offer(frame: string, unreadMax?: number): boolean;
 }
 
 export class MapLink {
@@ -26,6 +31,7 @@ export class MapLink {
   log: number | undefined;
   /** The last place that the former log has accepted. It's set while the player changes logs. */
   #from: Place | undefined;
+  #lastBatch = { epoch: 0, serial: 0 };
   readonly #viewer: { offer(frame: Uint8Array): boolean };
   readonly #pages: Pick<TilePages, 'named'>;
 
@@ -67,6 +73,18 @@ export class MapLink {
     return true;
   }
 
+  /** Passes a batch on once, and never after a newer one. Returns true if the primary may send the next. */
+  passChunks(batch: ChunkMessageOf<'chunks'>['batches'][number], pieces: readonly string[]): boolean {
+    const { epoch, serial } = batch;
+    const ahead = epoch - this.#lastBatch.epoch || serial - this.#lastBatch.serial;
+    if (ahead <= 0) return ahead === 0;
+    const [head, ...chunks] = batch.pieces.map((number) => pieces[number]);
+    const push = formatPush(CHUNKS_PUSH, `{${head}"chunks":[${chunks.join()}]}`);
+    if (this.mapViewer?.offer(push, CHUNKS_UNREAD_MAX) === false) return false;
+    this.#lastBatch = { epoch, serial };
+    return true;
+  }
+
   /** Returns false if the connection has no room for it. */
   correct(correction: Correction): boolean {
     const isNew = correction.reason === 'moved' || correction.reason === 'blocked';
@@ -77,7 +95,7 @@ export class MapLink {
 
   #push(viewer: MapViewer, map: string, place: Place | null): boolean {
     const news: MapNews = { ...(parsedJson(map, MAP_PUSH) as Omit<MapNews, 'place'>), place };
-    this.#pages.named(news.hash, news.width * news.height);
+    if (news.isBlank !== true) this.#pages.named(news.hash, news.width * news.height);
     return viewer.offer(formatPush(MAP_PUSH, JSON.stringify(news)));
   }
 }

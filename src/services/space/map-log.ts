@@ -11,7 +11,7 @@ const SAVE = { name: `${PLOTS}.save`, shape: saveStays };
 
 /** `partsNow` returns another list after each restore or change of rules. */
 export function mapLogOf(
-  set: Pick<ReplicaSet, 'propose'>,
+  set: Pick<ReplicaSet, 'propose' | 'applied' | 'standing'>,
   partsNow: () => readonly RunningFeature[],
   zone: Required<MapLog>['zone'] = () => undefined,
 ): MapLog {
@@ -19,6 +19,7 @@ export function mapLogOf(
   let plots: RunningFeature | undefined;
   return {
     zone,
+    progress: () => ({ applied: set.applied, committed: set.standing.committed }),
     terrain() {
       if (parts !== partsNow()) {
         parts = partsNow();

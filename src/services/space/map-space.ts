@@ -12,6 +12,7 @@ import { SAVED_STAYS_MAX, type SavedStay, type Terrain } from '../../world/maps/
 import { Residents } from '../../world/space/residents.ts';
 import { MapRegion, type MapZone } from '../../world/space/walking/map-region.ts';
 import type { RegionPlan } from '../topology/topology.ts';
+import { ChunkFeed, type LogProgress } from './chunk-feed.ts';
 import { MapCrossings, type MapCrossingsOptions } from './map-crossings.ts';
 
 /** The primary saves a batch, and repeats unconfirmed news, at most this often. */
@@ -23,6 +24,8 @@ export interface MapLog {
   terrain(): Terrain | undefined;
   /** Returns `undefined` while the region has no zones. */
   zone?(): MapZone | undefined;
+  /** Without it, every applied entry counts as committed. */
+  progress?(): LogProgress;
   /** Proposes `$plots.save`, and calls `done` once. */
   save(stays: readonly SavedStay[], done: (isApplied: boolean) => void): void;
 }
@@ -38,6 +41,7 @@ export class MapSpace {
   readonly region: MapRegion;
   readonly residents: Residents;
   readonly crossings: MapCrossings;
+  readonly chunks: ChunkFeed;
   readonly #o: MapSpaceOptions;
   /** A publish can take the maps away just before the space closes. Until then, the last ones apply. */
   #lastTerrain: Terrain | undefined;
@@ -53,6 +57,8 @@ export class MapSpace {
     this.region = new MapRegion({ ...options.plan, ...log });
     this.residents = new Residents(this.region);
     this.crossings = new MapCrossings({ ...options, ...log, region: this.region, residents: this.residents });
+    const progress = (): LogProgress => options.log.progress?.() ?? { applied: 0, committed: 0 };
+    this.chunks = new ChunkFeed({ ...options, region: this.region, residents: this.residents, progress });
   }
 
   get isReady(): boolean {
@@ -84,6 +90,7 @@ export class MapSpace {
         this.#save();
       });
     for (const player of this.region.unheard) if (!this.#told.has(player)) this.tell(player, nowMs);
+    if (this.isReady) this.chunks.turn(this.#terrain.chunkChanges, nowMs);
   }
 
   /** Sends the player's news to their gateway. */

@@ -6,6 +6,7 @@ import { toBase64Url } from '../../base/base64url.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { type PlayerId, playerId } from '../../base/id.ts';
 import { firstWithin } from '../../base/reached-limits.ts';
+import { isBlank } from '../../base/tile-grid.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { packTiles, PAGE_TILES } from '../../wire/space/map-calls.ts';
 import {
@@ -28,10 +29,13 @@ import type { InstanceCount } from '../../wire/status/status.ts';
 import { type Thing, thingId } from '../../wire/space/things.ts';
 import { INSTANCES_MAX } from '../../world/maps/instances.ts';
 import type { OpenMap, Terrain } from '../../world/maps/terrain.ts';
+import { layersOf } from './layer-views.ts';
 import type { PlacedThings } from './placed-things.ts';
 
 /** Positions are rounded to a hundredth of a tile. */
 const STEPS_PER_TILE = 100;
+/** Pages take turns at the layers, each for this long. So more pages cost the primary no more tiles. */
+const TURN_MS = 250;
 const KEY_LENGTH_MAX = 256;
 /** Only so many bytes of a thing's table and key count for its number. */
 const ID_BYTES_MAX = 1_024;
@@ -47,6 +51,8 @@ export interface WatchedMaps {
   isHidden?(player: PlayerId): boolean;
   /** Things walk by this time, in Unix milliseconds. */
   readonly wallMs: number;
+  /** Returns false for a place of another zone. */
+  serves?(place: Place): boolean;
 }
 
 export interface Standing {
@@ -58,12 +64,16 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQu
   const { terrain } = watched;
   const playersOn = Map.groupBy(watched.players, ({ place }) => terrain.mapAt(place)?.id);
   const open = [...terrain.all()];
+  const asking = requests.filter(({ blocks }) => blocks);
+  const inTurn = asking[Math.floor(watched.wallMs / TURN_MS) % asking.length];
   const scenes = requests.map((request) => {
     const map = request.map === null ? terrain.stayOf(request.player).map : open.find(({ id }) => id === request.map);
     const isSecret =
       request.map === null && request.player > 0 && watched.isHidden?.(playerId(request.player)) === true;
     const scene = map === undefined || isSecret ? null : sceneOf(map, playersOn.get(map.id) ?? [], request, watched);
-    return { kind: 'scene', wish: request, map: scene } as const;
+    const isServed = map !== undefined && watched.serves?.(map.tiles.plot.origin) !== false;
+    const layers = isServed && layersOf(map, (request === inTurn && request.blocks) || undefined);
+    return { kind: 'scene', wish: request, map: scene && { ...scene, ...layers } } as const;
   });
   return { list: wantsList ? listOf(open, playersOn, watched) : undefined, scenes };
 }
@@ -109,6 +119,7 @@ function sceneOf(map: OpenMap, players: readonly Standing[], request: SceneReque
   ];
   return {
     ...{ id, name, isInstance, hash, width, height, metresPerTile },
+    ...(isBlank(tiles.grid) && { isBlank: true }),
     ...pageOf(map, request.tilesFrom),
     doors: firstWithin([...map.doors], SCENE_DOORS_MAX, 'listed-rows', 'the dashboard').map((tile) => [
       tile,

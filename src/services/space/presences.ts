@@ -74,6 +74,8 @@ interface Player {
 export class Presences {
   /** The region that holds the world's maps. It's `undefined` on the Earth. */
   mapsRegion: RegionPlan | undefined;
+  /** The world has layers or blank maps, which released clients don't know. */
+  needsLayers = false;
   readonly tilePages: TilePages;
   readonly #options: PresencesOptions;
   readonly #territory: Territory<RegionPlan>;
@@ -252,6 +254,7 @@ export class Presences {
   received(region: number, message: SpaceMessage): void {
     if (message.kind === 'frames') return this.#show(region, message.frames);
     if (message.kind === 'tiles') return this.tilePages.received(message);
+    if (message.kind === 'chunks') return this.#passChunks(region, message);
     if (!('player' in message)) return;
     const player = playerId(message.player);
     const known = this.#players.get(player);
@@ -272,6 +275,14 @@ export class Presences {
     for (const [player, { presence }] of this.#players) {
       this.#do(player, presence.regionLost(region, this.#nowMs));
     }
+  }
+
+  #passChunks(region: number, { batches, pieces }: Extract<SpaceMessage, { kind: 'chunks' }>): void {
+    const passed = batches.filter((batch) => {
+      const { presence, onMap } = this.#players.get(playerId(batch.player)) ?? {};
+      return presence?.stays.some(({ epoch }) => epoch === batch.epoch) === true && onMap?.passChunks(batch, pieces);
+    });
+    if (passed.length > 0) this.#options.send(region, { kind: 'chunks-heard', batches: passed });
   }
 
   #effectsOf(

@@ -318,6 +318,8 @@ export class Space {
         return this.#region instanceof Region ? this.#region.ghosts(message, nowMs) : undefined;
       case 'heard':
         return this.#maps?.heard(message, nowMs);
+      case 'chunks-heard':
+        return this.#maps?.chunks.heard(message);
       case 'want-tiles':
         return this.#maps?.sendTiles(from, message);
       case 'sightings':

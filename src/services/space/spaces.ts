@@ -47,6 +47,7 @@ const TO_SPACE: ReadonlySet<SpaceMessage['kind']> = new Set([
   'ghosts',
   'heard',
   'want-tiles',
+  'chunks-heard',
   'sightings',
   'owners-heard',
   'roll-call',
@@ -74,6 +75,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   keptAt?(region: number, player: PlayerId, place: Place): Place | undefined;
   /** Whether the world's code has maps. Call `codeChanged` when the answer may differ. */
   hasMaps?(): boolean;
+  /** Returns true if the world's code has layers or blank maps. */
+  needsLayers?(): boolean;
   /** Returns the log of a region that has a copy here. */
   mapLog?(region: number): MapLog | undefined;
   /** Returns whether the world's code has `.sight`. Call `codeChanged` when the answer may differ. */
@@ -125,6 +128,7 @@ export class Spaces {
       },
     });
     this.presences.mapsRegion = this.#mapsRegion;
+    this.presences.needsLayers = options.needsLayers?.() === true;
     this.connections = new Connections(options, this);
     this.sights = new Sights({
       clock,
@@ -218,12 +222,14 @@ export class Spaces {
     this.presences.regionLost(region);
   }
 
-  /** Returns true if the world has gained or lost its maps. Then all players must enter again. */
+  /** Returns true if the world has gained or lost its maps, or gained layers. Then all players must enter again. */
   codeChanged(): boolean {
     this.#hasSight = this.#options.hasSight?.() === true;
     this.#territoryChanged([]);
     const region = this.#mapsRegion;
-    if (region === this.presences.mapsRegion) return false;
+    const neededLayers = this.presences.needsLayers;
+    this.presences.needsLayers = this.#options.needsLayers?.() === true;
+    if (region === this.presences.mapsRegion) return this.presences.needsLayers && !neededLayers;
     this.presences.mapsRegion = region;
     for (const space of this.#spaces.values()) {
       if (!space.isOpen) continue;
@@ -301,8 +307,9 @@ export class Spaces {
         : [{ player, place }];
     });
     const wallMs = this.#options.clock.wallMs();
+    const serves = (place: Place): boolean => this.#territory.logAt(place) === number;
     const isHidden = (player: PlayerId): boolean => space.audienceOf(player) !== undefined;
-    return mapViewsOf({ terrain, isHidden, players, things: this.sights.placedIn(number), wallMs }, question);
+    return mapViewsOf({ terrain, serves, isHidden, players, things: this.sights.placedIn(number), wallMs }, question);
   }
 
   stop(): void {

@@ -2,7 +2,7 @@
 //
 // `virtual-space.ts` has one. A player follows each `move`, and the primary saves each place that a test chooses.
 import type { PlayerId } from '../../base/id.ts';
-import { GROUND } from '../../base/tile-grid.ts';
+import { drawnAt, GROUND } from '../../base/tile-grid.ts';
 import { zonesOf } from '../../services/topology/growth.ts';
 import { mapsRegionOf } from '../../services/topology/maps-region.ts';
 import type { Place } from '../../wire/calls/calls.ts';
@@ -51,7 +51,7 @@ export class VirtualStays {
     const chosen = this.#stays.get(player);
     if (logged === undefined || chosen?.moves !== logged.moves || chosen.map.id !== logged.map.id) return logged;
     const { tiles } = logged.map;
-    return tiles.grid.tiles[tiles.tileAt(chosen.place)] === GROUND ? { ...logged, place: chosen.place } : logged;
+    return drawnAt(tiles.grid, tiles.tileAt(chosen.place)) === GROUND ? { ...logged, place: chosen.place } : logged;
   }
 
   /** `stay` is the player's current one, and the place must be ground of its map. */

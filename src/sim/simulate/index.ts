@@ -3,6 +3,7 @@
 // Nobody inside imports it. `game.ts` is what they play in, and decision 37 says why it is so.
 import { InvalidInputError } from '../../base/errors.ts';
 import type { CallOptions } from '../../client/calls.ts';
+import type { TypedLayers } from '../../client/map-layers.ts';
 import type { Characters } from '../../client/characters.ts';
 import type { Position as ClientPosition, ThingInSight } from '../../client/player.ts';
 import type { TypedThings } from '../../client/typed-things.ts';
@@ -52,7 +53,7 @@ export interface PlayerSession {
 /** A player in a simulated world. It has the same calls and pushes as a player from `bluemarble/client`. */
 export type Player<World, Where = Position> = WorldCalls<World> & {
   readonly session: PlayerSession;
-  readonly position: Where & TypedThings<World, Where extends Position ? SeenThing : ThingInSight>;
+  readonly position: Where & TypedThings<World, Where extends Position ? SeenThing : ThingInSight> & TypedLayers<World>;
   readonly account: { readonly characters: Characters<Player<World, Where>> };
 };
 

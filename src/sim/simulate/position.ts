@@ -5,6 +5,8 @@ import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import { NO_DOORS } from '../../base/tile-map.ts';
+import { areasOf, layerOf, type LayerSource, type TileArea } from '../../client/map-layers.ts';
+import { type Bounds, chunksAround, chunkUnder, isInBounds, pointsIn } from '../../wire/space/chunks.ts';
 import type { Place } from '../../wire/calls/calls.ts';
 import { typedThings } from '../../client/typed-things.ts';
 import type { Stay } from '../../world/maps/terrain.ts';
@@ -31,6 +33,10 @@ export interface SeenMap {
   readonly speed: number;
   /** Returns whether a door closes this tile now. */
   isClosed(point: Point): boolean;
+  /** Returns whether a player can stand here: on ground that no layer and no closed door blocks. */
+  isFree(point: Point): boolean;
+  /** The player sees the layers in these areas around them. */
+  readonly areas: readonly TileArea[];
 }
 
 /** A player's position in a simulated world. Players don't walk there, but arrive immediately. */
@@ -75,6 +81,8 @@ export function positionIn(space: VirtualSpace, player: PlayerId): Position {
       if (from === undefined) throw new InvalidInputError('the player is on no map yet: call position.enter() first');
       space.stays.walk(player, from, groundOf(from, to));
     },
+    // Only the world's type knows this method.
+    ...{ layer: (name: string) => layerOf(name, () => layersAround(stay())) },
     leave: () => space.leave(player),
     get place() {
       return space.placeOf(player);
@@ -112,7 +120,28 @@ function groundOf({ map: { tiles, name } }: Stay, to: Place | Point): Place {
   throw new InvalidInputError(`nobody can stand at ${JSON.stringify(to)} on "${name}": choose a tile of ground`);
 }
 
-function seenMap({ map: { id, name, isInstance, metresPerTile, tiles, closed }, speed }: Stay): SeenMap {
+function seenMap(stay: Stay): SeenMap {
+  const { id, name, isInstance, metresPerTile, tiles, closed, layers } = stay.map;
   const isClosed = (point: Point): boolean => closed.has(tiles.tileAt(tiles.placeOf(point)));
-  return { id, name, isInstance, speed: speed / metresPerTile, isClosed };
+  const isFree = (point: Point): boolean =>
+    (layers === undefined || isInBounds(chunkUnder(point), chunksOf(stay))) &&
+    tiles.isFree(tiles.tileAt(tiles.placeOf(point)), closed);
+  const areas = layers === undefined ? [] : areasOf(pointsIn(chunksOf(stay)), tiles.grid);
+  return { id, name, isInstance, speed: stay.speed / metresPerTile, isClosed, isFree, areas };
+}
+
+/** A real client gets these chunks when it appears. */
+function chunksOf({ map: { tiles }, place }: Stay): Bounds {
+  return chunksAround(chunkUnder(tiles.pointOf(place)), tiles.grid);
+}
+
+function layersAround(stay: Stay | undefined): LayerSource | undefined {
+  if (stay?.map.layers === undefined) return undefined;
+  const { layers, tiles } = stay.map;
+  return {
+    ...tiles.grid,
+    layers: layers.described,
+    codeAt: (layer, x, y) =>
+      isInBounds(chunkUnder({ x, y }), chunksOf(stay)) ? layers.codesAt(x, y)[layer] : undefined,
+  };
 }

@@ -390,7 +390,7 @@ function fieldsOf(given: unknown): Fields {
   return given;
 }
 
-function isFields(given: unknown): given is Fields {
+export function isFields(given: unknown): given is Fields {
   return typeof given === 'object' && given !== null && !Array.isArray(given);
 }
 

@@ -44,5 +44,5 @@ function summed(list: MapList, all: readonly MapViews[]): MapList {
 function weightOf({ wish: request, map }: MapScene): number {
   if (map === null) return -1;
   if (map.players.some(([player]) => player === request.player)) return Infinity;
-  return map.players.length + map.tables.length + map.doors.length;
+  return map.players.length + map.tables.length + map.doors.length + Number(map.layers !== undefined);
 }

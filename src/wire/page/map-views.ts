@@ -3,8 +3,10 @@
 // `services/space/map-views.ts` makes the views on the primary of the maps' region. `host/page/map-feed.ts` passes them
 // to the pages unread. Every question is complete in itself, so a new primary answers it like the old one.
 import { InvalidInputError } from '../../base/errors.ts';
-import { SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
+import type { LayerDescription } from '../../base/tile-layers.ts';
 import { integer, nullable, object, type Schema } from '../schema.ts';
+import type { PackedChunk } from '../space/chunks.ts';
 
 /** A scene leaves out further players, things and doors. It then has less than 300 kB. */
 export const SCENE_PLAYERS_MAX = 2_000;
@@ -12,6 +14,17 @@ export const SCENE_THINGS_MAX = 4_000;
 export const SCENE_DOORS_MAX = 2_000;
 /** Each open page has one request. */
 export const SCENES_MAX = 16;
+
+/** A page shows at most this many blocks in a row, and as many rows. */
+export const ROW_BLOCKS_MAX = 8;
+
+/** A block is a chunk that holds every `step`th tile. `x` and `y` count blocks, and name the first of `count`. */
+export interface BlockRow {
+  readonly step: number;
+  readonly x: number;
+  readonly y: number;
+  readonly count: number;
+}
 
 /** What one page looks at. */
 export interface SceneRequest {
@@ -23,15 +36,21 @@ export interface SceneRequest {
   readonly thing: number | null;
   /** The first tile that the page still lacks. */
   readonly tilesFrom: number | null;
+  /** The part of the layers that the page wants next. */
+  readonly blocks?: BlockRow | null;
 }
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
+const side = integer(0, BLANK_SIDE_TILES_MAX);
 
 export const sceneRequest: Schema<SceneRequest> = object({
   map: nullable(count),
   player: count,
   thing: nullable(count),
   tilesFrom: nullable(integer(0, SIDE_TILES_MAX * SIDE_TILES_MAX)),
+  blocks: nullable(
+    object({ step: integer(1, BLANK_SIDE_TILES_MAX), x: side, y: side, count: integer(1, ROW_BLOCKS_MAX) }),
+  ),
 });
 
 /** One open map or instance. Tuples keep a list of 2,000 small. */
@@ -79,6 +98,11 @@ export interface SceneMap {
   readonly width: number;
   readonly height: number;
   readonly metresPerTile: number;
+  readonly isBlank?: boolean;
+  /** Only the log that serves a map has its layers. */
+  readonly layers?: readonly LayerDescription[];
+  /** The row that the page has asked for, unless it's another page's turn. */
+  readonly blocks?: readonly PackedChunk[];
   /** The page of tiles from `tilesFrom` on, as `position.tiles` returns it. */
   readonly page?: { readonly tiles: string; readonly next: number | null };
   readonly doors: readonly (readonly [tile: number, isClosed: boolean])[];
@@ -109,8 +133,9 @@ export interface MapViews {
 }
 
 /** Equal requests get equal texts. */
-export function sceneRequestText({ map, player, thing, tilesFrom }: SceneRequest): string {
-  return [map, player, thing, tilesFrom].join('.');
+export function sceneRequestText({ map, player, thing, tilesFrom, blocks }: SceneRequest): string {
+  const row = blocks ? [blocks.step, blocks.x, blocks.y, blocks.count] : [];
+  return [map, player, thing, tilesFrom, ...row].join('.');
 }
 
 /** Writes a question as the query of an address. */
@@ -124,8 +149,11 @@ export function parseMapsQuery(query: string): MapsQuestion {
   const texts = words.filter((word) => word !== 'list' && word !== '');
   if (texts.length > SCENES_MAX) throw new InvalidInputError(`ask for ${SCENES_MAX} scenes at most`);
   const requests = texts.map((text) => {
-    const [map, player, thing, tilesFrom] = text.split('.').map((part) => (part === '' ? null : Number(part)));
-    return sceneRequest.parse({ map, player, thing, tilesFrom }, 'wish');
+    const [map, player, thing, tilesFrom, step, x, y, length] = text
+      .split('.')
+      .map((part) => (part === '' ? null : Number(part)));
+    const blocks = step === undefined ? null : { step, x, y, count: length };
+    return sceneRequest.parse({ map, player, thing, tilesFrom, blocks }, 'wish');
   });
   return { wantsList: words.includes('list'), requests };
 }

@@ -4,16 +4,20 @@
 import { type Shape, shape } from '../calls/call-shape.ts';
 import type { Place } from '../calls/calls.ts';
 import { enter, type Entered } from './position-calls.ts';
-import { integer, nothing, nullable, object, text } from '../schema.ts';
+import { boolean, integer, nullable, object, text } from '../schema.ts';
+
+/** A world with layers or blank maps refuses `position.appear` for this reason, unless the call has `layers: true`. */
+export const NEEDS_LAYERS = 'needs-layers';
 
 /**
  * `position.appear` puts the player where the world has them. `MAP_PUSH` arrives before the answer. From then on,
  * this connection's corrections may have the reasons `moved` (byte 4) and `blocked` (byte 5).
  */
-export const appear: Shape<null, Entered, 'no-maps' | 'region-full'> = shape(nothing, enter.value, [
-  'no-maps',
-  'region-full',
-]);
+export const appear: Shape<
+  { readonly layers: boolean | null } | null,
+  Entered,
+  'no-maps' | 'region-full' | typeof NEEDS_LAYERS
+> = shape(nullable(object({ layers: nullable(boolean()) })), enter.value, ['no-maps', 'region-full', NEEDS_LAYERS]);
 
 /** A thing of the table `of` closes its tile while its `column` is true. */
 export interface DoorColumn {
@@ -51,6 +55,10 @@ export interface MapNews {
   readonly hash: string;
   readonly width: number;
   readonly height: number;
+  /** A blank map is ground everywhere, and has no tiles to fetch. */
+  readonly isBlank?: boolean;
+  /** The player gets `CHUNKS_PUSH` on this map. */
+  readonly hasLayers?: boolean;
   readonly origin: Place;
   readonly unitsPerTile: number;
   readonly metresPerTile: number;

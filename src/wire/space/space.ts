@@ -8,6 +8,7 @@ import { LAT_MAX, LON_HALF_TURN } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../calls/calls.ts';
 import { type HiddenPlayers, hiddenPlayers, type ViewerNews, viewerNews } from './audiences.ts';
+import { chunkLayoutOf, type ChunkMessage } from './chunk-messages.ts';
 import { type CellNews, readCells, readNews, type WatchedCell, writeCells, writeNews } from './things.ts';
 import { isZoneMessage, layoutOfKind, ZONE_KINDS, type ZoneMessage } from '../zones/zone-space.ts';
 
@@ -55,6 +56,7 @@ export interface Placement {
 
 /** Only worlds with maps send these. */
 type MapMessage =
+  | ChunkMessage
   // From a gateway.
   | (StayMark & { readonly kind: 'heard'; readonly serial: number })
   | { readonly kind: 'want-tiles'; readonly hash: string; readonly from: number }
@@ -139,6 +141,8 @@ const KINDS = [
   'zone-entered',
   'wait',
   'map-in',
+  'chunks',
+  'chunks-heard',
 ] as const;
 /** The tag of the first of `ZONE_KINDS`. */
 const FIRST_ZONE_TAG = 64;
@@ -240,6 +244,9 @@ function writeOfMaps(writer: ByteWriter, message: MapMessage): void {
     case 'placed':
       writer.varint(message.serial).varint(message.placedIn).varint(message.moves).text(message.map);
       return writePlace(writer, message.place);
+    case 'chunks':
+    case 'chunks-heard':
+      return chunkLayoutOf(message.kind).encode(writer, message);
     case 'heard':
       return void writer.varint(message.serial);
     case 'want-tiles':
@@ -292,6 +299,9 @@ function readBody(reader: ByteReader, kind: (typeof KINDS)[number]): SpaceMessag
       return { kind, hash: reader.text(), from: reader.varint() };
     case 'tiles':
       return { kind, hash: reader.text(), from: reader.varint(), count: reader.varint(), packed: reader.bytes() };
+    case 'chunks':
+    case 'chunks-heard':
+      return { kind, ...chunkLayoutOf(kind).decode(reader) } as ChunkMessage;
     default:
       return readOfStay(reader, kind, readStay(reader));
   }
@@ -301,7 +311,7 @@ function readOfStay(
   reader: ByteReader,
   kind: Exclude<
     (typeof KINDS)[number],
-    'present' | 'frames' | 'ghosts' | 'watch-things' | 'things' | 'want-tiles' | 'tiles'
+    'present' | 'frames' | 'ghosts' | 'watch-things' | 'things' | 'want-tiles' | 'tiles' | ChunkMessage['kind']
   >,
   stay: StayMark,
 ): SpaceMessage {

@@ -3,7 +3,7 @@
 // `authoring/maps/plots-feature.ts` makes the feature. Every region has it, but only the one that holds `MAPS_ORIGIN`
 // has players and instances.
 import type { LatLon } from '../../base/earth.ts';
-import type { TileGrid } from '../../base/tile-grid.ts';
+import { isBlank, type TileGrid } from '../../base/tile-grid.ts';
 import type { LayerDescription } from '../../base/tile-layers.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
 import type { Feature, Surroundings } from '../feature.ts';
@@ -88,6 +88,12 @@ export function hasMaps(features: readonly Pick<Feature, 'name'>[]): boolean {
 /** Lists a world's layers, each with its `seen` columns. */
 export function layersIn(features: readonly Pick<Feature, 'name'>[]): readonly LayerDescription[] {
   return (features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined)?.layers ?? [];
+}
+
+/** Returns true if the world has layers or blank maps. Only a client that knows layers can show those. */
+export function needsLayers(features: readonly Pick<Feature, 'name'>[]): boolean {
+  const plots = features.find(({ name }) => name === PLOTS) as PlotsFeature | undefined;
+  return layersIn(features).length > 0 || plots?.atlas.blueprints.values().some(({ grid }) => isBlank(grid)) === true;
 }
 
 /** Whether this log is the region with the maps. A log without a topology is. */

@@ -6,7 +6,6 @@
 import type { LatLon } from '../../base/earth.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
-import { TileMap } from '../../base/tile-map.ts';
 import { firstLeg } from '../../base/tile-path.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { placeAt, type Spot } from '../../wire/spot.ts';
@@ -60,10 +59,7 @@ export function canSeeOn(
   if (line === undefined) return false;
   const { tiles, closed } = line.ground;
   const last = tiles.tileAt(line.end);
-  const { grid, plot, cover } = tiles;
-  const before =
-    cover && new TileMap(grid, plot, { stopsAt: (x, y) => (y * grid.width + x === last ? 0 : cover.stopsAt(x, y)) });
-  return (before ?? tiles).canSee(line.start, line.end, { has: (tile) => tile !== last && closed.has(tile) });
+  return tiles.canSee(line.start, line.end, { has: (tile) => tile !== last && closed.has(tile) });
 }
 
 /** Returns where both places are now, if they lie on the same map. */

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 
+import { nodeId } from '../../../src/base/id.ts';
 import { joinedMapAnswers } from '../../../src/wire/page/joined-map-views.ts';
 import { encodeMapViews, framesOfMapViews } from '../../../src/wire/page/map-views.ts';
+import { layeredWorld } from '../../support/layered-world.ts';
 import { type Hero, MapZones } from '../../support/map-zones.ts';
 import { untilNight } from '../../support/nightly.ts';
 
@@ -136,3 +138,12 @@ for (const { log, afterMs } of KILLS) {
     },
   );
 }
+
+test('a world with layers tells a client that lacks them why it cannot appear', async () => {
+  const game = await MapZones.begin(0, layeredWorld());
+  const { link } = await game.world.player('ann', nodeId(7));
+  const refused = link.send({ call: 'position.appear', args: null });
+  const taken = link.send({ call: 'position.appear', args: { layers: true } });
+  await game.until('she has appeared', () => link.outcome(taken)?.['kind'] === 'done');
+  assert.match(JSON.stringify(link.outcome(refused)), /"needs-layers".*Update the game's BlueMarble client/);
+});

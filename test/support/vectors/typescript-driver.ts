@@ -24,6 +24,9 @@ import type { Fields } from './files.ts';
 import type { Driver, Report } from './runner.ts';
 import { judgedLine, type TileLine } from './tile-lines.ts';
 
+/** A report shows only this corner of a larger map. */
+const ROWS_SIDE_MAX = 64;
+
 /** Each command has some of these fields. */
 interface Command extends MotionUpdate {
   readonly do: string;
@@ -150,10 +153,17 @@ function spoil(value: unknown): void {
 function describedMap(map: PlayerMap): Fields {
   const letterAt = (x: number, y: number): string =>
     TILE_LETTERS.charAt(['ground', 'water', 'wall'].indexOf(map.tileAt({ x: x + 0.5, y: y + 0.5 })));
-  const rows = Array.from({ length: map.height }, (_, y) =>
-    Array.from({ length: map.width }, (_each, x) => letterAt(x, y)).join(''),
+  const rows = Array.from({ length: Math.min(map.height, ROWS_SIDE_MAX) }, (_, y) =>
+    Array.from({ length: Math.min(map.width, ROWS_SIDE_MAX) }, (_each, x) => letterAt(x, y)).join(''),
   );
-  return { map: map.name, id: map.id, isInstance: map.isInstance, speed: map.speed, rows };
+  return { map: map.name, id: map.id, isInstance: map.isInstance, speed: map.speed, rows, areas: map.areas };
+}
+
+function describedTile(client: Client, { name, x, y }: Command): Fields {
+  const { map } = client;
+  const [tile, isFree] = [client.layer(name).get({ x, y }), map?.isFree({ x, y })];
+  const [isSeen, isClear] = [x, x + 1].map((end) => map?.canSee({ x: x - 1, y }, { x: end, y }));
+  return { read: name, tile, isFree, isSeen, isClear };
 }
 
 interface Timer {
@@ -273,6 +283,8 @@ class Game {
         return settles(client.enter());
       case 'stride':
         return client.walk(command, command.ms);
+      case 'read':
+        return this.#events.push(describedTile(client, command));
       case 'leave':
         return settles(client.leave());
       case 'move':
@@ -342,6 +354,7 @@ class Game {
       if (motion.kind === 'correction')
         this.#events.push({ corrected: motion.correction.reason, ...motion.correction, ...motion.point });
       if (motion.kind === 'map') this.#events.push(describedMap(motion.map));
+      if (motion.kind === 'tiles') this.#events.push({ tiles: true, ...motion });
       if (motion.kind === 'out') this.#events.push({ out: motion.reason });
     });
     return client;

@@ -13,6 +13,8 @@ namespace BlueMarble.Vectors
     {
         // What a listener starts is delivered by the next pump.
         private const int PumpsPerStep = 3;
+        // A report shows only this corner of a larger map.
+        private const int RowsSideMax = 64;
 
         private readonly IDeviceStore _device = new MemoryDeviceStore();
         private readonly List<JsonValue> _events = new List<JsonValue>();
@@ -45,8 +47,11 @@ namespace BlueMarble.Vectors
 
         private static JsonValue WithPoint(JsonValue fields, TilePoint point) => fields.With("x", point.X).With("y", point.Y);
 
-        private static JsonValue RowsOf(PlayerMap map) => JsonValue.List(Enumerable.Range(0, map.Height), y =>
-            string.Concat(Enumerable.Range(0, map.Width).Select(x => Driver.TileLetters[(int)map.TileAt(new TilePoint(x + 0.5, y + 0.5))])));
+        private static JsonValue RowsOf(PlayerMap map) => JsonValue.List(Enumerable.Range(0, Math.Min(map.Height, RowsSideMax)), y =>
+            string.Concat(Enumerable.Range(0, Math.Min(map.Width, RowsSideMax)).Select(x => Driver.TileLetters[(int)map.TileAt(new TilePoint(x + 0.5, y + 0.5))])));
+
+        private static JsonValue Listed(IEnumerable<TileArea> areas) =>
+            JsonValue.List(areas, area => JsonValue.Object().With("x", area.X).With("y", area.Y).With("width", area.Width).With("height", area.Height));
 
         private static JsonValue Described(Thing thing) =>
             thing.Place.ToJson().With("up", thing.UpCentimetres).With("region", thing.Region).With("of", thing.Of).With("key", thing.Key).With("row", thing.Row);
@@ -66,7 +71,9 @@ namespace BlueMarble.Vectors
             _client.RegionLost += lost => Report("lost", lost.Region).With("epoch", lost.Epoch).With("from", lost.From).With("to", lost.To);
             _client.Position.Entered += entered => Report("entered", entered.Region);
             _client.Position.Corrected += correction => _events.Add(WithPoint(correction.Place.ToJson(), correction.Point).With("corrected", Driver.Word(correction.Reason)));
-            _client.Position.MapChanged += map => Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("rows", RowsOf(map));
+            _client.Position.MapChanged += map => Report("map", map.Name).With("id", map.Id).With("isInstance", map.IsInstance).With("speed", map.Speed).With("rows", RowsOf(map)).With("areas", Listed(map.Areas));
+            _client.Position.TilesChanged += change => Report("tiles", true).With("loaded", Listed(change.Loaded)).With("forgotten", Listed(change.Forgotten))
+                .With("changed", JsonValue.List(change.Changed, point => WithPoint(JsonValue.Object(), point)));
             _client.Position.Out += reason => Report("out", reason);
         }
 
@@ -97,6 +104,7 @@ namespace BlueMarble.Vectors
                 case "enter": Await(action, _client.Position.EnterAsync(Driver.PlaceIn(command))); break;
                 case "appear": Await(action, _client.Position.EnterMapAsync()); break;
                 case "stride": _client.Position.Walk(command["x"].AsDouble, command["y"].AsDouble, command["ms"].AsDouble); break;
+                case "read": Read(name, new TilePoint(command["x"].AsDouble, command["y"].AsDouble)); break;
                 case "leave": Await(action, _client.Position.LeaveAsync()); break;
                 case "move": _client.Position.MoveTo(Driver.PlaceIn(command)); break;
                 case "see": _sees = _client.Position.Things != null; break;
@@ -109,6 +117,16 @@ namespace BlueMarble.Vectors
                     break;
                 default: throw new ArgumentException("There is no command " + action + ".");
             }
+        }
+
+        private void Read(string layer, TilePoint point)
+        {
+            PlayerMap map = _client.Position.Map;
+            var west = new TilePoint(point.X - 1, point.Y);
+            JsonValue report = Report("read", layer).With("isFree", map.IsFree(point)).With("isSeen", map.CanSee(west, point))
+                .With("isClear", map.CanSee(west, new TilePoint(point.X + 1, point.Y)));
+            LayerTile? tile = _client.Position.Layer(layer).Get(point);
+            if (tile != null) report.With("tile", JsonValue.Object().With("kind", tile.Value.Word("kind")).With("isLit", tile.Value.Flag("isLit")).With("depth", tile.Value.Integer("depth")));
         }
 
         private void Heard(string label, Outcome shown)

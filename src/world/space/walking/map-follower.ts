@@ -3,7 +3,7 @@
 // `walker.ts` has one for each player. Like `follower.ts` on the Earth, it keeps a burst of steps from becoming a leap.
 // Invariant: the place lies on the accepted way, or on a free line from its end.
 import type { Track } from '../../../base/dead-reckoning.ts';
-import { GROUND } from '../../../base/tile-grid.ts';
+import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { SILENT_MS } from '../../../wire/space/motion.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
@@ -78,7 +78,7 @@ export class MapFollower {
       if (units > reachUnits) {
         const place = along(this.#place, next, reachUnits / units);
         // Rounding can put a place of a free line into a wall's corner. Then the next stride is longer, and passes it.
-        if (map.tiles.grid.tiles[map.tiles.tileAt(place)] === GROUND) this.#goTo(place, nowMs);
+        if (drawnAt(map.tiles.grid, map.tiles.tileAt(place)) === GROUND) this.#goTo(place, nowMs);
         return predicted;
       }
       this.#goTo(next, nowMs);

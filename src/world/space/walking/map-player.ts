@@ -3,7 +3,7 @@
 // `map-region.ts` has one for each player who stands in the region, also while they have no connection.
 // Invariant: once the log has moved a player, no step that was made before counts.
 import { RemoteClock } from '../../../base/dead-reckoning.ts';
-import { GROUND } from '../../../base/tile-grid.ts';
+import { drawnAt, GROUND } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import { type CorrectionReason, type MotionUpdate, SILENT_MS } from '../../../wire/space/motion.ts';
 import type { Stay } from '../../maps/terrain.ts';
@@ -30,6 +30,8 @@ export class MapPlayer {
   heard = 0;
   /** The player has walked since the last save. */
   isUnsaved = false;
+  /** While `isUnsaved`, this is the length of that walk. */
+  unsavedTiles = 0;
   /** The time from which the player counts as resting, unless they walk on. */
   restsAtMs = Infinity;
   /** The time at which the player left. It's `undefined` while they are connected. */
@@ -75,16 +77,17 @@ export class MapPlayer {
     if (map.hash === this.#hash) return false;
     // A publish has changed the tiles. It may have built a wall here, or laid the map on another plot.
     const { tiles } = map;
-    return tiles.grid.tiles[tiles.tileAt(this.walker.place)] !== GROUND;
+    return drawnAt(tiles.grid, tiles.tileAt(this.walker.place)) !== GROUND;
   }
 
   /** Takes over what the log says now. Returns what has changed. */
   follow(stay: Stay, nowMs: number): 'place' | 'news' | undefined {
     const { map, speed } = stay;
     const isMoved = this.isMovedBy(stay);
+    const isSameMap = map.hash === this.#hash && (map.layers === undefined) === (this.stay.map.layers === undefined);
     this.walker.map = map;
     this.stay = stay;
-    if (!isMoved && speed === this.#speed && map.hash === this.#hash) return undefined;
+    if (!isMoved && speed === this.#speed && isSameMap) return undefined;
     if (speed !== this.#speed) this.#pace.change(speed, nowMs);
     this.#moves = stay.moves;
     this.#speed = speed;
@@ -121,6 +124,7 @@ export class MapPlayer {
     const isElsewhere = lat !== before.lat || lon !== before.lon;
     const restsAtMs = nowMs + (north === 0 && east === 0 ? REST_MS : SILENT_MS);
     this.restsAtMs = isElsewhere ? restsAtMs : Math.min(this.restsAtMs, restsAtMs);
+    this.unsavedTiles = (this.isUnsaved ? this.unsavedTiles : 0) + this.walker.stepTiles;
     this.isUnsaved ||= isElsewhere;
     return verdict;
   }

@@ -7,8 +7,9 @@
 import type { Track } from '../../../base/dead-reckoning.ts';
 import { type Decision, done, InvalidInputError, rejected } from '../../../base/errors.ts';
 import { type PlayerId, playerId } from '../../../base/id.ts';
-import { NO_DOORS } from '../../../base/tile-map.ts';
+import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
+import { type Bounds, isInBounds } from '../../../wire/space/chunks.ts';
 import type { MapNews } from '../../../wire/space/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/space/motion.ts';
 import type { Entered } from '../../../wire/space/position-calls.ts';
@@ -20,7 +21,7 @@ import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
 import { REPORT_TICKS, type WalkedWay } from '../trail.ts';
 import { MapPlayer, REST_MS } from './map-player.ts';
-import { Rooms } from './rooms.ts';
+import { hasFixedRooms, Rooms, UNSAVED_TILES_MAX } from './rooms.ts';
 
 /** A player who leaves stands in the fight for so long. */
 export const LINGER_MS = 10_000;
@@ -117,6 +118,27 @@ export class MapRegion {
     return here.isMovedBy(stay) ? { lat: stay.place.lat, lon: stay.place.lon } : here.walker.seenAt(nowMs);
   }
 
+  /** Returns the player's map and accepted place. It's `undefined` unless this log serves that map now. */
+  whereIs(player: PlayerId): Pick<Stay, 'map' | 'place'> | undefined {
+    const here = this.#players.get(player);
+    if (here === undefined) return undefined;
+    const stay = this.#stayOf(player, here);
+    if (this.#leaving.has(player)) return undefined;
+    const { place } = here.isMovedBy(stay) ? stay : here.walker;
+    // While another zone has the player's rows, their stay may name the map of an earlier state.
+    const map = this.#terrain().mapAt(place);
+    return map?.id === stay.map.id ? { map, place } : undefined;
+  }
+
+  /** Saves a player whose unsaved way these tiles may cut. Otherwise a failover would put them back behind the wall. */
+  stopsChanged(player: PlayerId, tiles: Bounds): void {
+    const here = this.#players.get(player);
+    here?.walker.lookAgain();
+    if (here?.isUnsaved !== true) return;
+    const { map, place } = here.walker;
+    if (isInBounds(map.tiles.pointOf(place), tiles, here.unsavedTiles + 1)) this.#toSave.add(player);
+  }
+
   seen(nowMs: number): readonly SeenPerson[] {
     return Array.from(this.#players.keys()).flatMap((player) => this.seenAt(player, nowMs) ?? []);
   }
@@ -169,6 +191,7 @@ export class MapRegion {
     const accepted = isUnmoved && from !== undefined && isOnGround(stay, from) ? from : undefined;
     const isBelieved = isUnmoved && (accepted ? this.#hasWalked(stay, accepted, at) : this.#believes(stay, at, nowMs));
     const here = known ?? new MapPlayer(stay, isBelieved ? at : (accepted ?? stay.place), nowMs);
+    if (isBelieved && !hasFixedRooms(stay.map)) this.#toSave.add(player);
     if (accepted !== undefined) this.#toSave.add(player);
     else if (from !== undefined && moves !== undefined && stay.map.isInstance)
       this.#waysBack.set(player, { player, moves, ...from });
@@ -208,6 +231,7 @@ export class MapRegion {
     if (verdict !== 'same-room' && verdict !== 'other-room') return { reason: verdict, back: here.walker.place };
     // A new primary believes no gateway about a rooted player, so the log needs their last steps.
     if (verdict === 'other-room' || stay.speed === 0) this.#toSave.add(player);
+    else if (here.unsavedTiles > UNSAVED_TILES_MAX && !hasFixedRooms(stay.map)) this.#toSave.add(player);
     return undefined;
   }
 
@@ -399,12 +423,13 @@ export class MapRegion {
 }
 
 function isOnGround({ map: { tiles } }: Stay, place: Place): boolean {
-  return tiles.isFree(tiles.tileAt(place), NO_DOORS);
+  return drawnAt(tiles.grid, tiles.tileAt(place)) === GROUND;
 }
 
 function newsOf({ map, speed }: Stay, { doorColumns: doors }: Terrain): Omit<MapNews, 'place'> {
   const { id, name, isInstance, hash, metresPerTile } = map;
   const { width, height } = map.tiles.grid;
   const { origin, unitsPerTile } = map.tiles.plot;
-  return { id, name, isInstance, hash, width, height, origin, unitsPerTile, metresPerTile, doors, speed };
+  const traits = { ...(isBlank(map.tiles.grid) && { isBlank: true }), ...(map.layers && { hasLayers: true }) };
+  return { id, name, isInstance, hash, width, height, origin, unitsPerTile, metresPerTile, doors, speed, ...traits };
 }

@@ -1,12 +1,25 @@
 // Says whether two places lie in one room: an area of ground between walls, water and doors.
 //
 // A new primary asks it for each player whom a gateway brings back. It explores each room once, and only on demand.
-import { GROUND } from '../../../base/tile-grid.ts';
+// Layers change rooms at any time, and a blank map is too large to explore. There it searches a short way instead.
+import { GROUND, isBlank } from '../../../base/tile-grid.ts';
+import { findPath } from '../../../base/tile-path.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
 import type { OpenMap } from '../../maps/terrain.ts';
+import { unitsBetween } from './lines.ts';
 
 /** Beyond so many tiles, all rooms are forgotten and explored again. A tile takes four bytes. */
 const KEPT_TILES_MAX: number = 2 ** 24;
+
+/** Without fixed rooms, the primary saves a player after a walk of this length. So the way to search is short. */
+export const UNSAVED_TILES_MAX = 32;
+/** A search refuses a farther claim before it generates any chunk, and gives up after so many tiles. */
+const CLAIM_TILES_MAX = 512;
+const CLAIM_VISITS_MAX = 4_096;
+
+export function hasFixedRooms({ tiles }: OpenMap): boolean {
+  return tiles.cover === undefined && !isBlank(tiles.grid);
+}
 
 export class Rooms {
   /** Each tile's room, or 0 if it's unexplored. Instances with the same tiles and doors share an entry. */
@@ -18,6 +31,7 @@ export class Rooms {
     const from = map.tiles.tileAt(saved);
     const to = map.tiles.tileAt(claimed);
     if (from === to) return true;
+    if (!hasFixedRooms(map)) return hasWay(map, saved, claimed);
     if (!map.tiles.isFree(to, map.closed)) return false;
     const rooms = this.#roomsOf(map);
     const floorsOf = (tile: number): readonly number[] =>
@@ -41,6 +55,14 @@ export class Rooms {
     this.#byLayout.set(layout, rooms);
     return rooms;
   }
+}
+
+/** The way may end in an open doorway, but passes none. */
+function hasWay({ tiles, doors, closed }: OpenMap, saved: Place, claimed: Place): boolean {
+  if (unitsBetween(saved, claimed) > CLAIM_TILES_MAX * tiles.plot.unitsPerTile) return false;
+  const goal = tiles.tileAt(claimed);
+  const avoided = { has: (tile: number) => (tile === goal ? closed : doors).has(tile) };
+  return findPath(tiles, saved, claimed, { closed: avoided, visitsMax: CLAIM_VISITS_MAX }) !== undefined;
 }
 
 /** Returns the number of a tile's room. */

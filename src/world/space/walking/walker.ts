@@ -20,6 +20,8 @@ export type StepVerdict = 'same-room' | 'other-room' | 'too-fast' | 'blocked';
 export class Walker implements Followed {
   /** The region replaces it when the log is restored. */
   map: OpenMap;
+  /** The length of the last accepted step, with its detour. */
+  stepTiles = 0;
   readonly #pace: Pace;
   readonly #follower: MapFollower;
   #detours: Detours | undefined;
@@ -77,11 +79,17 @@ export class Walker implements Followed {
     const mm = unitsAlong(from, bends, to) * scale;
     if (mm > allowedMm) return this.#refuse('blocked', nowMs);
     this.#pace.charge(mm);
+    this.stepTiles = mm / scale / tiles.plot.unitsPerTile;
     const { north, east } = this.#withinSpeed(believed(reported, to.lat), scale);
     this.#turn(bends, to, { lat: to.lat, lon: to.lon, north, east, atMs: reported.atMs }, nowMs);
     const missesDoors =
       isPlain || [...bends, to].every((end, leg) => tiles.canStep(bends[leg - 1] ?? from, end, doors));
     return missesDoors && !doors.has(tiles.tileAt(from)) ? 'same-room' : 'other-room';
+  }
+
+  /** A rule may have built an obstacle on the predicted way. */
+  lookAgain(): void {
+    if (this.#clearUntilMs < Infinity) this.#clearUntilMs = -Infinity;
   }
 
   /** The player stands at the last accepted place. */

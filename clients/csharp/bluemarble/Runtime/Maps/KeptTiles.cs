@@ -11,15 +11,15 @@ namespace BlueMarble
         public readonly string Hash;
         public readonly int Width;
         public readonly int Height;
-        /// <summary>Row by row from the top.</summary>
+        /// <summary>Row by row from the top. It's empty for a blank map, which is ground everywhere.</summary>
         public readonly byte[] Tiles;
 
-        public FetchedGrid(string hash, int width, int height)
+        public FetchedGrid(string hash, int width, int height, bool isBlank = false)
         {
             Hash = hash;
             Width = width;
             Height = height;
-            Tiles = new byte[width * height];
+            Tiles = new byte[isBlank ? 0 : width * height];
         }
 
         /// <summary>The first tile that is still missing.</summary>
@@ -61,9 +61,9 @@ namespace BlueMarble
         private readonly List<FetchedGrid> _grids = new List<FetchedGrid>();
 
         /// <summary>Returns the map's grid, which may still lack tiles.</summary>
-        public FetchedGrid Of(string hash, int width, int height)
+        public FetchedGrid Of(string hash, int width, int height, bool isBlank)
         {
-            FetchedGrid grid = _grids.Find(each => each.Hash == hash && each.Width == width && each.Height == height) ?? new FetchedGrid(hash, width, height);
+            FetchedGrid grid = _grids.Find(each => each.Hash == hash && each.Width == width && each.Height == height) ?? new FetchedGrid(hash, width, height, isBlank);
             _grids.Remove(grid);
             _grids.Add(grid);
             int count = 0;

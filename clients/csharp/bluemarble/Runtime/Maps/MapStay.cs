@@ -1,7 +1,8 @@
 // Follows the player from map to map: it takes the gateway's news, fetches the tiles, and judges corrections.
 //
 // `Position` owns one. It has no effect until the game enters without a place.
-// Invariants: only the latest push decides the map. The game gets a map only with all its tiles, and can't move before.
+// Invariants: only the latest push decides the map. The game gets a map only with all its drawn tiles and the
+// chunks around the player, and can't move before.
 using System;
 using System.Collections.Generic;
 
@@ -12,6 +13,9 @@ namespace BlueMarble
         // The pause after a page of tiles that didn't come.
         private const int AgainMs = 1000;
         private const int SideTilesMax = 2048;
+        private const int BlankSideTilesMax = 16384;
+        // A call of `EnterMapAsync` waits this long for a map with layers.
+        private const int ChunksWaitMs = 15000;
         private const double Never = double.PositiveInfinity;
 
         private readonly Session _session;
@@ -20,10 +24,12 @@ namespace BlueMarble
         private readonly Action<PlayerMap> _shown;
         private readonly Action<Correction> _corrected;
         private readonly KeptTiles _kept = new KeptTiles();
+        private readonly KnownChunks _chunks = new KnownChunks();
         // Each waits for the tiles on behalf of a call of `EnterMapAsync`.
         private readonly List<Action<bool>> _waiting = new List<Action<bool>>();
         private bool _isFetching;
         private double _fetchAtMs = Never;
+        private double _giveUpAtMs = Never;
         // The game hears of this move once the tiles are there.
         private Correction? _untoldMove;
         // A correction has reported this move before its push.
@@ -42,16 +48,17 @@ namespace BlueMarble
         public PlayerMap Current { get; private set; }
 
         /// <summary>The same map once it has all its tiles.</summary>
-        public PlayerMap Map => Current != null && Current.Lines.Grid.IsComplete ? Current : null;
+        public PlayerMap Map => Current != null && Current.Lines.Grid.IsComplete && (!Current.HasLayers || Current.Chunks?.WasComplete == true) ? Current : null;
 
         /// <summary>Takes the value of the push `position.map`. While the player appears, its place is no move.</summary>
         public void Heard(JsonValue news, bool isAppearing)
         {
             if (!IsValid(news)) return;
-            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong);
+            FetchedGrid grid = _kept.Of(news["hash"].AsString, (int)news["width"].AsLong, (int)news["height"].AsLong, news["isBlank"].AsBool);
             Place origin = Place.FromJson(news["origin"]);
-            bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin;
-            if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, news["unitsPerTile"].AsLong), _things);
+            bool isSameMap = Current?.Lines.Grid == grid && Current.Id == news["id"].AsLong && Current.Lines.Origin == origin &&
+                Current.HasLayers == news["hasLayers"].AsBool;
+            if (!isSameMap) Current = new PlayerMap(news, new TileLines(grid, origin, news["unitsPerTile"].AsLong), _things, _chunks);
             Current.Heard(news);
             if (!news["place"].IsNull)
             {
@@ -63,7 +70,29 @@ namespace BlueMarble
             ShowOrFetch();
         }
 
-        /// <summary>Calls back once the map is there, or once a page has failed. The client goes on fetching then.</summary>
+        /// <summary>Takes the value of the push `position.chunks`. Returns the game's event, or null.</summary>
+        public TilesChange HeardChunks(JsonValue news)
+        {
+            bool wasShown = Map != null;
+            ChunksChange change = _chunks.Heard(news);
+            if (change == null || Map?.Chunks == null) return null;
+            if (!wasShown || change.HasOtherSource)
+            {
+                ShowOrFetch();
+                return null;
+            }
+            bool isEmpty = change.Loaded.Count + change.Changed.Count + change.Forgotten.Count == 0;
+            return isEmpty ? null : new TilesChange(Map.AreasOf(change.Loaded), change.Changed, Map.AreasOf(change.Forgotten));
+        }
+
+        /// <summary>Ends the waits for chunks that are overdue, also without a connection.</summary>
+        public void LimitWait(double nowMs)
+        {
+            _giveUpAtMs = _waiting.Count > 0 && Current.HasLayers ? Math.Min(_giveUpAtMs, nowMs + ChunksWaitMs) : Never;
+            if (_giveUpAtMs <= nowMs) EndWaiting(false);
+        }
+
+        /// <summary>Calls back once the map is there, a page has failed, or chunks are overdue. The client goes on fetching then.</summary>
         public void WhenShown(Action<bool> then)
         {
             if (Current == null || Map != null) then(Map != null);
@@ -80,6 +109,7 @@ namespace BlueMarble
         public void Forget()
         {
             Current = null;
+            _chunks.Forget();
             _untoldMove = null;
             _toldMove = null;
             EndWaiting(false);
@@ -104,10 +134,11 @@ namespace BlueMarble
         }
 
         private static bool IsValid(JsonValue news) =>
-            news["hash"].AsString != null && news["name"].AsString != null && IsSide(news["width"].AsLong) && IsSide(news["height"].AsLong) &&
+            news["hash"].AsString != null && news["name"].AsString != null && IsSide(news, "width") && IsSide(news, "height") &&
             news["unitsPerTile"].AsLong > 0 && news["metresPerTile"].AsDouble > 0 && news["speed"].AsDouble >= 0 && !news["origin"].IsNull;
 
-        private static bool IsSide(long tiles) => tiles >= 1 && tiles <= SideTilesMax;
+        private static bool IsSide(JsonValue news, string side) =>
+            news[side].AsLong >= 1 && news[side].AsLong <= (news["isBlank"].AsBool ? BlankSideTilesMax : SideTilesMax);
 
         private void Report(Correction correction)
         {
@@ -132,7 +163,7 @@ namespace BlueMarble
         private void Fetch()
         {
             _fetchAtMs = Never;
-            if (Current == null || Map != null || _isFetching) return;
+            if (Current == null || Current.Lines.Grid.IsComplete || _isFetching) return;
             _isFetching = true;
             Ask(Current.Lines.Grid);
         }
@@ -164,6 +195,7 @@ namespace BlueMarble
         {
             Action<bool>[] waiting = _waiting.ToArray();
             _waiting.Clear();
+            _giveUpAtMs = Never;
             foreach (Action<bool> then in waiting) then(hasMap);
         }
     }

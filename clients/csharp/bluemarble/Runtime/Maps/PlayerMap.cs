@@ -1,6 +1,6 @@
 // Shows a game the map that its player is on, with everything measured in tiles.
 //
-// `MapStay` makes one for each map that the player comes to. None of its methods allocates.
+// `MapStay` makes one for each map that the player comes to. Only `Areas` allocates.
 using System;
 using System.Collections.Generic;
 using System.Globalization;
@@ -14,7 +14,7 @@ namespace BlueMarble
     public struct TilePoint
     {
         // No game has a reason to name a point farther from a map's corner.
-        private const int CoordinateMax = 10000;
+        private const int CoordinateMax = 20000;
 
         /// <summary>Makes a point.</summary>
         public TilePoint(double x, double y)
@@ -46,16 +46,20 @@ namespace BlueMarble
 
         private readonly InSight<Thing> _things;
         private readonly HashSet<int> _closed = new HashSet<int>();
+        private readonly KnownChunks _chunks;
         private IReadOnlyList<JsonValue> _doors;
         private bool _knowsDoors;
 
-        internal PlayerMap(JsonValue news, TileLines lines, InSight<Thing> things)
+        internal PlayerMap(JsonValue news, TileLines lines, InSight<Thing> things, KnownChunks chunks)
         {
             Id = news["id"].AsLong;
             Name = news["name"].AsString;
             IsInstance = news["isInstance"].AsBool;
             Lines = lines;
             _things = things;
+            if (!news["hasLayers"].AsBool) return;
+            _chunks = chunks;
+            lines.StopsAt = (x, y) => Chunks?.ValueAt(0, x, y) ?? (KnownChunks.StopsSteps | KnownChunks.StopsSight);
         }
 
         /// <summary>The number of this map or instance. No other one ever gets it.</summary>
@@ -79,6 +83,14 @@ namespace BlueMarble
         /// <summary>The player's top speed, in tiles per second.</summary>
         public double Speed => MetresPerSecond / MetresPerTile;
 
+        /// <summary>The client knows the layers in these areas around the player. All other tiles of a map with layers count as blocked.</summary>
+        public IReadOnlyList<TileArea> Areas => Chunks == null ? new List<TileArea>() : AreasOf(Chunks.All);
+
+        internal bool HasLayers => _chunks != null;
+
+        /// <summary>It's null while the client has no chunks of this map.</summary>
+        internal KnownChunks Chunks => HasLayers && _chunks.BelongTo(Id, Lines.Grid.Hash) ? _chunks : null;
+
         internal double MetresPerSecond { get; private set; }
 
         // The numbers of the tiles that doors close now.
@@ -97,19 +109,19 @@ namespace BlueMarble
             }
         }
 
-        /// <summary>The kind of the tile under a point. Everything outside the map is a wall.</summary>
+        /// <summary>The tile under a point as it's drawn, without layers. Everything outside the map is a wall.</summary>
         public TileKind TileAt(TilePoint point) => Lines.KindOf(Lines.TileAt(PlaceOf(point)));
 
         /// <summary>Whether a door closes the tile under a point. A door that is out of sight counts as open.</summary>
         public bool IsClosed(TilePoint point) => Closed.Contains(Lines.TileAt(PlaceOf(point)));
 
-        /// <summary>Whether a player can stand at a point: on ground, and in no closed door.</summary>
-        public bool IsFree(TilePoint point) => TileAt(point) == TileKind.Ground && !IsClosed(point);
+        /// <summary>Whether a player can stand at a point: on ground that no layer and no closed door blocks.</summary>
+        public bool IsFree(TilePoint point) => Lines.IsFree(Lines.TileAt(PlaceOf(point)), Closed);
 
         /// <summary>Whether a player can walk the straight line.</summary>
         public bool CanStep(TilePoint from, TilePoint to) => CanStepBetween(PlaceOf(from), PlaceOf(to));
 
-        /// <summary>Whether no wall and no closed door lies on the straight line. Water doesn't stop sight.</summary>
+        /// <summary>Whether no wall, layer or closed door hides the straight line. Water doesn't stop sight.</summary>
         public bool CanSee(TilePoint from, TilePoint to) => Lines.CanSee(PlaceOf(from), PlaceOf(to), Closed);
 
         /// <summary>Where a step ends: at <paramref name="wanted"/> if the line is free, otherwise along the wall or in front of it.</summary>
@@ -138,6 +150,9 @@ namespace BlueMarble
 
         /// <summary>Whether a place lies on this map, and not on another plot.</summary>
         internal bool Holds(Place place) => Lines.TileAt(place) >= 0;
+
+        internal List<TileArea> AreasOf(IEnumerable<Chunk> chunks) => new List<Chunk>(chunks).ConvertAll(chunk =>
+            new TileArea(chunk.Left, chunk.Top, Math.Min(Chunk.Side, Width - chunk.Left), Math.Min(Chunk.Side, Height - chunk.Top)));
 
         internal bool CanStepBetween(Place from, Place to) => Lines.CanStep(from, to, Closed);
 

@@ -17,6 +17,9 @@ namespace BlueMarble
         /// <summary>The player has come to a map, or their speed or the map's tiles have changed. It also fires after a reconnect.</summary>
         public event Action<PlayerMap> MapChanged;
 
+        /// <summary>Layers have changed near the player, or the player has come near other parts of them.</summary>
+        public event Action<TilesChange> TilesChanged;
+
         /// <summary>The player's map. It's null until <see cref="EnterMapAsync"/> ends, and while the tiles of the next map load.</summary>
         public PlayerMap Map
         {
@@ -28,6 +31,9 @@ namespace BlueMarble
         {
             get { lock (_main.Gate) return _lane.Place == null ? null : _stay.Map?.PointOf(_lane.Place.Value); }
         }
+
+        /// <summary>Returns a layer by its feature and name, such as "building.land".</summary>
+        public MapLayer Layer(string name) => new MapLayer(this, name);
 
         /// <summary>In a world with maps, puts the player where the world has them. It ends once <see cref="Map"/> is there.</summary>
         public Task<Outcome<Entered, PositionRefusal>> EnterMapAsync(CancellationToken cancel = default(CancellationToken))
@@ -80,6 +86,26 @@ namespace BlueMarble
             if (_lane.Place == null) return null;
             if (_stay.Current == null) throw new InvalidOperationException("Tiles need a map: enter with EnterMapAsync, or pass a Place.");
             return _stay.Map;
+        }
+
+        // Released gateways refuse any argument of `position.appear`. So the client names layers only if the world asks.
+        private Action CallToEnter(Place? place, long wish, Action<Outcome> settle)
+        {
+            if (place != null) return _session.Call(Enter.Name, CallFacts.Position, place.Value.ToJson(), null, settle);
+            Action giveUpSecond = null;
+            Action giveUpFirst = _session.Call(Appear.Name, CallFacts.Position, null, null, outcome =>
+            {
+                if (!outcome.IsRejectedFor("needs-layers")) settle(outcome);
+                else if (wish == _wishes) giveUpSecond = _session.Call(Appear.Name, CallFacts.Position, JsonValue.Object().With("layers", true), null, settle);
+                else settle(Outcome.Unavailable(0));
+            });
+            return () => (giveUpSecond ?? giveUpFirst)?.Invoke();
+        }
+
+        private void HeardOfChunks(JsonValue news)
+        {
+            TilesChange change = _isOut ? null : _stay.HeardChunks(news);
+            if (change != null) _main.Post(() => TilesChanged?.Invoke(change));
         }
 
         private void HeardOfMap(JsonValue news)

@@ -11,6 +11,8 @@ namespace BlueMarble
         public readonly FetchedGrid Grid;
         public readonly Place Origin;
         public readonly long UnitsPerTile;
+        /// <summary>Returns what the layers stop on a tile. It's null for a map without layers.</summary>
+        public Func<int, int, uint> StopsAt;
 
         public TileLines(FetchedGrid grid, Place origin, long unitsPerTile)
         {
@@ -28,7 +30,10 @@ namespace BlueMarble
         /// <summary>Returns the number of the tile under a place, or -1 outside the map.</summary>
         public int TileAt(Place place) => Tile(TilesIn((long)place.Lon - Origin.Lon), TilesIn((long)Origin.Lat - place.Lat));
 
-        public TileKind KindOf(int tile) => tile < 0 ? TileKind.Wall : (TileKind)Math.Min(Grid.Tiles[tile], (byte)TileKind.Wall);
+        public TileKind KindOf(int tile) =>
+            tile < 0 ? TileKind.Wall : Grid.Tiles.Length == 0 ? TileKind.Ground : (TileKind)Math.Min(Grid.Tiles[tile], (byte)TileKind.Wall);
+
+        public bool IsFree(int tile, HashSet<int> closed) => tile >= 0 && !Stops(tile % Grid.Width, tile / Grid.Width, TileKind.Ground, closed);
 
         /// <summary>The first tile doesn't count, so a player can leave a closing door.</summary>
         public bool CanStep(Place from, Place to, HashSet<int> closed) => IsClear(from, to, TileKind.Ground, closed);
@@ -103,15 +108,18 @@ namespace BlueMarble
                     y += stepY;
                     toEdgeY += 2 * side;
                 }
-                if (Stops(x, y, highest, closed)) return false;
+                if (Stops(x, y, highest, closed, x == endX && y == endY)) return false;
             }
             return true;
         }
 
-        private bool Stops(long x, long y, TileKind highest, HashSet<int> closed)
+        private bool Stops(long x, long y, TileKind highest, HashSet<int> closed, bool isLast = false)
         {
             int tile = Tile(x, y);
-            return KindOf(tile) > highest || closed.Contains(tile);
+            if (KindOf(tile) > highest || closed.Contains(tile)) return true;
+            // A layer never hides the last tile of a line.
+            if (StopsAt == null || (isLast && highest != TileKind.Ground)) return false;
+            return (StopsAt((int)x, (int)y) & (highest == TileKind.Ground ? KnownChunks.StopsSteps : KnownChunks.StopsSight)) != 0;
         }
 
         // Rounds down, also below zero.

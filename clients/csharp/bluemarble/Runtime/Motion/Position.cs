@@ -96,6 +96,7 @@ namespace BlueMarble
             {
                 if (push == "position.entered") Crossed(new Entered(value));
                 if (push == "position.map") HeardOfMap(value);
+                if (push == "position.chunks") HeardOfChunks(value);
             };
         }
 
@@ -198,6 +199,7 @@ namespace BlueMarble
             _things.All.Map = _stay.Current;
             _others.Pump(_stay, nowMs);
             if (_isOut) _things.Forget();
+            _stay.LimitWait(nowMs);
             if (_session.State != ClientState.Ready) return;
             _stay.Pump(nowMs);
             if (_askAtMs <= nowMs && !_isAskingForThings) AskForThings();
@@ -250,7 +252,7 @@ namespace BlueMarble
             _isOut = false;
             _entering++;
             _wantsMap = place == null;
-            return _session.Call(_wantsMap ? Appear.Name : Enter.Name, CallFacts.Position, place?.ToJson(), null, outcome =>
+            return CallToEnter(place, wish, outcome =>
             {
                 _entering--;
                 // A gateway of an earlier release doesn't know the call. No world with maps has such a gateway.
