@@ -71,6 +71,8 @@ export class DevFolder {
   readonly key: Uint8Array;
   readonly #basePort: number;
   readonly #control: ControlServer;
+  /** A gateway asks for these after each save. The kept copy would have to load all maps again. */
+  readonly #logIns = new Map<string, LogIns>();
   #world: World | undefined;
 
   private constructor({
@@ -129,6 +131,7 @@ export class DevFolder {
     const times = namesIn(codeFolder(this.path)).filter((name) => name.startsWith(digest)).length;
     const file = { ...read, digest: `${digest}-${times}` };
     keepCode(this.path, file);
+    this.#logIns.set(file.digest, file.logIns);
     return file;
   }
 
@@ -139,7 +142,8 @@ export class DevFolder {
 
   /** By which other services players log in, by the code of then. */
   logInsOf(digest: string): LogIns {
-    return isCodeKept(this.path, digest) ? trackedLogIns(keptLogIns(this.path, digest)) : {};
+    if (!isCodeKept(this.path, digest)) return {};
+    return trackedLogIns(this.#logIns.get(digest) ?? keptLogIns(this.path, digest));
   }
 
   /** Returns the skips that `bluemarble skip` has stored here. */

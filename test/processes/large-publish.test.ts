@@ -27,7 +27,7 @@ export default world({ field: feature('regional', { maps }).queries({ look: () =
 
 function mapWith(rocks: number): string {
   return `<map width="${SIDE}" height="${SIDE}" tilewidth="1" tileheight="1">
-<objectgroup name="rocks"><object id="1" x="5" y="5" width="${rocks}" height="1"/></objectgroup></map>`;
+<objectgroup name="rocks"><object id="1" x="${20 - rocks}" y="5" width="${2 * rocks}" height="1"/></objectgroup></map>`;
 }
 
 test(
@@ -40,7 +40,7 @@ test(
     const publishedKb = async (): Promise<number> => {
       const { code, out, err } = await operator.run(...PUBLISH);
       assert.equal(code, 0, out + err);
-      t.diagnostic(err);
+      t.diagnostic(/Sent .*/.exec(err)?.[0] ?? err);
       return Number(/Sent (\d+) KB/.exec(err)?.[1]);
     };
     for (const name of NAMES.slice(1)) save(`${name}.tmx`, mapWith(9));

@@ -66,7 +66,7 @@ function whyInDoubt(map: TiledMap, rows: readonly string[]): string | undefined 
     ? undefined
     : map.layers.find((layer) => isCollisions(layer) && kindsOn(map, layer) > 1);
   if (mixed !== undefined)
-    return `the layer ${shown(mixed.path.join('/'))} has different ${mixed.hasTiles ? 'tiles' : 'classes'}, and some may not block`;
+    return `the layer ${shown(mixed.path.join('/'))} has different ${mixed.hasTiles ? 'tiles' : 'classes'}, and some may be ground`;
   const taken = rows.join('');
   const rival = suspectsIn(map).find((pick) => {
     const other = orRefusal(() => paintBlocks(map, { walls: [pick], water: [], ground: [] }).rows.join(''));

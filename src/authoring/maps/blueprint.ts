@@ -14,7 +14,7 @@ import {
   WATER,
 } from '../../base/tile-grid.ts';
 import { type Blueprint, OBJECT_IDS } from '../../world/maps/atlas.ts';
-import { knownGrid } from '../../world/maps/known-grids.ts';
+import { knownEditions, knownGrids } from '../../world/maps/known-grids.ts';
 import { MAP_METRES_MAX } from '../../world/maps/plot-grid.ts';
 
 /** How a world uses a map. */
@@ -30,7 +30,10 @@ export interface MapUse {
 
 export function blueprintOf(data: MapData, use: MapUse): Blueprint {
   const { name, isInstanced, metresPerTile, shift } = use;
-  const { grid, digest } = knownGrid(name, data.rows, () => ({ grid: gridOf(data.rows), digest: digestOf(data.rows) }));
+  const { grid, digest } = knownGrids.of(name, data.rows, () => ({
+    grid: gridOf(data.rows),
+    digest: digestOf(data.rows),
+  }));
   const metres = Math.max(grid.width, grid.height) * metresPerTile;
   if (metres > MAP_METRES_MAX) {
     throw new InvalidInputError(
@@ -56,8 +59,9 @@ export function blueprintOf(data: MapData, use: MapUse): Blueprint {
 }
 
 /** Without `spawns`, the objects imply the spawn point, and the edition stays as released. */
-export function editionOf(map: Pick<Blueprint, 'hash' | 'objects' | 'spawn'>, { spawns }: MapUse): string {
-  return digestOf([map.hash, map.objects, ...(spawns === undefined ? [] : [map.spawn])]);
+export function editionOf(map: Pick<Blueprint, 'hash' | 'objects' | 'spawn'>, { name, spawns }: MapUse): string {
+  const parts = [map.hash, map.objects, ...(spawns === undefined ? [] : [map.spawn])];
+  return knownEditions.of(name, [JSON.stringify(parts)], () => digestOf(parts));
 }
 
 /** Returns 16 hexadecimal digits that name a JSON value. */

@@ -1,6 +1,6 @@
-// Remembers the last grid of each map, so that new code prepares only the maps that have changed.
+// Remembers the last grid and edition of each map, so that new code prepares only the maps that have changed.
 //
-// `blueprint.ts` calls it. The result depends only on the rows, and nothing writes to a grid.
+// `blueprint.ts` calls it. Each result depends only on the given texts, and nothing writes to a grid.
 import type { TileGrid } from '../../base/tile-grid.ts';
 import { MAPS_MAX } from './atlas.ts';
 
@@ -10,22 +10,33 @@ export interface KnownGrid {
   readonly digest: string;
 }
 
-/** The name that was used last comes last. */
-const known = new Map<string, KnownGrid & { readonly rows: readonly string[] }>();
+class LastResults<Result> {
+  /** The name that was used last comes last. */
+  readonly #known = new Map<string, { readonly texts: readonly string[]; readonly result: Result }>();
 
-/** Calls `prepare` unless the map of this name had the same rows the last time. */
-export function knownGrid(name: string, rows: readonly string[], prepare: () => KnownGrid): KnownGrid {
-  const last = known.get(name);
-  const isSame = last?.rows.length === rows.length && rows.every((row, y) => row === last.rows[y]);
-  const found = isSame && rows.length > 0 ? last : { ...prepare(), rows };
-  known.delete(name);
-  known.set(name, found);
-  // With less room, one renamed map would push out each following map just before its turn.
-  if (known.size > 2 * MAPS_MAX) known.delete(known.keys().next().value ?? name);
-  return found;
+  /** Calls `prepare` unless the map of this name had the same texts the last time. */
+  of(name: string, texts: readonly string[], prepare: () => Result): Result {
+    const known = this.#known;
+    const last = known.get(name);
+    const isSame = last?.texts.length === texts.length && texts.every((text, at) => text === last.texts[at]);
+    const found = isSame ? last : { texts, result: prepare() };
+    known.delete(name);
+    known.set(name, found);
+    // With less room, one renamed map would push out each following map just before its turn.
+    if (known.size > 2 * MAPS_MAX) known.delete(known.keys().next().value ?? name);
+    return found.result;
+  }
+
+  clear(): void {
+    this.#known.clear();
+  }
 }
+
+export const knownGrids: LastResults<KnownGrid> = new LastResults();
+export const knownEditions: LastResults<string> = new LastResults();
 
 /** Call it before you measure what a load costs another process. */
 export function forgetGrids(): void {
-  known.clear();
+  knownGrids.clear();
+  knownEditions.clear();
 }

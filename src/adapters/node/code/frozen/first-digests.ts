@@ -10,19 +10,32 @@ export interface Source {
   readonly text: Uint8Array;
 }
 
+type HashText = (text: Uint8Array) => Uint8Array;
+
+const hashAsItIs: HashText = hashing((text) => text);
+const HASHERS = [hashAsItIs, hashing(withLineEnds('\n')), hashing(withLineEnds('\r\n'))];
+
 /** Returns the digest of these bytes, and then those for both kinds of line ends. */
 export function firstDigests(sources: readonly Source[]): readonly string[] {
-  return [(text: Uint8Array) => text, withLineEnds('\n'), withLineEnds('\r\n')].map((convert) =>
-    releasedDigest(sources, convert),
-  );
+  return HASHERS.map((hashText) => releasedDigest(sources, hashText));
 }
 
-function releasedDigest(sources: readonly Source[], convert: (text: Uint8Array) => Uint8Array): string {
+/** Each load gives an unchanged map the same text, so it's hashed only once. */
+function hashing(convert: (text: Uint8Array) => Uint8Array): HashText {
+  const known = new WeakMap<Uint8Array, Uint8Array>();
+  return (text) => {
+    const hash = known.get(text) ?? createHash('sha256').update(convert(text)).digest();
+    known.set(text, hash);
+    return hash;
+  };
+}
+
+function releasedDigest(sources: readonly Source[], hashText: HashText): string {
   const hash = createHash('sha256');
   for (const { file, name, text } of named(sources).toSorted((a, b) => (a.file < b.file ? -1 : 1))) {
     // Git converts the line ends of a project, and npm leaves those of packages alone.
-    const content = file.includes(`${sep}node_modules${sep}`) ? text : convert(text);
-    hash.update(`${name}\n`).update(createHash('sha256').update(content).digest());
+    const content = file.includes(`${sep}node_modules${sep}`) ? hashAsItIs(text) : hashText(text);
+    hash.update(`${name}\n`).update(content);
   }
   return hash.digest('hex');
 }
