@@ -1,6 +1,6 @@
 // Finds kept files by their content, so that a new version of the code stores and sends only what has changed.
 //
-// Versions share a file by a hard link. Each folder stays complete, so backups and earlier releases read it as before.
+// Versions share a file by a hard link. Each folder stays complete, so no reader needs to know of that.
 // Nothing writes to a kept file in place. Each file is hashed when it's found, so a damaged one is never passed on.
 import { linkSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
