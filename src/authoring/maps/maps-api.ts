@@ -68,7 +68,10 @@ export interface Maps<Name extends string = string, Instanced extends string = s
    * Opens an instance of a map. It closes after `lastsMs`, or after five minutes without players. Returns `undefined` if
    * 2,000 instances are open. With `partOf`, it's a further floor of that instance: a player on any floor keeps all open.
    */
-  open(name: Instanced, options?: { readonly lastsMs?: number; readonly partOf?: Pick<GameMap, 'id'> | undefined }): GameMap<Name> | undefined;
+  open(
+    name: Instanced,
+    options?: { readonly lastsMs?: number; readonly partOf?: Pick<GameMap, 'id'> | undefined },
+  ): GameMap<Name> | undefined;
   /** Closes an instance now, or after `inMs` at the latest. Its players go back, and its things are deleted. */
   close(instance: Pick<GameMap, 'id'>, options?: { readonly inMs?: number }): void;
   /** Sets a player's top speed, from 0 to 15 metres per second. It lasts until you set another. */

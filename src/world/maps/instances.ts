@@ -40,7 +40,12 @@ export class Instances {
   readonly #copies: PlotCopies;
   readonly #floors: Floors;
 
-  constructor(plots: PlotRegister, stays: Stays, visitors: Visitors, { copies, floors }: { copies: PlotCopies; floors: Floors }) {
+  constructor(
+    plots: PlotRegister,
+    stays: Stays,
+    visitors: Visitors,
+    { copies, floors }: { copies: PlotCopies; floors: Floors },
+  ) {
     this.#floors = floors;
     this.#copies = copies;
     this.#plots = plots;
@@ -140,7 +145,8 @@ export class Instances {
 
   /** After an outage, a floor waits for the news of floors in other zones. */
   #emptySinceMs({ id, emptySinceMs, dueAtMs }: PlotRow, nowMs: number): number {
-    const mayLackNews = this.#copies.link !== undefined && this.#floors.rows.has(id) && nowMs - (dueAtMs ?? nowMs) > LATE_MS;
+    const mayLackNews =
+      this.#copies.link !== undefined && this.#floors.rows.has(id) && nowMs - (dueAtMs ?? nowMs) > LATE_MS;
     return Math.max(emptySinceMs ?? nowMs, mayLackNews ? nowMs - EMPTY_MS + VISITED_MS : 0);
   }
 

@@ -11,8 +11,7 @@ export function savedPlots(create: (needed: NeededStates) => Plots): Saved {
   const inUse = ofTables<TablesState>(create);
   const load: Feature<Plots>['load'] = function* (reader, needed) {
     const plots = create(needed);
-    for (const table of plots.tables)
-      if (isInUse(plots, table)) yield* table.load(reader);
+    for (const table of plots.tables) if (isInUse(plots, table)) yield* table.load(reader);
     plots.undoLog.follow();
     return plots;
   };
