@@ -59,6 +59,7 @@ export { type PlayerNames, playerNames } from './authoring/player-names.ts';
 export { type Positions, positions } from './authoring/positions.ts';
 export { type Event, event, eventTo, type Push, push } from './authoring/push.ts';
 export { reject } from './authoring/reject.ts';
+export type { StackCounts } from './wire/economy/goods.ts';
 export type { Cost, CostRefusal } from './authoring/region-goods/cost-types.ts';
 export type { Order, OrderRefusal, RegionGoods } from './authoring/region-goods/order-types.ts';
 export type { Answering, Ask, Asked, Replied, RequestCall } from './authoring/request-types.ts';

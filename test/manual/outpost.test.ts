@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import outpost from '../../examples/outpost.ts';
 import { LinkedHomes } from '../support/linked-homes.ts';
+import { EconomyReplay, economyScopeOf } from '../../src/world/checks/economy-replay.ts';
+import { onlyThese } from '../../src/world/feature-versions.ts';
 
 test('a player of another shard chops, builds and stores without waiting for the first answer', () => {
   const homes = new LinkedHomes(outpost);
@@ -16,4 +18,9 @@ test('a player of another shard chops, builds and stores without waiting for the
   homes.pass(1_000);
   assert.deepEqual(region.query(1, 'outpost.look', { id }).value.stacks, { wood: 2 });
   assert.deepEqual([homes.goodsOf(1).stacks, homes.faults], [[{ kind: 'wood', count: 1, locked: 0 }], []]);
+  // `sim` and `chaos` judge a world by this replay.
+  const replay = new EconomyReplay(economyScopeOf([outpost]) ?? assert.fail());
+  for (const { here, features, entries } of homes.logs) replay.replay(here, onlyThese(features), entries);
+  const { stacks, audit, requests, openRequests, activity } = replay.findings();
+  assert.deepEqual([[...stacks, ...audit, ...requests, ...openRequests], activity.requestsDone], [[], 3]);
 });

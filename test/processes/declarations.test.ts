@@ -28,6 +28,7 @@ test('declarations of a feature have its rows and calls, and nothing of the insi
     'examples/dungeon.d.ts',
     'examples/hunt.d.ts',
     'examples/ladder.d.ts',
+    'examples/outpost.d.ts',
     'examples/stalls.d.ts',
   ]) {
     const text = readFileSync(join(folder, file), 'utf8');
