@@ -313,6 +313,22 @@ test('a player whom a stock guild expels stops seeing its members', { skip: unti
   assert.deepEqual([ann.position.others.size, bob.position.others.size], [0, 0]);
 });
 
+test('a cloak in a row that is too large for its mirror reveals nobody', async () => {
+  const spies = feature('linearizable', { cloaks: table({ player: t.player.key, story: t.text(2_000) }) }).commands({
+    hide: ({ cloaks, player }) => void cloaks.put({ player, story: 'x'.repeat(2_000) }),
+  });
+  const camp = feature('regional', { cloaks: mirror(spies, 'cloaks') }).sight(({ cloaks, player }) => ({
+    shownTo: cloaks.get(player) ? [] : null,
+  }));
+  const game = await simulate(world({ spies, camp }, LEVEL));
+  const [ann, eve] = [await game.player('ann'), await game.player('eve')];
+  await ann.spies.hide().orThrow();
+  for (const each of [ann, eve]) each.position.enter(PARIS);
+  await assert.rejects(game.pass('1 s'), /1,?900/);
+  await game.pass('1 s');
+  assert.throws(() => eve.position.others, /camp sight threw .* too large/);
+});
+
 test("a world is refused if it couldn't keep a secret", () => {
   const columns = { id: t.id, place: t.place, kind: t.int.seen, owner: t.player };
   const refused = [

@@ -72,8 +72,12 @@ function ownParts(parts: Parts, reading: FeatureState['reading'], player: number
 
 function onlyFor(player: number, view: Methods, methods: readonly string[]): Methods {
   const read = (method: string) => (asked: unknown) => {
-    if (asked === player) return view[method]?.(player);
-    throw new InvalidInputError(`.sight reads only its own player's rows: call ${method}(player)`);
+    if (asked !== player)
+      throw new InvalidInputError(`.sight reads only its own player's rows: call ${method}(player)`);
+    // Such a mirror shows no rows, so the rule would miss a cloak.
+    if (method !== 'status' && view['status']?.(player) === 'too-large')
+      throw new InvalidInputError("the player's rows are too large for a mirror: shorten them, or check status first");
+    return view[method]?.(player);
   };
   return Object.fromEntries(methods.map((method) => [method, read(method)]));
 }
