@@ -12,6 +12,7 @@ import {
   decidedSanctions,
   learnSanctions,
   type Sanction,
+  SANCTIONS_AT_ONCE,
   sanctionsKnown,
 } from '../wire/staff/sanction-calls.ts';
 import { ASK_DEADLINE_MS, type Route } from './calls/route.ts';
@@ -88,7 +89,10 @@ export class SanctionsOutbox implements LogOutbox<Delivery, number> {
     };
     const all = after(0);
     this.isIdle = all === undefined;
-    const players = this.isIdle ? undefined : this.#search.next(this.log, this.#o.clock.monotonicMs());
+    // Changes travel in order, so further tombstones would delay the next ban.
+    const isFarBehind = ({ known }: Reader): boolean => after(known ?? 0)?.length === SANCTIONS_AT_ONCE;
+    const mustWait = this.isIdle || this.#readers.values().some(isFarBehind);
+    const players = mustWait ? undefined : this.#search.next(this.log, this.#o.clock.monotonicMs());
     if (players !== undefined)
       this.#ask('command', addTombstones, { to: this.log.number, args: { players } }, () => {});
     if (all === undefined || all.length === 0) {

@@ -165,9 +165,11 @@ export class Sanctions {
       settle: (outcome) => {
         if (outcome.kind !== 'done') return unanswered();
         const { list } = outcome.value;
-        this.#upTo = Math.max(this.#upTo, list.at(-1)?.change ?? 0);
+        const before = this.#upTo;
+        this.#upTo = Math.max(before, list.at(-1)?.change ?? 0);
         this.#take(list);
-        if (list.length === SANCTIONS_AT_ONCE) this.#ask(log, unanswered);
+        // Each look asks too. Only the first answer with a page goes on, or the questions would multiply.
+        if (list.length === SANCTIONS_AT_ONCE && this.#upTo > before) this.#ask(log, unanswered);
       },
     });
   }
