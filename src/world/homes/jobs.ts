@@ -68,6 +68,7 @@ export function pursue(shard: Shard, job: Job, run?: () => void): Outcome | unde
 
 /** Pursues a job that has waited. If that throws, as with a full list of skipped events, the other jobs go on. */
 export function resume(shard: Shard, job: Job): Outcome | undefined {
+  if (job.dueMs && shard.nowMs - job.dueMs >= AWAY_MS / 2) restartWaits(shard, job);
   const takeBack = shard.means.mark();
   try {
     return pursue(shard, job);
@@ -76,6 +77,13 @@ export function resume(shard: Shard, job: Job): Outcome | undefined {
     shard.means.failed(job.work.rule, cause);
     return giveUp(shard, job, { needs: [], dueMs: shard.nowMs + OVERDUE_MS });
   }
+}
+
+/** A job that runs this late shows that its own log was down. That time must not count against other shards. */
+function restartWaits({ state: { peers, loans }, nowMs }: Shard, { needs }: Job): void {
+  for (const { log, pingedMs } of Array.from(peers))
+    if (pingedMs !== null && pingedMs < nowMs) peers.update(log, { pingedMs: nowMs });
+  for (const player of needs) if (loans.get(player)?.isHere === false) loans.update(player, { sinceMs: nowMs });
 }
 
 /** Returns the fault of a rule that needs more slots than the hub can borrow at once. */
