@@ -15,8 +15,9 @@ import type { Residents } from '../../world/space/residents.ts';
 import type { MapRegion } from '../../world/space/walking/map-region.ts';
 
 const ROUND_MS = 50;
-/** A generator may be slow. A round reads chunks for this long, and the others wait. */
-const READ_MS_MAX = 15;
+/** A generator may be slow. A round reads chunks for this share of the time since the last one, and the others wait. */
+const READ_SHARE = 0.3;
+const READ_MS_MAX = 30;
 /** The wait for a confirmation doubles from the first to the second time. */
 const REPEAT_MS_MIN = 400;
 const REPEAT_MS_MAX = 3_200;
@@ -61,7 +62,7 @@ export class ChunkFeed {
   #chunks: WatchedChunks | undefined;
   /** Counts rounds. It begins at the time, so that a space that opens again goes on above it. */
   #serial: number;
-  #roundAtMs = 0;
+  #lastRoundMs = -Infinity;
 
   constructor(options: ChunkFeedOptions) {
     this.#o = options;
@@ -75,13 +76,14 @@ export class ChunkFeed {
       this.#chunks = changes && new WatchedChunks(changes);
     }
     const chunks = this.#chunks;
-    if (chunks === undefined || nowMs < this.#roundAtMs) return;
+    const passedMs = nowMs - this.#lastRoundMs;
+    if (chunks === undefined || passedMs < ROUND_MS) return;
     const { clock, region, residents } = this.#o;
-    this.#roundAtMs = nowMs + ROUND_MS;
+    this.#lastRoundMs = nowMs;
     this.#serial += 1;
     for (const player of region.standing()) this.#follow(player, chunks);
     for (const viewer of this.#viewers.values()) if (!residents.has(viewer.player)) this.#drop(viewer);
-    const untilMs = clock.monotonicMs() + READ_MS_MAX;
+    const untilMs = clock.monotonicMs() + Math.min(READ_MS_MAX, passedMs * READ_SHARE);
     chunks.read(() => clock.monotonicMs() < untilMs);
     for (const [gateway, viewers] of Map.groupBy(this.#dueAt(nowMs), (viewer) => viewer.gateway))
       this.#o.toGateway(gateway, messageFor(viewers, nowMs));
