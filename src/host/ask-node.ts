@@ -20,6 +20,8 @@ import { readable } from '../world/replies.ts';
 import { repeat } from './waits.ts';
 
 const ANSWER_MS_MAX = 1_000;
+/** These routes show players' places. A combined node serves them beside the copies of its logs. */
+const PLACES_PATHS: readonly string[] = ['/v1/share', '/v1/maps'];
 
 /** What a node returns as JSON to anybody; `undefined` where it is gone or late, or breaks off. */
 export function readJsonOf(
@@ -84,9 +86,7 @@ export function forSupervisors(
   }
   // Gateways check the word for players' places, so that word must not open the copies of logs.
   return {
-    get word() {
-      return supervisorToken(read === undefined ? sharedHalfOf(key) : key, topology().salts?.tokens);
-    },
+    wordFor: (path) => supervisorToken(PLACES_PATHS.includes(path) ? sharedHalfOf(key) : key, topology().salts?.tokens),
     answers,
   };
 }

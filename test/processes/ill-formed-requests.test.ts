@@ -60,7 +60,7 @@ test('every route of a node answers ill-formed requests without an internal erro
       ...supervisors.answers.keys(),
       ...calls,
     ]) {
-      const proof = supervisors.answers.has(path) ? supervisors.word : key;
+      const proof = supervisors.answers.has(path) ? supervisors.wordFor(path) : key;
       const requests = Array.from({ length: ROUNDS }, () => oddRequest(path, proof, random));
       for (const status of await statusesOf(world, port, requests)) statuses.add(status);
       mustBeUnharmed(world, path);

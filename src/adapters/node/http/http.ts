@@ -70,7 +70,7 @@ export interface HttpOptions {
 
 /** What is told to whoever knows the word, by path. */
 export interface SupervisorRoutes {
-  readonly word: string;
+  wordFor(path: string): string;
   readonly answers: ReadonlyMap<string, SupervisorAnswer>;
 }
 
@@ -177,7 +177,7 @@ function answerer(
       const reported = supervisors?.answers.get(path);
       if (page !== undefined) send(isRead ? page(routes, query) : READ_ONLY);
       else if (reported !== undefined)
-        answer(request, response, describe(reported, { request, query, word: supervisors?.word ?? '' }));
+        answer(request, response, describe(reported, { request, query, word: supervisors?.wordFor(path) ?? '' }));
       else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath);
       else answer(request, response, hasPlayers ? PLAYERS_ONLY : NO_PLAYERS);
     } catch (cause) {
