@@ -11,6 +11,7 @@ export type Limit =
   | 'edge-sight'
   | 'path-search'
   | 'failed-tiles'
+  | 'abandoned-bags'
   | 'walk-length'
   | 'refusal-detail'
   | 'event-names'

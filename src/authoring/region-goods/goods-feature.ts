@@ -3,9 +3,10 @@
 // `region-goods.ts` adds it. It uses the same methods as a studio's rule, so holds, limits and the audit log apply.
 // 1. An order is decided once, because its event is taken once. It gets one outcome, also if it throws.
 // 2. No time limit ends a reservation here, because its rule may have run. The hub asks the region again instead.
-// 3. The goods of a bag whose row is gone stay for a month, and staff can hand them out.
+// 3. Only staff destroy the goods of a bag whose row is gone, because a restore or a publish may bring the row back.
 import { FIRST_LEVELS } from '../../base/api-level.ts';
 import type { Decision } from '../../base/errors.ts';
+import { noteLimit } from '../../base/reached-limits.ts';
 import { isBoundSession } from '../../wire/calls/command.ts';
 import { column, t } from '../../wire/columns.ts';
 import { bagOf } from '../../wire/economy/bags.ts';
@@ -44,13 +45,13 @@ import type { ItemStake } from '../item-holdings.ts';
 import { type Described, optionsOf } from '../logged-calls.ts';
 import { loggedFeature } from '../logged-feature.ts';
 import { Names } from '../names.ts';
+import { reject } from '../reject.ts';
 import { table } from '../table.ts';
 import { takes } from '../takes.ts';
 import { type Contents, oweContents, oweOutcome } from './contents-feature.ts';
 import type { OrderedWork } from './order-types.ts';
 
 const ASK_AGAIN_MS = 60_000;
-const ABANDONED_MS: number = 30 * 86_400_000;
 const LISTED_MAX = 100;
 /** An outcome must fit in an event. */
 const DETAIL_CHARACTERS_MAX = 200;
@@ -74,7 +75,7 @@ const parts = feature('linearizable', {
     stake: column<string>(text(0, GOODS_BYTES_MAX)),
     asksAt: t.time,
   }),
-  abandoned: table({ bag: t.int.key, endsAt: t.time }),
+  abandoned: table({ bag: t.int.key, reportedAt: t.int }),
 });
 type Context = ContextOf<typeof parts>;
 
@@ -83,9 +84,14 @@ const rules = parts
     if (hasSpareRoom(call, log)) call.entry.emit(reserved, { id, by, refusal: null }, { to: log, keep: 'always' });
     reservations.update(id, { asksAt: now + ASK_AGAIN_MS });
   })
-  .at('abandoned.endsAt', ({ abandoned, goods }, { bag }) => {
-    abandoned.delete(bag);
-    return refusing(goods.take(bagOf(bag, 1), 'all'));
+  .commandsBy('operator', {
+    destroy: takes({ bags: t.distinct(t.int, LISTED_MAX) }, ({ abandoned, goods }, { bags }) => {
+      for (const bag of bags) {
+        if (!abandoned.delete(bag)) return reject('not-abandoned', `bag ${bag} isn't listed, so nothing was destroyed`);
+        goods.take(bagOf(bag, 1), 'all');
+      }
+      return undefined;
+    }),
   })
   .queriesBy('operator', {
     abandoned: takes({ after: t.int.default(0) }, ({ abandoned }, { after }) => abandoned.all(after, LISTED_MAX)),
@@ -130,7 +136,9 @@ function takeOrder(state: FeatureState, order: SentOrder, context: EventContext)
   // A command that doesn't wait for its order has succeeded already, so a later ban doesn't concern it.
   const decision =
     (isAwaited ? barred(by, context) : undefined) ??
-    runFor(state, { by, heedsOwners: !isByStaff }, context, ({ goods }) => {
+    runFor(state, { by, heedsOwners: !isByStaff }, context, ({ goods, abandoned }) => {
+      // A row has these bags. If it's gone by now, the region reports that again when it gets their contents.
+      for (const bag of order.bags) abandoned.delete(bag);
       if (work.kind === 'move') return refusing(goods.move(work.from, work.to, work.stake, work));
       return refusing(
         work.kind === 'give' ? goods.give(work.to, work.given, work.options) : goods.take(work.from, work.stake, work),
@@ -168,8 +176,11 @@ function takeVerdict(state: FeatureState, { id, by, isPaid }: Carried<typeof set
 function takeReview(state: FeatureState, { bag, isGone }: Carried<typeof reviewed>, context: EventContext): void {
   const by = { call: reviewed.name, player: 0, session: 0, number: 0 };
   runFor(state, { by, heedsOwners: false }, context, ({ abandoned, regions: { contents }, now }) => {
-    if (isGone && contents.ledger.isFilled(bag)) abandoned.put({ bag, endsAt: now + ABANDONED_MS });
-    else abandoned.delete(bag);
+    if (!isGone || !contents.ledger.isFilled(bag)) abandoned.delete(bag);
+    else if (abandoned.get(bag) === undefined) {
+      abandoned.insert({ bag, reportedAt: now });
+      noteLimit('abandoned-bags', GOODS);
+    }
   });
   if (!isGone) oweContents(contentsIn(state), bag, context.origin);
 }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, takes, world } from 'bluemarble';
+import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
 import { TIME_ENTRY } from '../../../src/runtime/applied-state.ts';
 import { BOUND_SESSIONS, encodeQuery } from '../../../src/wire/calls/command.ts';
 import { awaitsReply } from '../../../src/wire/events/requests.ts';
@@ -163,28 +164,33 @@ test("a corpse gets all goods before the victim's next order, and rots with them
   assert.deepEqual([camp.look(corpse), camp.abandoned()], ['no-chest', []]);
 });
 
-test('staff recover the goods of a row that a log has lost, for a month', () => {
+test('the goods of a row that a log has lost stay until staff hand them out or destroy them', () => {
   const camp = new Camp();
   const before = camp.region.machine.snapshot();
   for (const player of [ANN, BOB]) camp.ask(player, 'die', { place });
   camp.links.send(EU, ECONOMY);
   camp.region.restore(before);
   camp.pass(1_000);
-  const [{ bag }] = camp.abandoned();
+  camp.pass(400 * 86_400_000);
+  assert.ok(takeReachedLimits().some(({ limit }) => limit === 'abandoned-bags'));
+  const [{ bag }, { bag: other }] = camp.abandoned();
   assert.equal(
     said(
       camp.economy.serve('holdings.move', {
         bag,
         player: BOB,
-        gold: 0,
+        gold: 10,
         items: [],
         stacks: [{ kind: 'wood', count: 20 }],
       }),
     ),
     null,
   );
-  assert.deepEqual([camp.wood(BOB), camp.abandoned().length], [[20, 0], 2]);
-  camp.pass(30 * 86_400_000);
+  camp.pass(1_000);
+  assert.deepEqual([camp.wood(BOB), camp.abandoned().length], [[20, 0], 1]);
+  const destroy = (...bags: number[]): unknown => said(camp.economy.serve('$goods.destroy', { bags }));
+  assert.deepEqual([destroy(other, bag), destroy(other)], ['not-abandoned', null]);
+  camp.pass(1_000);
   assert.deepEqual(camp.abandoned(), []);
 });
 
