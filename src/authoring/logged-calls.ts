@@ -45,8 +45,8 @@ import { ownerIn } from './homes/owned-events.ts';
 import { NOT_HERE } from '../wire/accounts/region-visits.ts';
 import { type Columns, keptSchema } from '../wire/columns.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
-import { withCost, withoutAsk } from './region-goods/costs.ts';
-import { listsGoods } from './region-goods/region-part.ts';
+import { runCostly, withCost } from './region-goods/costs.ts';
+import { bagRefusalsOf, listsGoods } from './region-goods/region-part.ts';
 
 // Logs are replayed to what they came to, so these figures stay as they are.
 /** How many due rows one entry of the log sees to: the next entry goes on. */
@@ -104,10 +104,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, made: Command<F
   const apply: typeof made.apply = (state, args, context) => {
     // The player may have left while the economy reserved the cost.
     if (isOutside?.(state, context.player) === true) return rejected(NOT_HERE);
-    return awaiting(
-      state,
-      runRule(state, context, options, (given) => run(withoutAsk(given), args)),
-    );
+    return runRule(state, context, options, (given) => runCostly(state, run, given, args));
   };
   return withCost(made, { costs: run.costs, options, apply });
 }
@@ -123,7 +120,9 @@ export function commandOf(o: Described, call: string, run: Run): Command<Feature
   const by = plan.callers[call] ?? 'player';
   const mayAsk = requests !== undefined && plan.guarantee === 'regional' && by === 'player';
   const asking = mayAsk ? applyAsking({ requests, feature, command: call, run, options }) : undefined;
-  const made = command(by, shapeOf(run), asking ?? apply);
+  const bare = command(by, shapeOf(run), asking ?? apply);
+  const ofBags = run.answered === undefined ? [] : bagRefusalsOf(plan);
+  const made = ofBags.length === 0 ? bare : { ...bare, refusals: [...new Set([...bare.refusals, ...ofBags])] };
   const plainCommand = lookingCommand(
     options.at,
     plan,

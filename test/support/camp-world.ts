@@ -61,7 +61,7 @@ export const campOf = (price = 5) =>
         { takes: { place: t.place }, returns: t.int, refuses: ['too-far'], costs: () => ({ stacks: { wood: price } }) },
         ({ chests, isNear }, { place }) => (isNear(place, 5) ? chests.insert({ place }).id : reject('too-far')),
       ),
-      craft: takes({ axes: t.int }, ({ goods, player }, { axes }) => goods.give(player, 'axe', { count: axes }), {
+      craft: takes({ axes: t.int }, ({ goods, player }, { axes }) => void goods.give(player, 'axe', { count: axes }), {
         costs: ({ axes }) => ({ stacks: { wood: axes } }),
       }),
     })

@@ -153,7 +153,7 @@ type Refused = Extract<Decision<never>, { readonly kind: 'rejected' }>;
 
 /** If a publish has changed the command's arguments or its cost, the player must call again. */
 function runPaid({ by, kept }: OpenCost, context: EntryContext): Verdict {
-  const { form, args: bytes, stake, seen } = JSON.parse(kept ?? '') as Waiting;
+  const { form, args: bytes, stake, seen } = JSON.parse(kept) as Waiting;
   const { feature, command } = namesIn(by.call);
   const part = partNamed(feature, context);
   const call = part?.feature.commands[command] as Costly | undefined;
@@ -163,7 +163,6 @@ function runPaid({ by, kept }: OpenCost, context: EntryContext): Verdict {
   const within = nestedContext(nestedContextOf(context), by.session, by.number);
   const own = { ...context, ...seen, origin: undefined, player: playerId(by.player), within };
   const decision = call.paid.apply(part.state as FeatureState, args, own as CommandContext);
-  if (decision === AWAITS_REPLY) return { stage: 'paid', kept: null };
   const reply = sendable(replyOf({ part, call }, decision, 0), context.here);
   return { stage: decision.kind === 'done' ? 'paid' : 'refunded', kept: octetText(reply) };
 }
@@ -173,8 +172,17 @@ export function namesIn(call: string): { readonly feature: string; readonly comm
   return { feature: call.slice(0, dot), command: call.slice(dot + 1) };
 }
 
+/** Runs the rule of a command with costs. It must answer by itself, because a later refusal couldn't undo it. */
+export function runCostly({ call }: FeatureState, run: Run, context: object, args: unknown): unknown {
+  const result = run(withoutAsk(context), args);
+  if (call.orders?.has(result) !== true) return result;
+  throw new InvalidInputError(
+    "a command with costs can't return an order, because the player would pay for a refusal: swap goods in a request",
+  );
+}
+
 /** A part with the name `ask` keeps it. */
-export function withoutAsk(context: object): object {
+function withoutAsk(context: object): object {
   return Object.hasOwn(context, 'ask') ? context : Object.assign(context, { ask: refuseAsking });
 }
 
@@ -191,9 +199,8 @@ function refusedWith(refusal: Refused): string {
 }
 
 /** The answer gets this entry's place, so the player reads what the rule did. */
-function close({ costs }: OrdersState, { id, by }: OpenCost, kept: string | null, context: EntryContext): void {
+function close({ costs }: OrdersState, { id, by }: OpenCost, kept: string, context: EntryContext): void {
   costs.delete(id);
-  if (kept === null) return;
   const reply = encodeReply({ ...decodeReply(octetsOf(kept)), order: context.order });
   answerCommand({ ...by, feature: ORDERS, reply }, context);
 }

@@ -6,7 +6,7 @@
 import { InvalidInputError } from '../../base/errors.ts';
 import { caller, type ContentsPiece, GOODS, ORDERS } from '../../wire/economy/orders.ts';
 import type { EventShape } from '../../wire/events/events.ts';
-import { boolean, integer, list, nullable, object, oneOf, text } from '../../wire/schema.ts';
+import { boolean, integer, list, object, oneOf, text } from '../../wire/schema.ts';
 import { eventStateIn } from '../../world/events.ts';
 import type { EntryContext } from '../../world/feature.ts';
 import { runningFeaturesOf } from '../../world/log-features.ts';
@@ -52,8 +52,8 @@ const costColumns = {
   player: count,
   by: caller,
   stage: oneOf(['reserving', 'paid', 'refunded']),
-  /** Holds what the rule needs, and after the rule its reply. It's `null` if an order answers the player. */
-  kept: nullable(anyText),
+  /** Holds what the rule needs, and after the rule its reply. */
+  kept: anyText,
   dueMs: count,
 };
 export type OpenCost = RowOf<typeof costColumns>;

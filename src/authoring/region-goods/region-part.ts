@@ -11,6 +11,7 @@ import { bagColumnsOf, type DroppedBag } from '../bags/row-bags.ts';
 import type { Capability } from '../capability.ts';
 import type { Call } from '../entry.ts';
 import type { ItemStake } from '../item-holdings.ts';
+import type { FeaturePlan } from '../plan.ts';
 import type { RegionGoods } from './order-types.ts';
 import { type Copy, isBusy, isEmpty, type OrdersState } from './orders-state.ts';
 import { checkedStake, RuleOrders } from './rule-orders.ts';
@@ -45,6 +46,13 @@ export function listsGoods({ parts }: { readonly parts: Parts }): boolean {
 
 export function hasBags({ parts }: { readonly parts: Parts }): boolean {
   return Object.values(parts).some((part) => part.kind === 'table' && bagColumnsOf(part.columns).length > 0);
+}
+
+/** Lists the refusals for a deleted row that a feature's commands may get, also through a feature that it lists. */
+export function bagRefusalsOf(plan: Pick<FeaturePlan, 'parts' | 'guarantee'>): readonly string[] {
+  const lenders = Object.values(plan.parts).filter((part) => part.kind === 'feature');
+  if (![plan, ...lenders].some(hasBags)) return [];
+  return plan.guarantee === 'regional' ? [BAG_NOT_EMPTY, BAG_BUSY] : [BAG_NOT_EMPTY];
 }
 
 function refuseChange(): never {

@@ -105,6 +105,11 @@ test('a cost is reserved before its rule runs, paid if it succeeds, and refunded
   assert.deepEqual([camp.wood(), camp.mine().items.length], [[8, 0], 2]);
 });
 
+test("a call's description has the refusals for deleting a row with a bag", () => {
+  const refusals = campWorld.find(({ name }) => name === 'camp')?.commands['build']?.refusals;
+  assert.deepEqual(refusals?.slice(0, 3), ['too-far', 'bag-not-empty', 'bag-busy']);
+});
+
 test('a guest pays costs, but puts nothing into a chest', () => {
   const [camp, guest] = [new Camp(), { session: BOUND_SESSIONS + 5_000 }];
   assert.equal(camp.play(ANN, 'upgrade', {}, guest), 1);
