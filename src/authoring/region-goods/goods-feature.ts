@@ -50,6 +50,7 @@ import { table } from '../table.ts';
 import { takes } from '../takes.ts';
 import { type Contents, oweContents, oweOutcome } from './contents-feature.ts';
 import type { OrderedWork } from './order-types.ts';
+import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 
 const ASK_AGAIN_MS = 60_000;
 const LISTED_MAX = 100;
@@ -108,7 +109,7 @@ const described: Described = {
   takersOf: () => [],
 };
 
-export function goodsFeature(catalogue: Catalogue): Feature<FeatureState> {
+export function goodsFeature(catalogue: Catalogue, reports: readonly NotedRule[]): Feature<FeatureState> {
   const index = new CatalogueIndex(catalogue);
   // A region may get a new kind before the economy does. Its order then waits for the publish.
   const isUnderstood = (order: SentOrder): boolean => {
@@ -122,7 +123,7 @@ export function goodsFeature(catalogue: Catalogue): Feature<FeatureState> {
   return {
     ...loggedFeature(described),
     events: [
-      { ...taker({ ...ordered, isUnderstood }, takeOrder), spoiled },
+      { ...taker({ ...withNoteMarks(ordered, reports), isUnderstood }, takeOrder), spoiled },
       taker(reserve, takeReservation),
       taker(settle, takeVerdict),
       taker(reviewed, takeReview),

@@ -18,9 +18,9 @@ import { answerCommand, partNamed, replyTo } from '../replies-feature.ts';
 import { checkCopies, sendReviews } from './copied-bags.ts';
 import { namesIn, pursueCosts, rejectionOf, takeReserved, takeSettled } from './costs.ts';
 import { costsPlan, OrdersState } from './orders-state.ts';
+import { type NotedRule, withNoteMarks } from './personal-notes.ts';
 
-export interface ReportRule extends ReportedRun {
-  readonly feature: string;
+export interface ReportRule extends ReportedRun, NotedRule {
   readonly options: RuleOptions;
 }
 
@@ -48,7 +48,7 @@ export function ordersFeature(rules: readonly ReportRule[]): Feature<OrdersState
         state.zoned.follow(context);
         state.store(piece);
       }),
-      taker(decided, (state: OrdersState, outcome, context) => takeOutcome(state, outcome, rules, context)),
+      taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) => takeOutcome(state, outcome, rules, context)),
       taker(reserved, takeReserved),
       taker(settled, takeSettled),
     ],

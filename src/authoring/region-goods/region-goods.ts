@@ -25,12 +25,13 @@ export function regionGoodsFeatures(
     (o.plan.reported ?? []).map((rule) => ({
       ...rule,
       feature: o.name,
+      formerly: o.plan.formerly,
       options: optionsOf(o, `${o.name} reported ${rule.name}`),
     })),
   );
   return {
     first: [ordersFeature(rules) as Feature],
-    last: [contentsFeature(), goodsFeature(catalogue)] as readonly Feature[],
+    last: [contentsFeature(), goodsFeature(catalogue, rules)] as readonly Feature[],
   };
 }
 

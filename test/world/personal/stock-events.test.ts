@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { event, feature, t, world } from 'bluemarble';
+import { decided } from '../../../src/wire/economy/orders.ts';
 import { encodeEvent, openEvent } from '../../../src/wire/events/events.ts';
 import { formOf } from '../../../src/wire/schema.ts';
 import { stockFeatures } from '../../../src/presets/registry.ts';
@@ -13,6 +14,7 @@ import { markedStockEvent } from '../../../src/world/personal/stock-events.ts';
 import { goodsBrought, goodsWanted } from '../../../src/world/shards/events.ts';
 import { SkippedEvents } from '../../../src/world/skipped-events.ts';
 import { UndoLog } from '../../../src/world/tables/undo-log.ts';
+import { CAMP_OPTIONS, wares } from '../../support/camp-world.ts';
 import { exported } from '../../support/personal-rows.ts';
 
 /** Only a bug makes a stock feature skip an event, so these tests fill the list themselves. */
@@ -96,4 +98,16 @@ test('each event that a stock log may skip names its player, and has no unknown 
   }
   // Taking a piece only stores it. If the whole event fails, the log keeps that under its own name.
   assert.deepEqual(unnamed, ['shards.widePiece', 'shards.returnDue', 'wilds.left']);
+});
+
+test("a skipped outcome of an order loses the erased player's texts, also if its rule is gone", () => {
+  const forge = feature('regional', { wares }).reported('carved', { rune: t.visibleText(20), size: t.int }, () => {});
+  const own = world({ forge }, CAMP_OPTIONS);
+  const head = { by: { call: 'forge.carve', player: 7, session: 1, number: 1 }, isAwaited: false, bags: [] };
+  const outcome = (name: string, values: object): Uint8Array =>
+    encodeEvent(decided, { ...head, refusal: null, report: { feature: 'forge', name, note: JSON.stringify(values) } });
+  const carved = outcome('carved', { rune: 'Ann', size: 2 });
+  assert.deepEqual(keeping(carved, own).erase(8), carved);
+  assert.deepEqual(keeping(carved, own).erase(7), outcome('carved', { rune: '-', size: 2 }));
+  assert.deepEqual(keeping(outcome('gone', { rune: 'Ann' }), own).erase(7), outcome('gone', {}));
 });
