@@ -23,6 +23,7 @@ import { LateAnswers } from './calls/late-answers.ts';
 import { openRoute, routedLogs } from './calls/route.ts';
 import { BatchedSender } from './calls/batched-sender.ts';
 import { GroupChanges } from './groups/group-changes.ts';
+import { costRefunds } from './groups/cost-refunds.ts';
 import { HomeChanges } from './groups/home-changes.ts';
 import { HeldGroups } from './groups/held-groups.ts';
 import { readAnywhere, regionNodesOf } from './topology/topology.ts';
@@ -133,6 +134,7 @@ function openParts(setting: NodeSetting, storage: Storage, probe: GlobalProbe): 
   const witness = new Witnesses(setting, { groups, sender, route });
   setting.reconciler?.add(new GroupChanges(setting, groupLoop, route));
   setting.reconciler?.add(new HomeChanges(setting, held, route));
+  setting.reconciler?.add(costRefunds(held, route));
   return { groupLoop, logged, auditor, held, route, forwarding, outboxes, requestServer, clusterJoin, witness };
 }
 
