@@ -6,7 +6,7 @@ import { createRequire, registerHooks } from 'node:module';
 import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { API_LEVEL, enterApiLevel } from '../../../base/api-level.ts';
+import { API_LEVEL, enterApiLevel, NAMED_API_LEVEL, needApiLevel } from '../../../base/api-level.ts';
 import { guardsOf } from '../../../base/rule-guard.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
@@ -89,6 +89,7 @@ async function loadTraced(path: string, options: LoadOptions): Promise<LoadedMod
     // An asynchronous read may lead to further reads.
     await nextTurn();
     const [sources, reads] = [trace.sources(), recorder.finish()];
+    if (sources.some(importsNoise)) needApiLevel(NAMED_API_LEVEL, 'noise()');
     const digests = codeDigests(sources, markOfReads(reads));
     const digest = digests.byLevel[apiLevel - 1] ?? '';
     return {
@@ -115,6 +116,15 @@ export function studioSourceLocation(stack: string): string | undefined {
   const places = withoutLoadSuffix(stack).match(/file:\/\/\S+:\d+:\d+/g) ?? [];
   const [, url, place] = /^(.+?)(:\d+:\d+)$/.exec(places.find((each) => !each.startsWith(OURS)) ?? '') ?? [];
   return url === undefined ? undefined : `${fileURLToPath(url)}${place}`;
+}
+
+/** Release 0.2.0 lacks this export. A file may call it only in its rules, so no call shows it during the load. */
+function importsNoise({ text, imports }: ModuleSource): boolean {
+  if (!imports.has('bluemarble')) return false;
+  const source = new TextDecoder().decode(text);
+  const whole = /\*\s*as\s+([\w$]+)\s+from\s*['"]bluemarble['"]/.exec(source)?.[1];
+  if (whole !== undefined && source.includes(`${whole}.noise`)) return true;
+  return /\bnoise\b[^{}()]*\}\s*from\s*['"]bluemarble['"]/.test(source);
 }
 
 /** Of a module that was loaded already: nothing of it runs again. */
