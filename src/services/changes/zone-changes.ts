@@ -5,6 +5,7 @@ import { integer, nullable, object, oneOf } from '../../wire/schema.ts';
 import { takenAround, takenMap } from '../topology/growth-fields.ts';
 import type { RegionPlan, Topology } from '../topology/topology.ts';
 import {
+  isFilling,
   noCellThere,
   RETURN_MS_MAX,
   type ZoneSplit,
@@ -46,10 +47,16 @@ export const splitZone: ChangeKind<SplitZone> = {
 export const mergeZone: ChangeKind<MergeZone> = {
   schema: object({ kind: oneOf(['merge-zone']), zone: plainName }),
   edit: (now, { zone }) => withZoneMerged(now, zone),
-  awaited: (now, { zone }) =>
-    now.regions
-      .filter(({ name, isMerging }) => name === zone && isMerging === true)
-      .flatMap((plan) => clausesOf(now, plan)),
+  awaited(now, change) {
+    const zone = now.regions.find(({ name }) => name === change.zone);
+    if (zone?.isMerging === true) return clausesOf(now, zone);
+    // A later split may fill the merged zone again.
+    if (zone === undefined || zone.isSpare === true || isFilling(now, zone)) return [];
+    return (
+      `The merge has stopped, because a cell or map has more rows than one move can carry. ${zone.name} goes on ` +
+      'with all that has not moved. Remove some rows or edited tiles, and merge again.'
+    );
+  },
 };
 
 function clausesOf(now: Topology, zone: RegionPlan): readonly string[] {

@@ -162,6 +162,11 @@ export function withZoneEmptied(now: Topology, number: number): Topology {
   return withZone(now, number, ({ isMerging, ...zone }) => (isMerging === true ? { ...zone, isSpare: true } : zone));
 }
 
+/** The zone keeps its remaining tiles. A merge that can't finish would hold up backups and the region's other zones. */
+export function withMergeStopped(now: Topology, number: number): Topology {
+  return withZone(now, number, ({ isMerging: _, ...zone }) => zone);
+}
+
 function noFreeNode(named: string | null, free: readonly NodePlan[], region: RegionPlan): string {
   const names = free.map(({ name }) => name);
   if (names.length > 0)

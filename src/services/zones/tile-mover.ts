@@ -40,7 +40,7 @@ import {
   atlasIn,
   movingZones,
   withChosenTiles,
-  withMoveDivided,
+  withMergeStopped, withMoveDivided,
   withOwners,
   withZoneEmptied,
 } from '../changes/zone-edits.ts';
@@ -215,7 +215,8 @@ export class TileMover implements TaskSource {
       const waiting = await this.#seal(turn, tile, region);
       if (waiting !== TOO_LARGE) return waiting;
       const quarter: ZoneTile | undefined = this.#canDivide(tile) ? quartersOf(tile)[0] : undefined;
-      if (quarter === undefined) return tooManyRows(tile);
+      if (quarter === undefined)
+        return plan.isSpare === true ? tooManyRows(tile) : this.#change((now) => withMergeStopped(now, plan.number));
       tile = quarter;
     }
   }
@@ -229,7 +230,7 @@ export class TileMover implements TaskSource {
     const outcome = await propose(set, SEAL, { ...tile, to, players });
     if (outcome.kind !== 'rejected') return undefined;
     const isTooLarge = outcome.reason === TOO_LARGE;
-    if (isTooLarge ? tile.shift === TILE_SHIFT_MIN : outcome.reason === 'outbox-full')
+    if (isTooLarge ? !this.#canDivide(tile) : outcome.reason === 'outbox-full')
       this.#restsUntilMs.set(plan.number, this.#setting.ports.clock.monotonicMs() + REFUSED_REST_MS);
     return isTooLarge ? TOO_LARGE : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
   }
