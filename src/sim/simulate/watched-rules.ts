@@ -23,6 +23,8 @@ export class PausedCallError extends RuleError {}
 export class WatchedRules {
   readonly #behind: number;
   readonly #calls = new Set<string>();
+  /** A command with costs gets its answer in a later entry than the one in which its rule threw. */
+  readonly #costly = new Set<string>();
   /** By call, and by entry where a call has one. */
   readonly #thrown = new Map<string, unknown>();
   /** Of the rule that ran last: what a log reports was thrown there, or right behind it. */
@@ -40,6 +42,7 @@ export class WatchedRules {
     if (!isOwnFeature(feature)) return feature;
     const { name, commands, queries, events } = feature;
     for (const call of [...Object.keys(commands), ...Object.keys(queries)]) this.#calls.add(`${name}.${call}`);
+    for (const [call, command] of Object.entries(commands)) if ('paid' in command) this.#costly.add(`${name}.${call}`);
     // Its own methods may stand in its prototype.
     return Object.create(feature, {
       commands: {
@@ -88,7 +91,8 @@ export class WatchedRules {
   /** What the rule of a call threw; `undefined` for a call that ended otherwise. */
   thrownBy(call: string, outcome: Outcome<unknown>): Error | undefined {
     if (outcome.kind !== 'rejected' || outcome.reason !== ('faulty-call' satisfies GroupRefusal)) return undefined;
-    const thrown = this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ?? this.#thrown.get(`${call} `);
+    const otherwise = this.#costly.has(call) ? LATEST : '';
+    const thrown = this.#thrown.get(`${call} ${outcome.order ?? LATEST}`) ?? this.#thrown.get(`${call} ${otherwise}`);
     if (isError(thrown)) return thrown;
     if (thrown !== undefined) return new Error(`${call} threw ${String(thrown)}`, { cause: thrown });
     return new PausedCallError(

@@ -1,7 +1,7 @@
 // A player pays nothing for a command that can't succeed.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { feature, takes, world } from 'bluemarble';
+import { feature, reject, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { CAMP_OPTIONS, wares as goods } from '../../support/camp-world.ts';
 
@@ -9,12 +9,31 @@ const costs = () => ({ gold: 3 });
 const bank = feature('linearizable', { goods });
 const forge = feature('regional', { goods }).commands({
   craft: takes({}, (it) => it.goods.give(it.player, 'axe', { count: 99 }), { costs }),
+  fail: takes({}, () => reject('no'), { costs: () => ({ gold: 1 }) }),
 });
 
 test('a command with costs that returns an order fails, and costs nothing', async () => {
   const game = await simulate(world({ forge, bank }, CAMP_OPTIONS), { seed: 1 });
   const ann = await game.player('ann');
   await assert.rejects(async () => ann.forge.craft({}).orThrow(), /can't return an order/);
-  await game.pass('1 s');
   assert.equal((await ann.holdings.mine().orThrow()).gold, 10);
+});
+
+test('open reservations are refunded when the last regional feature drops the goods', async () => {
+  const options = { ...CAMP_OPTIONS, newPlayers: { gold: 100, items: [] } };
+  const game = await simulate(world({ forge, bank }, options), { seed: 1 });
+  const ann = await game.player('ann', 'asia');
+  const { player } = ann.session;
+  const gold = async () => ((await game.call('holdings.of', { player }).orThrow()) as { gold: number }).gold;
+  for (let count = 0; count < 20; count++) {
+    void ann.forge.fail({});
+    await game.pass('1 ms');
+  }
+  game.cut('asia');
+  assert.ok((await gold()) < 100, 'some gold is reserved');
+  const published = game.publish(world({ forge: feature('regional', {}), bank }, options));
+  await game.pass('4 s');
+  assert.equal(await gold(), 100);
+  await game.heal();
+  await published;
 });

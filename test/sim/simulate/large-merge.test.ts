@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, tilemaps, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { untilNight } from '../../support/nightly.ts';
 
 const blank = { width: 64, height: 64, objects: [{ type: 'spawn', x: 1.5, y: 1.5 }] };
 const maps = tilemaps({ inn: blank, isle: blank }, { start: 'isle' });
@@ -13,11 +14,11 @@ const town = feature('regional', { maps, books: table({ id: t.id, place: t.place
   },
 });
 
-test('a merge stops at a map that is too large to move, and the zone goes on', async () => {
+test('a merge stops at a map that is too large to move, and the zone goes on', untilNight, async () => {
   const game = await simulate(world({ town }, { apiLevel: 3, stock: [] }), { seed: 1 });
   const ann = await game.player('ann');
   await ann.position.enter();
-  const zone = await game.split({ map: 'isle' });
+  const zone = await game.split('eu', { map: 'isle' });
   for (let count = 0; count < 3; count++) await ann.town.write().orThrow();
   await assert.rejects(game.merge(zone), /The merge has stopped/);
   await ann.town.write().orThrow();
