@@ -79,6 +79,8 @@ export function openRules(
       ports.logger.log('info', 'rules-changed', { log: name, since });
       // A replay reports old failures again, and then passes this entry again too.
       forgetFailures(troubles, name);
+      // The change may have left reserved costs behind.
+      setting.reconciler?.wake();
     },
     refused(why) {
       isWaiting = false;

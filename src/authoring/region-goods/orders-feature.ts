@@ -48,7 +48,9 @@ export function ordersFeature(rules: readonly ReportRule[]): Feature<OrdersState
         state.zoned.follow(context);
         state.store(piece);
       }),
-      taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) => takeOutcome(state, outcome, rules, context)),
+      taker(withNoteMarks(decided, rules), (state: OrdersState, outcome, context) =>
+        takeOutcome(state, outcome, rules, context),
+      ),
       taker(reserved, takeReserved),
       taker(settled, takeSettled),
     ],

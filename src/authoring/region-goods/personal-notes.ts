@@ -24,7 +24,8 @@ export function withNoteMarks<Args extends Pick<OrderOutcome, 'by' | 'report'>>(
 ): EventShape<Args> {
   const marks: Record<string, PersonalMark> = { player: { kind: 'player' }, note: UNKNOWN };
   for (const { feature, formerly = feature, name, values } of rules)
-    for (const each of [formerly, feature]) marks[`${each}.${name}`] = { kind: 'fields', of: personalEvent(values).marks };
+    for (const each of [formerly, feature])
+      marks[`${each}.${name}`] = { kind: 'fields', of: personalEvent(values).marks };
   const byName: PersonalEvent['byName'] = (bytes) => {
     const sent = decodeWith(event.args, bytes);
     const [{ player }, { report }] = [sent.by, sent];

@@ -50,8 +50,8 @@ export function hasBags({ parts }: { readonly parts: Parts }): boolean {
 
 /** Lists the refusals for a deleted row that a feature's commands may get, also through a feature that it lists. */
 export function bagRefusalsOf(plan: Pick<FeaturePlan, 'parts' | 'guarantee'>): readonly string[] {
-  const lenders = Object.values(plan.parts).filter((part) => part.kind === 'feature');
-  if (![plan, ...lenders].some(hasBags)) return [];
+  const lent = Object.values(plan.parts).flatMap((part) => (part.kind === 'feature' ? [part.parts as Parts] : []));
+  if (![plan.parts, ...lent].some((parts) => hasBags({ parts }))) return [];
   return plan.guarantee === 'regional' ? [BAG_NOT_EMPTY, BAG_BUSY] : [BAG_NOT_EMPTY];
 }
 

@@ -19,12 +19,9 @@ export function costRefunds(held: HeldGroups, route: AskingRoute): TaskSource {
     [...held.groups].flatMap(([number, group]): readonly Task[] => {
       const parts = held.partsOf(number);
       if (!parts.some(({ state }) => state instanceof ItemLedger) || group.status().role !== 'leader') return [];
-      const about = `reserved costs of log ${number}`;
-      // A change of rules doesn't wake the reconciler, so it keeps looking.
-      if (parts.some(({ feature }) => feature.name === GOODS)) return [{ about, isIdle: true }];
       if (!heldByRemoved(group).some(({ feature }) => feature === GOODS)) return [];
       const step = () => askService(route, { group: number, mode: 'command' }, RELEASE, ALL_COSTS);
-      return [{ about, step, isIdle: true }];
+      return [{ about: `reserved costs of log ${number}`, step, isIdle: true }];
     });
   return { tasks };
 }

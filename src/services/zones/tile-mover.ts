@@ -40,7 +40,8 @@ import {
   atlasIn,
   movingZones,
   withChosenTiles,
-  withMergeStopped, withMoveDivided,
+  withMergeStopped,
+  withMoveDivided,
   withOwners,
   withZoneEmptied,
 } from '../changes/zone-edits.ts';

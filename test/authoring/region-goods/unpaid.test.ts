@@ -29,11 +29,9 @@ test('open reservations are refunded when the last regional feature drops the go
     void ann.forge.fail({});
     await game.pass('1 ms');
   }
-  game.cut('asia');
+  game.kill('primary of asia');
   assert.ok((await gold()) < 100, 'some gold is reserved');
-  const published = game.publish(world({ forge: feature('regional', {}), bank }, options));
-  await game.pass('4 s');
+  await game.publish(world({ forge: feature('regional', {}), bank }, options));
+  await game.pass('1 s');
   assert.equal(await gold(), 100);
-  await game.heal();
-  await published;
 });

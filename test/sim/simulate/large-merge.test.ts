@@ -14,7 +14,7 @@ const town = feature('regional', { maps, books: table({ id: t.id, place: t.place
   },
 });
 
-test('a merge stops at a map that is too large to move, and the zone goes on', untilNight, async () => {
+test('a merge stops at a map that is too large to move, and the zone goes on', { skip: untilNight }, async () => {
   const game = await simulate(world({ town }, { apiLevel: 3, stock: [] }), { seed: 1 });
   const ann = await game.player('ann');
   await ann.position.enter();
