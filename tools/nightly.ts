@@ -29,6 +29,9 @@ function stepsFrom(seed: number): readonly Step[] {
     })),
     { words: `run sim -- --seeds ${SEEDS} --from ${seed}` },
     { words: 'run sim -- --planted' },
+    ...['quest/world', 'homestead/world', 'loot'].map((file) => ({
+      words: `run bluemarble -- test --twin --world examples/${file}.ts --seeds 200 --from ${seed}`,
+    })),
     { words: `${chaos} --for 300s --each` },
     { words: `${chaos} --for 300s --fight` },
     { words: `run sim -- ${loot} --seeds 30 --from ${seed}` },
