@@ -47,7 +47,7 @@ export function readMaps(plots: Plots, placeNow: (place: Spot) => Place = standi
     },
     distance(from, to) {
       if (!from || !to || plotAt(from) < 0 || plotAt(from) !== plotAt(to)) return Infinity;
-      // Earlier releases had no large plots, and their entries must replay alike.
+      // Release 0.2.0 had no large plots, and its entries must replay alike.
       if (isLargePlot(plotAt(from)) && register.at(from) === undefined) return Infinity;
       const start = placeNow(from);
       const end = placeNow(to);
