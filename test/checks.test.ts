@@ -22,7 +22,7 @@ function run(tool: string, words: readonly string[], folder = root) {
   return spawnSync(process.execPath, [script, ...words], { cwd: folder, encoding: 'utf8' });
 }
 
-for (const project of ['.', 'src/dashboard', 'examples/quest/page']) {
+for (const project of ['.', 'src/dashboard', 'examples/quest/page', 'examples/homestead/page']) {
   test(`every file type-checks in ${project}`, () => {
     // What has not changed since the last run is not checked again.
     const info = join(root, 'node_modules/.cache', `types-${project.replace(/\W/g, '')}.json`);

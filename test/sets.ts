@@ -18,6 +18,7 @@ export const QUICK_PROCESSES: readonly string[] = [
 
 /** All other files are in the quick set, except those whose path begins with one of these. */
 export const LONG_PURE: readonly string[] = [
+  'examples/homestead/',
   // It needs Mono.
   'test/host/catalogue-calls.test.ts',
   'test/services/gateway/home-calls.test.ts',

@@ -36,7 +36,7 @@ export function newCommand(program: Command): void {
     .argument('<folder>', 'a new folder, or an empty one', absolute)
     .option('--from <package>', 'install BlueMarble from this archive or git URL')
     .addOption(
-      new Option('--template <name>', 'waves is one small feature, and quest is a whole game with maps and bots')
+      new Option('--template <name>', 'waves is one small feature, quest a role-playing game, and homestead a sandbox')
         .choices(TEMPLATES)
         .default('waves'),
     )

@@ -1,16 +1,15 @@
 // Copies the files of a new project from one of the templates.
 //
-// `new.ts` calls it. Every project gets its settings from `bin/new-game`. The game is the one there, or `examples/quest`.
+// `new.ts` calls it. Every project gets its settings from `bin/new-game`. The game is the one there, or an example.
 import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const TEMPLATES = ['waves', 'quest'] as const;
+export const TEMPLATES = ['waves', 'quest', 'homestead'] as const;
 export type Template = (typeof TEMPLATES)[number];
 
 const ROOT: string = fileURLToPath(new URL('../../', import.meta.url));
 const WAVES: string = join(ROOT, 'bin/new-game');
-const QUEST: string = join(ROOT, 'examples/quest');
 const SETTINGS = ['.dockerignore', 'gitignore', 'tsconfig.json'];
 
 interface Manifest {
@@ -21,7 +20,7 @@ interface Manifest {
 export function copyTemplate(template: Template, folder: string): Manifest {
   // A project's own tsconfig.json covers its page.
   const filter = (file: string): boolean => basename(file) !== 'tsconfig.json';
-  cpSync(template === 'quest' ? QUEST : WAVES, folder, { recursive: true, filter });
+  cpSync(template === 'waves' ? WAVES : join(ROOT, 'examples', template), folder, { recursive: true, filter });
   for (const name of SETTINGS) cpSync(join(WAVES, name), join(folder, name));
   // npm leaves files of this name out of every package.
   renameSync(join(folder, 'gitignore'), join(folder, '.gitignore'));

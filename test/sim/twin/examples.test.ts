@@ -15,7 +15,11 @@ const SEEDS = untilNight === false ? 5 : 1;
 const isWorld = (name: string): boolean =>
   name.endsWith('.ts') && /^export default/m.test(readFileSync(join(EXAMPLES, name), 'utf8'));
 
-for (const name of sampleOf([...readdirSync(EXAMPLES).filter(isWorld).sort(), 'quest/world.ts'])) {
+for (const name of sampleOf([
+  ...readdirSync(EXAMPLES).filter(isWorld).sort(),
+  'quest/world.ts',
+  'homestead/world.ts',
+])) {
   test(`examples/${name} passes the twin test`, async () => {
     const { features, nextAction } = await readWorldFile(join(EXAMPLES, name));
     for (let seed = 1; seed <= SEEDS; seed++) {

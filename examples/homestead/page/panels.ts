@@ -1,0 +1,166 @@
+// Shows the bag, the clan, the tools and an open box. Live queries keep them current.
+import type { MapThing, Player } from 'bluemarble/client';
+import type world from '../world.ts';
+
+export type Me = Player<typeof world>;
+type Counts = Readonly<Record<string, number>>;
+type Piece = 'wall' | 'chest' | 'trap';
+
+const KINDS = ['wood', 'stone', 'berry'];
+const SENTENCES: Record<string, string> = {
+  'too-far': 'You can’t reach that. Walk closer.',
+  'too-soon': 'Catch your breath first.',
+  'no-room': 'You can build only on free grass.',
+  'not-enough-items': 'You need more goods for that.',
+  locked: 'This chest belongs to somebody else.',
+  peace: 'Nobody fights on the square.',
+  friend: 'They are in your clan.',
+  uncertain: 'The world hasn’t answered yet.',
+};
+
+function part(id: string): HTMLElement {
+  const element = document.getElementById(id);
+  if (!element) throw new Error(`The page lacks #${id}.`);
+  return element;
+}
+
+function make<Tag extends keyof HTMLElementTagNameMap>(tag: Tag, ...children: (string | Node)[]) {
+  const element = document.createElement(tag);
+  element.append(...children);
+  return element;
+}
+
+const button = (onclick: () => unknown, ...label: (string | Node)[]) =>
+  Object.assign(make('button', ...label), { onclick });
+const listed = (counts: Counts) =>
+  Object.entries(counts)
+    .map(([kind, count]) => `${count} ${kind}`)
+    .join(' · ');
+
+let fading: ReturnType<typeof setTimeout> | undefined;
+export function say(text: string, forMs = 3_000): void {
+  part('notice').textContent = text;
+  clearTimeout(fading);
+  fading = setTimeout(() => part('notice').replaceChildren(), forMs);
+}
+
+/** Tells the player why a call has failed. */
+export async function explain(call: PromiseLike<{ kind: string; reason?: string }>, success?: string): Promise<void> {
+  const { kind, reason = kind } = await call;
+  if (kind !== 'done') say(SENTENCES[reason] ?? `That didn’t work: ${reason.replaceAll('-', ' ')}.`);
+  else if (success) say(success);
+}
+
+export class Panels {
+  tool: Piece | 'hand' = 'hand';
+  readonly #me: Me;
+  #bag: Counts = {};
+  #open: { box: number; counts: Counts; stop: () => void } | undefined;
+
+  constructor(me: Me, costs: Record<Piece, Counts>) {
+    this.#me = me;
+    me.holdings.mine.watch(({ stacks }) => {
+      this.#bag = Object.fromEntries(stacks.map(({ kind, count }) => [kind, count]));
+      part('bag').textContent = listed(this.#bag) || 'Your bag is empty.';
+      this.#showBox();
+    });
+    this.#showTools(costs);
+    showSettler(me);
+  }
+
+  /** Opens one of the boxes on a spot, and the next one at each call. Returns `false` once it has closed the last. */
+  openNext(boxes: readonly MapThing[]): boolean {
+    const next = boxes[boxes.findIndex(({ key }) => key === this.#open?.box) + 1];
+    this.#open?.stop();
+    this.#open = undefined;
+    part('box').hidden = true;
+    if (!next) return false;
+    const box = Number(next.key);
+    const show = (counts: Counts) => {
+      if (this.#open) this.#open.counts = counts;
+      part('box').hidden = false;
+      this.#showBox();
+    };
+    const refuse = () => {
+      part('box').hidden = true;
+      void explain(this.#me.isle.look({ box }));
+    };
+    part('box-title').textContent = next.row['team'] === null ? 'Corpse' : 'Chest';
+    this.#open = { box, counts: {}, stop: this.#me.isle.look.watch({ box }, show, refuse) };
+    return true;
+  }
+
+  #showBox(): void {
+    if (!this.#open) return;
+    const { box, counts } = this.#open;
+    const carry = (label: string, way: 'in' | 'out', kind: string, count = 0) =>
+      Object.assign(
+        button(() => explain(this.#me.isle.carry({ box, way, kind, count })), label),
+        { disabled: !count },
+      );
+    const rows = KINDS.map((kind) =>
+      make(
+        'div',
+        make('span', `${counts[kind] ?? 0} ${kind}`),
+        carry('Take', 'out', kind, counts[kind]),
+        carry('Store', 'in', kind, this.#bag[kind]),
+      ),
+    );
+    part('box-rows').replaceChildren(...rows);
+  }
+
+  #showTools(costs: Record<Piece, Counts>): void {
+    const buttons = (['hand', 'wall', 'chest', 'trap'] as const).map((tool, at) => {
+      const choose = () => {
+        this.tool = tool;
+        for (const [other, element] of buttons.entries()) element.ariaPressed = String(other === at);
+      };
+      return button(
+        choose,
+        `[${at + 1}] ${tool}`,
+        make('small', tool === 'hand' ? 'harvest, open, strike' : listed(costs[tool])),
+      );
+    });
+    const all = [...buttons, button(() => explain(this.#me.isle.eat({})), '[5] eat', make('small', '2 berry'))];
+    // A key presses the button that has its code as ID.
+    for (const [at, element] of all.entries()) element.id = `Digit${at + 1}`;
+    part('tools').append(...all);
+    all[0]?.click();
+  }
+}
+
+function showSettler(me: Me): void {
+  let hasClan = false;
+  me.isle.me.watch(({ name, hearts, clan }) => {
+    hasClan = clan !== null;
+    part('name').textContent = name;
+    part('hearts').textContent = '♥'.repeat(hearts).padEnd(4, '♡');
+    part('clan').textContent = hasClan ? `Invite a player to ${clan}` : 'Name a new clan';
+    part('clan-button').textContent = hasClan ? 'Invite' : 'Found';
+    part('invitations').hidden = hasClan;
+  });
+  const showInvitations = async () => {
+    const found = await me.guilds.invitations();
+    if (found.kind !== 'done') return;
+    const buttons = found.value.map(({ guild, guildName }) =>
+      button(() => explain(me.guilds.accept({ guild })), `Join ${guildName}`),
+    );
+    part('invitations').replaceChildren(...buttons);
+  };
+  me.guilds.invited.on(() => void showInvitations());
+  void showInvitations();
+  const submit = async (name: string) => {
+    if (!hasClan)
+      return explain(me.guilds.found({ name }), 'Your clan shares the chests and traps that you build now.');
+    const owner = await me.names.owner({ name });
+    if (owner.kind !== 'done' || !owner.value.player) return say('The world found nobody of that name.');
+    return explain(me.guilds.invite({ player: owner.value.player }), `You have invited ${name}.`);
+  };
+  part('clan-form').addEventListener('submit', (event) => {
+    event.preventDefault();
+    const input = document.querySelector('input');
+    if (input?.value.trim()) void submit(input.value.trim());
+    input?.form?.reset();
+    input?.blur();
+  });
+}
