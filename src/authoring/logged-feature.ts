@@ -57,7 +57,8 @@ const bagCounts: NonNullable<Feature<FeatureState>['bags']> = {
 interface Authored {
   /** With the name `apiLevel`, `world()` would take the feature for its options. */
   readonly authoredLevel: number;
-  readonly timedRules: readonly string[];
+  /** No call or event names these rules. */
+  readonly uncalledRules: readonly string[];
 }
 
 export function loggedFeature(o: Described): Feature<FeatureState> & Correctable {
@@ -76,7 +77,10 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
-    timedRules: Array.from(dueRules(o).keys(), (at) => `${name}.${at}`),
+    uncalledRules: [
+      ...Array.from(dueRules(o).keys(), (at) => `${name}.${at}`),
+      ...(plan.reported ?? []).map((rule) => `${name} reported ${rule.name}`),
+    ],
     authoredLevel: plan.apiLevel,
     version: tables.version,
     drawsChance: true,

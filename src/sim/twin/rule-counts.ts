@@ -1,6 +1,7 @@
 // Counts how often each rule ran in the divided world, and where.
 //
 // `twin-judge.ts` reports these counts. They show which rules a twin test has left untried, and which ones fill the hub.
+import { reserve } from '../../wire/economy/orders.ts';
 import type { Feature } from '../../world/feature.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
 import { isEngineCall, namedCalls } from '../../world/named-calls.ts';
@@ -29,6 +30,8 @@ export class RuleCounts {
 
   add({ kind, name: rule, feature, log, effects, context, keptBy }: RuleRun, { isEconomy, number }: LogFamily): void {
     if (kind === 'due-work' || !(this.#own.has(feature) || (isEconomy && context.player > 0))) return;
+    // A command with a cost only reserves it here. Its rule counts when it runs.
+    if (effects.events.some(({ name }) => name === reserve.name)) return;
     const isInHub = isEconomy && log === number;
     this.#counts.push({
       rule,
@@ -41,10 +44,10 @@ export class RuleCounts {
   }
 }
 
-function rulesOf(feature: Feature & { readonly timedRules?: readonly string[] }): readonly string[] {
+function rulesOf(feature: Feature & { readonly uncalledRules?: readonly string[] }): readonly string[] {
   const calls = namedCalls([feature]).filter(
     ({ name, by, mode }) => !isEngineCall(name) && (by === 'player' || mode === 'command'),
   );
   const handlers = (feature.events ?? []).map(({ event }) => `${feature.name} on ${event.name}`);
-  return [...calls.map(({ name }) => name), ...handlers, ...(feature.timedRules ?? [])];
+  return [...calls.map(({ name }) => name), ...handlers, ...(feature.uncalledRules ?? [])];
 }

@@ -26,6 +26,7 @@ const farm = feature('regional', {
       return traps.insert({ place: cave.spawn }).id;
     },
   })
+  .reported('robbed', {}, () => {})
   .met('traps.place', 15, ({ goods, near }, { place, bag }) => {
     for (const { player } of near(place, 15)) goods.move(player, bag, 'all', { endOffers: true });
   });
@@ -44,5 +45,9 @@ test('one of two players pays for a tile of another zone, and a closed instance 
   const [{ bag }] = (await game.call('$goods.abandoned', {}).orThrow()) as [{ bag: number }];
   await game.call('holdings.move', { bag, player: bob.session.player, gold: paid[0] }).orThrow();
   assert.deepEqual(await gold(), [0, 17]);
+  // The twin test counts no reservation as a success, and lists a report that never came.
+  const { rules } = await game.twin();
+  const counts = new Map(rules.map(({ rule, runs, succeeded }) => [rule, `${succeeded} of ${runs}`]));
+  assert.deepEqual([counts.get('farm.wall'), counts.get('farm reported robbed')], ['1 of 2', '0 of 0']);
   game.check();
 });
