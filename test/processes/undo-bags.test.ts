@@ -41,6 +41,8 @@ test('all stone of an exploit is taken from the cheat, a vault and a third playe
     assert.deepEqual((valueOf(await each.ask('holdings.mine')) as ItemsView).stacks, []);
   assert.match(await printed('audit', 'bag', bag), new RegExp(`70 × stone from bag ${bagNumber(bag)} to player`));
 
+  assert.match(await printed('release', String(bagNumber(bag)), '--why', 'done'), /^Bag \d+ isn't held any more/);
+  assert.match(await printed('hold', bag, '--for', '1h', '--reason', 'a second look'), /^Bag \d+ is held/);
   await printed('undo', number, '--give-back', bag, '--why', 'a mistake');
   const moved = { bag: bagNumber(bag), player: 2, stacks: [{ kind: 'stone', count: 20 }] };
   await printed('call', 'holdings.move', JSON.stringify(moved), '--why', 'ticket 10');

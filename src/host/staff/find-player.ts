@@ -4,6 +4,7 @@
 // `#12` always means player 12, because no name contains `#`.
 import type { Clock } from '../../runtime/ports.ts';
 import { type AccountCharacters, CHARACTERS_OF } from '../../wire/accounts/character-calls.ts';
+import { bagNumberIn } from '../../wire/economy/bags.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { isInRanges, type PlayerRange } from '../../system/account-numbers.ts';
 import { callAsOperator, gatewayHint, sentenceOf, worldIn } from './calls.ts';
@@ -75,6 +76,21 @@ export async function playerInWorld(
   if (world === undefined) return EXIT_NOT_DONE;
   const found = await playerMeant(world, text, ports);
   return typeof found === 'number' ? found : { world, found };
+}
+
+/** Also finds a bag, unless a player has its number as a name. */
+export async function ownerInWorld(
+  folder: string,
+  text: string,
+  ports: CommandPorts,
+): ReturnType<typeof playerInWorld> {
+  const bag = bagNumberIn(text);
+  if (bag === undefined) return playerInWorld(folder, text, ports);
+  const world = worldIn(folder, ports.terminal);
+  if (world === undefined) return EXIT_NOT_DONE;
+  const namesakes = await findPlayers(world, text, ports.clock);
+  if (namesakes?.length !== 0) return playerInWorld(folder, text, ports);
+  return { world, found: { player: bag, logIn: '', name: undefined } };
 }
 
 /** Returns the one player that the text matches. Otherwise it prints why, and returns the exit code. */

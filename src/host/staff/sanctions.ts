@@ -3,6 +3,7 @@
 // The accounts log decides, and every other log and gateway is notified immediately. `sanctions` lists those that
 // haven't received it yet.
 import { shortened } from '../../base/shortened.ts';
+import { isBagNumber } from '../../wire/economy/bags.ts';
 import { SANCTION_REASON_MAX, type SanctionKind } from '../../wire/staff/sanction-calls.ts';
 import type { FoundPlayer } from '../../wire/staff/support-questions.ts';
 import { type AskOptions, ask, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
@@ -10,7 +11,7 @@ import { callOrReport, worldIn } from './calls.ts';
 import { playerLabel, caseNumbered, closeCase, namesOf } from './cases.ts';
 import { cutOffGateways } from './cut-off-gateways.ts';
 import { readDescription } from './described-features.ts';
-import { playerInWorld } from './find-player.ts';
+import { ownerInWorld, playerInWorld } from './find-player.ts';
 import { plainText, printResult, untilWhen } from '../lines.ts';
 import type { World } from '../world-folder.ts';
 
@@ -51,7 +52,7 @@ export async function imposeOn(
   ports: CommandPorts,
 ): Promise<number> {
   const { forMs, reason, note } = said;
-  return runForPlayer(text, options, ports, async (world, found) => {
+  return runForPlayer({ text, kind }, options, ports, async (world, found) => {
     const reported = report === undefined ? undefined : (await caseNumbered(report, world, ports))?.case;
     if (report !== undefined && reported === undefined) return undefined;
     if (reported !== undefined && reported.player !== found.player) {
@@ -100,7 +101,7 @@ export async function liftFrom(
   ports: CommandPorts,
 ): Promise<number> {
   const { lift, lifted, none } = WORDS[kind];
-  return runForPlayer(text, options, ports, async (world, found) => {
+  return runForPlayer({ text, kind }, options, ports, async (world, found) => {
     const { player } = found;
     const former = kind === 'ban' ? await sanctionOf({ kind, player }, world, ports) : undefined;
     const isLonger = isLongBan(former, ports);
@@ -122,7 +123,7 @@ export async function signOut(
   options: AskOptions,
   ports: CommandPorts,
 ): Promise<number> {
-  return runForPlayer(text, options, ports, async (world, found) => {
+  return runForPlayer({ text }, options, ports, async (world, found) => {
     const { player } = found;
     const done = await callOrReport(world, { call: 'proofs.signOut', args: { player }, why }, ports);
     return (
@@ -278,12 +279,12 @@ interface Told {
 
 /** Finds the player, and prints what `work` has done. */
 async function runForPlayer(
-  text: string,
+  { text, kind }: { readonly text: string; readonly kind?: Imposed },
   { folder, isJson }: AskOptions,
   ports: CommandPorts,
   work: (world: World, found: FoundPlayer) => Promise<Told | undefined>,
 ): Promise<number> {
-  const meant = await playerInWorld(folder, text, ports);
+  const meant = await (kind === 'hold' ? ownerInWorld : playerInWorld)(folder, text, ports);
   if (typeof meant === 'number') return meant;
   const { world, found } = meant;
   const told = await work(world, found);
@@ -293,7 +294,7 @@ async function runForPlayer(
 }
 
 function named({ player, name, logIn }: FoundPlayer): string {
-  return `${plainText(name ?? logIn)} (player ${player})`;
+  return isBagNumber(player) ? `Bag ${player}` : `${plainText(name ?? logIn)} (player ${player})`;
 }
 
 /** Returns the names of all features and calls open to players, or `undefined` if no gateway answers. */
