@@ -5,6 +5,7 @@
 import type { DueRow } from '../../authoring/due-rows.ts';
 import { runRule, type RuleTap } from '../../authoring/entry.ts';
 import type { FeatureState } from '../../authoring/feature-state.ts';
+import { type OpenCost, OrdersState } from '../../authoring/region-goods/orders-state.ts';
 import { isEqual } from '../../base/bytes.ts';
 import { type Decision, done, invariant } from '../../base/errors.ts';
 import { playerId } from '../../base/id.ts';
@@ -96,6 +97,8 @@ export class DividedLog implements FeatureWatcher {
       intercept(state.register.placed, 'vacate', (vacate) => this.#keepUp(feature, vacate));
     } else if (state instanceof Shards) {
       intercept(state, 'fetch', (fetch) => noted(fetch(), (isComing) => (this.#isWaiting ||= isComing)));
+    } else if (state instanceof OrdersState) {
+      intercept(state.costs, 'update', (update, ..._words) => noted(update(), (cost) => this.#settled(cost)));
     } else if (isAuthored(state) && isRepeated(feature)) {
       state.call.tap = this.#tapOf(feature, state);
       intercept(state.turns, 'postpone', (postpone) => this.#keepUp(feature, postpone));
@@ -150,6 +153,14 @@ export class DividedLog implements FeatureWatcher {
         return this.run({ kind, name: options.at, feature, due, run }, state, entry);
       },
     };
+  }
+
+  /** A refund takes back the push of the rule that refused, although that refusal stands. */
+  #settled({ stage, by }: OpenCost): void {
+    const tried = this.#tries.at(-1);
+    if (stage !== 'refunded' || tried?.name !== by.call || tried.effects.decision?.kind !== 'rejected') return;
+    const { session, number } = nestedContextOf(tried.context);
+    if (session === by.session && number === by.number) this.#tell?.(playerId(1), TRIED_PUSH, this.#tries.length - 1);
   }
 
   #keepUp({ name }: Feature, work: () => unknown): unknown {

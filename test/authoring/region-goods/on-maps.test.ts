@@ -45,7 +45,7 @@ test('one of two players pays for a tile of another zone, and a closed instance 
   const [{ bag }] = (await game.call('$goods.abandoned', {}).orThrow()) as [{ bag: number }];
   await game.call('holdings.move', { bag, player: bob.session.player, gold: paid[0] }).orThrow();
   assert.deepEqual(await gold(), [0, 17]);
-  // The twin test counts no reservation as a success, and lists a report that never came.
+  // The twin test repeats a refunded rule, counts no reservation, and lists a report that never came.
   const { rules } = await game.twin();
   const counts = new Map(rules.map(({ rule, runs, succeeded }) => [rule, `${succeeded} of ${runs}`]));
   assert.deepEqual([counts.get('farm.wall'), counts.get('farm reported robbed')], ['1 of 2', '0 of 0']);
