@@ -77,10 +77,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     name,
     ...(plan.formerly === undefined ? {} : { formerly: plan.formerly }),
     promise: guarantee,
-    uncalledRules: [
-      ...Array.from(dueRules(o).keys(), (at) => `${name}.${at}`),
-      ...(plan.reported ?? []).map((rule) => `${name} reported ${rule.name}`),
-    ],
+    uncalledRules: uncalledRules(o),
     authoredLevel: plan.apiLevel,
     version: tables.version,
     drawsChance: true,
@@ -212,4 +209,9 @@ function needsOf({ name, plan, names }: Described): readonly string[] {
   });
   if (plan.maps !== undefined) needed.push(PLOTS);
   return [...new Set(needed), ...visitNeeds(plan)];
+}
+
+function uncalledRules(o: Described): readonly string[] {
+  const timers = Array.from(dueRules(o).keys(), (at) => `${o.name}.${at}`);
+  return [...timers, ...(o.plan.reported ?? []).map(({ name }) => `${o.name} reported ${name}`)];
 }
