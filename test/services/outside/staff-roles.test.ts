@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { call, feature, t, table, world as studioWorld } from 'bluemarble';
+import { call, feature, holdings, t, table, world as studioWorld } from 'bluemarble';
 import { makeCallerKey } from '../../../src/services/outside/caller-key.ts';
 import { rightOf } from '../../../src/services/outside/permissions.ts';
 import { rowCallNamed } from '../../../src/services/outside/row-calls.ts';
@@ -29,6 +29,7 @@ const EXAMPLES: Readonly<Record<string, Partial<OutsideCall>>> = {
   '--as': { call: 'holdings.mine', args: null, as: 1 },
   '*.row-counts': { call: 'vault.row-counts', args: null },
   '*.rows-of': { call: 'vault.rows-of', args: { table: 'secrets' } },
+  'holdings.bags': { args: { after: 0 } },
   'position.of': { args: { players: [1] } },
   'land.assign': { args: { at: PLACE, player: null } },
   $played: { args: { guests: [1], from: null }, region: 'economy' },
@@ -117,14 +118,15 @@ test('the table of roles has every stock call for staff', () => {
 test('each role may make the calls that the manual gives it, and no others', async () => {
   const { world, ask } = await openOffice();
   await world.loggedIn('ada');
-  const withCharacters = await openOffice(studioWorld({}, { stock: [], characters: 2 }));
+  const smith = feature('linearizable', { goods: holdings.with({ kinds: [{ kind: 'axe' }] }) });
+  const withOptions = await openOffice(studioWorld({ smith }, { stock: [], characters: 2 }));
   assert.ok(CELLS.length > 70);
   const wrong: string[] = [];
   // The jump pauses all keys, so it comes last.
   const isLast = ({ name }: { readonly name: string }): number => Number(name === 'accounts.jumpNumbers');
   for (const { name, cells } of CELLS.toSorted((a, b) => isLast(a) - isLast(b))) {
     const seen: string[] = [];
-    const asking = name.startsWith(`${characters.name}.`) ? withCharacters.ask : ask;
+    const asking = name.startsWith(`${characters.name}.`) || name === 'holdings.bags' ? withOptions.ask : ask;
     for (const role of staffRoles) seen.push(cellOf(await asking(role, name, null, exampleOf(name))));
     if (String(seen) !== String(cells)) wrong.push(`${name}: ${seen.join(' | ')}`);
   }
