@@ -22,6 +22,7 @@ export const SCALARS: Readonly<Record<string, ColumnSample>> = {
   int: { column: t.int, values: [0, 9, 10, 2 ** 32, Number.MAX_SAFE_INTEGER], beyond: [-1] },
   'int signed': { column: t.int(-SIGNED_MAX), values: [-SIGNED_MAX, -10, -9, -1, 0, 1, SIGNED_MAX] },
   text: { column: t.text(9), values: TEXTS, beyond: ['longer than nine'] },
+  identifier: { column: t.identifier(9), values: ['a', 'Ore_2', 'm:a/b.c'], beyond: [''] },
   slug: { column: t.slug(9), values: ['a', 'a-b', '-'], beyond: [''] },
   visibleText: { column: t.visibleText(9), values: ['Ann', 'é', '🐺'] },
   flag: { column: t.flag, values: [true, false] },

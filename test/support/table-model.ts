@@ -79,6 +79,7 @@ export class TableModel {
   }
 
   put(given: ModelRow): ModelRow {
+    this.#refuseNullKey(given);
     const former = this.#keys.every((name) => name in given) ? this.get(given) : undefined;
     const counters = this.#isMerged ? this.#columns.filter(([, { adds }]) => adds === 'counter') : [];
     const kept = counters.map(([name]) => [name, former?.[name] ?? 0] as const);
@@ -127,8 +128,12 @@ export class TableModel {
     return { ...Object.fromEntries(begun), ...stated(given) };
   }
 
-  #write(row: ModelRow): ModelRow {
+  #refuseNullKey(row: ModelRow): void {
     if (this.#keys.length === 1 && row[this.#keys[0] ?? ''] === null) throw new Error("null can't be the key");
+  }
+
+  #write(row: ModelRow): ModelRow {
+    this.#refuseNullKey(row);
     const former = this.get(row);
     this.#rows = former === undefined ? [...this.#rows, row] : this.#rows.map((each) => (each === former ? row : each));
     for (const [name, { isAuto }] of this.#columns)
