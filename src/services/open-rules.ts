@@ -75,13 +75,7 @@ export function openRules(
       else notify();
     },
     crowded: toldOfRoom(setting, name, opening),
-    changed(since) {
-      ports.logger.log('info', 'rules-changed', { log: name, since });
-      // A replay reports old failures again, and then passes this entry again too.
-      forgetFailures(troubles, name);
-      // The change may have left reserved costs behind.
-      setting.reconciler?.wake();
-    },
+    changed: (since) => noteChange(setting, name, since),
     refused(why) {
       isWaiting = false;
       // Each next leader offers them again.
@@ -90,6 +84,14 @@ export function openRules(
       troubles.report(about, `${name}${REFUSED}${why}${wayBackAfter(why)}`);
     },
   });
+}
+
+function noteChange({ ports, troubles, reconciler }: NodeSetting, name: string, since: number): void {
+  ports.logger.log('info', 'rules-changed', { log: name, since });
+  // A replay reports old failures again, and then passes this entry again too.
+  forgetFailures(troubles, name);
+  // The change may have left reserved costs behind.
+  reconciler?.wake();
 }
 
 /** A leader asks before each call, so `nearbyHomes` remembers its answer for each topology. */
