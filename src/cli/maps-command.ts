@@ -24,7 +24,7 @@ export function mapsCommand(program: Command): void {
     .addHelpText(
       'after',
       `
-No world has to run. The drawing leaves out doors and the tiles that rules write.
+No world has to run. The drawing leaves out the rows and tiles that rules write.
 
 Examples:
   bluemarble maps

@@ -1,8 +1,9 @@
 // Fragments of the manual in working code, so that the compiler reads them. `fragments.test.ts` compares them.
 import { feature, flat, holdings, reject, t, table, takes } from 'bluemarble';
-import { connect, type PlayerMap, type Point, type Position } from 'bluemarble/client';
+import { connect, type Player, type PlayerMap, type Point, type Position, type TileArea } from 'bluemarble/client';
 import type { NextAction } from 'bluemarble/feature';
 import { auction } from '../../examples/auction.ts';
+import type isle from '../../examples/isle.ts';
 import type world from '../../examples/auction.ts';
 
 /** As React has them. */
@@ -87,3 +88,28 @@ export function openGate(): void {
   const gate = flat(120, -40); // 120 metres east and 40 metres south of the middle
   console.log(gate);
 }
+
+declare const clearAll: () => void;
+declare const clearArea: (area: TileArea) => void;
+declare const drawArea: (area: TileArea) => void;
+
+export async function drawLand(me: Player<typeof isle>, draw: (tile: Point, kind?: string) => void): Promise<void> {
+  const land = me.position.layer('building.land');
+  const drawTile = (tile: Point) => draw(tile, land.get(tile)?.kind);
+
+  me.position.on((event) => {
+    if (event.kind === 'map') {
+      clearAll();
+      event.map.areas.forEach(drawArea);
+    } else if (event.kind === 'tiles') {
+      event.forgotten.forEach(clearArea);
+      event.loaded.forEach(drawArea);
+      event.changed.forEach(drawTile);
+    }
+  });
+  await me.position.enter();
+}
+
+export const portals = feature('regional', { portals: table({ id: t.id, place: t.place, to: t.place }) })
+  .met('portals.place', 0.5, ({ move }, { to }, player) => move(player, to))
+  .commandsBy('operator', { open: takes({ place: t.place, to: t.place }, (it, row) => it.portals.insert(row).id) });
