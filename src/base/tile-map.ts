@@ -77,7 +77,7 @@ export class TileMap {
     return this.#clearShare(from, to, GROUND, closed);
   }
 
-  /** Whether no wall and no closed door lies on the straight line. A layer never hides the line's last tile. */
+  /** Returns whether no wall and no closed door lies on the line. A layer never hides the line's last tile. */
   canSee(from: LatLon, to: LatLon, closed: ClosedTiles): boolean {
     const { grid, plot, cover } = this;
     if (cover === undefined) return this.#clearShare(from, to, WALL - 1, closed) === 1;

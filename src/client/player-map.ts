@@ -56,11 +56,11 @@ export interface PlayerMap {
   tileAt(point: Point): 'ground' | 'water' | 'wall';
   /** Whether a door closes the tile under a point. A door that is out of sight counts as open. */
   isClosed(point: Point): boolean;
-  /** Whether a player can stand at a point: on ground that no layer and no closed door blocks. */
+  /** Returns whether a player can stand at a point: on ground that no layer and no closed door blocks. */
   isFree(point: Point): boolean;
   /** Whether a player can walk the straight line. */
   canStep(from: Point, to: Point): boolean;
-  /** Whether no wall, layer or closed door hides the straight line. Water doesn't stop sight. */
+  /** Returns whether no wall, layer or closed door hides the straight line. Water doesn't stop sight. */
   canSee(from: Point, to: Point): boolean;
   /** Returns where a step ends: at `wanted` if the line is free, otherwise along the wall or in front of it. */
   slide(from: Point, wanted: Point): Point;

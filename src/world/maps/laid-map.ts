@@ -77,7 +77,7 @@ export class LaidMap implements OpenMap {
     return this.#doors;
   }
 
-  /** Whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */
+  /** Returns whether the place is on this map, and neither in a wall nor in water. Doors and layers don't count. */
   isGround(place: LatLon): boolean {
     return drawnAt(this.tiles.grid, this.tiles.tileAt(place)) === GROUND;
   }

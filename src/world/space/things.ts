@@ -36,7 +36,7 @@ export class Things {
   readonly #walking = new Set<string>();
   /** To be told of by the next `take`. */
   readonly #news = new Set<Cell>();
-  /** What `around` has found by cell since the last change. */
+  /** Holds the results of `around` by cell, since the last change. */
   readonly #around = new Map<number, readonly Thing[]>();
   /** The things that have left for another log since the last `take`. */
   readonly #moving = new Set<string>();
