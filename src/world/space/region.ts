@@ -192,7 +192,11 @@ export class Region {
    * neither here nor in sight beyond an edge.
    */
   seenAt(player: PlayerId, nowMs: number): Place | { readonly inMs: number } | undefined {
-    return (this.#movers.get(player) ?? this.#ghosts.get(player))?.follower.seenAt(nowMs);
+    const here = this.#movers.get(player) ?? this.#ghosts.get(player);
+    if (here !== undefined) return here.follower.seenAt(nowMs);
+    // A newcomer's client tries another gateway while it waits. Its command may then come before it enters again.
+    const inMs = (this.#left.get(player)?.follower.seenFromMs ?? nowMs) - nowMs;
+    return inMs > 0 ? { inMs } : undefined;
   }
 
   /** Where rules see everybody who is here, or in sight beyond an edge. */

@@ -142,6 +142,14 @@ test('a new primary shows rules no leap of a player who left it, and walks back 
   assert.deepEqual(region.seenAt(ANN, 2_200), { inMs: UNSEEN_MS });
 });
 
+test("a newcomer's commands keep waiting while they change gateways", () => {
+  const { region } = new Cheater();
+  region.enter(ANN, HOME, 0);
+  region.leave(ANN, 4_000);
+  assert.deepEqual(region.seenAt(ANN, 4_100), { inMs: UNSEEN_MS - 4_100 });
+  assert.equal(region.seenAt(ANN, UNSEEN_MS), undefined);
+});
+
 /** Ann stands at home. After a minute, the region gets the entry that her gateway has made. */
 function stillHomeAt(effects: readonly PresenceEffect[]): Cheater {
   const ann = new Cheater();
