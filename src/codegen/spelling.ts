@@ -3,6 +3,7 @@
 // The other generator files pass all text from a description through it.
 // Invariant: no identifier from here begins with `_` and a letter. Generated code reserves those for its own fields and
 // variables.
+import { asciiEscaped } from '../base/ascii-escaped.ts';
 
 const KEYWORDS: ReadonlySet<string> = new Set(
   `abstract as async await base bool break byte case catch char checked class const continue decimal default delegate do double else
@@ -75,9 +76,7 @@ export class Scope {
 
 /** A string literal in plain ASCII. */
 export function literal(text: string): string {
-  const escaped = text
-    .replaceAll(/["\\]/g, '\\$&')
-    .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const escaped = asciiEscaped(text.replaceAll(/["\\]/g, '\\$&'));
   return `"${escaped}"`;
 }
 

@@ -4,6 +4,7 @@
 // 1. It reads bags at the end of an entry, so many orders for one bag cause one copy.
 // 2. Any other change, such as staff's undo, goes to the log that made the bag. That log knows where the row is.
 // 3. Versions grow with the log's time, so they survive an accepted loss.
+import { asciiEscaped } from '../../base/ascii-escaped.ts';
 import { bagOf, isBagNumber, logOfBag } from '../../wire/economy/bags.ts';
 import {
   CONTENTS,
@@ -143,7 +144,7 @@ function piecesOf(ledger: ItemLedger, bag: number): readonly string[] {
   if (held === undefined) return [''];
   const json = JSON.stringify({ ...held, items: held.items.map(({ id, kind, props }) => ({ id, kind, props })) });
   // Escapes give each character one byte, and no piece ends inside a surrogate pair.
-  const ascii = json.replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const ascii = asciiEscaped(json);
   return Array.from({ length: Math.ceil(ascii.length / PIECE_CHARACTERS_MAX) }, (_none, at) =>
     ascii.slice(at * PIECE_CHARACTERS_MAX, (at + 1) * PIECE_CHARACTERS_MAX),
   );

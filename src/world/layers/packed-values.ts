@@ -3,6 +3,7 @@
 // `layer-edits.ts` stores such texts in rows. The first line is a legend in JSON: a list of values, or a range of
 // numbers. An index for each tile follows, in as few bytes as the legend needs.
 // Invariant: a text describes itself. So a publish or a move between zones converts nothing, and only checks it.
+import { asciiEscaped } from '../../base/ascii-escaped.ts';
 import { octetsOf, octetText } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { LayerColumn, TileValue } from '../../base/tile-layers.ts';
@@ -51,10 +52,7 @@ export function packValues(column: LayerColumn, all: readonly TileValue[]): stri
   if (all.length === 0) return NO_VALUES;
   const values = [...new Set(all)];
   const meanings = column.kind === 'integer' && values.length > 1 ? { min: column.min, max: column.max } : { values };
-  const line = JSON.stringify(meanings).replaceAll(
-    /[^ -~]/g,
-    (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const line = asciiEscaped(JSON.stringify(meanings));
   const width = widthOf(meanings);
   return [line, '\n', ...all.map((value) => packNumber(indexOf(meanings, value), width))].join('');
 }
