@@ -512,3 +512,29 @@ export interface ArchivedMessage {
   readonly text: string;
   readonly timeMs: number;
 }
+
+/** An object in a bucket. */
+export interface BucketObject {
+  readonly key: string;
+  readonly bytes: number;
+}
+
+/**
+ * A bucket keeps the objects of a continuous backup: in a folder, or in S3. A key has parts of `A-Z a-z 0-9 . _ -`,
+ * joined by `/`. No part begins with a dot. Every call ends within a time limit, and none throws.
+ */
+export interface Bucket {
+  /** Stores an object durably, or replaces it. Readers see all of it or nothing. A failed call may have stored it. */
+  put(key: string, bytes: Uint8Array): Promise<EngineAnswer<null>>;
+  /** Returns an object's bytes, or `undefined` if the bucket has no such object. */
+  get(key: string): Promise<EngineAnswer<Uint8Array | undefined>>;
+  /** Lists the objects whose keys begin with `prefix`, in the order of their keys. It skips keys up to `after`. */
+  list(
+    prefix: string,
+    range?: { readonly after?: string; readonly countMax?: number },
+  ): Promise<EngineAnswer<readonly BucketObject[]>>;
+  /** Removes objects, in any order. Missing ones count as removed. A failed call may have removed some. */
+  remove(keys: readonly string[]): Promise<EngineAnswer<null>>;
+  /** Ends the calls that are under way, and closes all connections. */
+  close(): Promise<void>;
+}
