@@ -5,7 +5,10 @@
 // same state, replies and hash on every replica, whatever the machine, clock or version of Node.
 import type { Loading, Slices } from '../base/slices.ts';
 
-/** The kind of a log entry. A `noop` starts a term, a `command` is yours, and a `configuration` changes the members. */
+/**
+ * The kind of a log entry. A `command` is yours, and a `configuration` changes the members. A `noop` starts a term, or
+ * marks a position.
+ */
 export type EntryKind = 'noop' | 'command' | 'configuration';
 
 /** One entry of a replicated log. Its `term` and `index` together identify it. */

@@ -8,6 +8,7 @@
 import { crc32c } from '../base/crc32c.ts';
 import { invariant, understood } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { markTime, momentOfEntry, momentOfState } from '../base/moment.ts';
 import { DIGEST_EVERY } from '../protocols/raft/digests.ts';
 import type { Snapshot, SnapshotMark } from '../protocols/raft/messages.ts';
 import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
@@ -28,6 +29,7 @@ import type { Checkpoints } from './checkpoints.ts';
 import type { Inspection } from './group.ts';
 import { inPieces, PIECE_MS } from './in-pieces.ts';
 import type { Journal } from './journal.ts';
+import type { NodeMoment } from './log-markers.ts';
 import type { Clock } from './ports.ts';
 import type { StateLog } from './state-log.ts';
 import { encodeCommand, OF_A_SERVICE } from '../wire/calls/command.ts';
@@ -84,6 +86,8 @@ export interface AppliedStateOptions {
   /** Told where the state is saved, and where it is replaced: the machine itself tells the lines between. */
   readonly auditLog?: ((mark: AuditLine) => void) | undefined;
   readonly log: StateLog;
+  /** The state's markers raise it. */
+  readonly moment?: NodeMoment | undefined;
   readonly journal: Pick<Journal, 'compact' | 'renew'>;
   readonly checkpoints: Checkpoints;
   readonly clock: Clock;
@@ -109,6 +113,10 @@ export class AppliedState {
   };
   #appliedTerm = 0;
   #appliedTimeMs = 0;
+  #moment = 0;
+  /** The last entry that was no marker. Markers must not put off a quiet log's work, or push out its checkpoints. */
+  #changedIndex = 0;
+  #changedTimeMs = 0;
   /** The latest time that a query was given. */
   #shownTimeMs = 0;
   /** What the replies to all commands so far add up to. */
@@ -163,6 +171,11 @@ export class AppliedState {
     return this.#appliedTerm;
   }
 
+  /** The highest marker that was applied, or 0. */
+  get moment(): number {
+    return this.#moment;
+  }
+
   /** Whether a checkpoint is under way: of this state, or of one that the leader has sent. */
   get isSaving(): boolean {
     return this.#isSaving || this.#isInstalling;
@@ -194,14 +207,14 @@ export class AppliedState {
   /** Whether the state waits for nothing but a later time. */
   get isWorkDue(): boolean {
     // Reading the log's time also brings a leader's clock up to date.
-    const times = { lastMs: this.#appliedTimeMs, nowMs: this.#logTimeMs };
+    const times = { lastMs: this.#changedTimeMs, nowMs: this.#logTimeMs };
     return this.#applied === this.#log.last && (this.wasQuiet() || isWorkDue(this.#due, times));
   }
 
   /** Whether nothing has changed for so long that only another entry has the files renewed. To be asked again and again. */
   wasQuiet(): boolean {
     const nowMs = this.#o.clock.monotonicMs();
-    if (this.#quiet.applied !== this.#applied) this.#quiet = { applied: this.#applied, sinceMs: nowMs };
+    if (this.#quiet.applied !== this.#changedIndex) this.#quiet = { applied: this.#changedIndex, sinceMs: nowMs };
     return this.#applied > 0 && nowMs - this.#quiet.sinceMs >= RENEWED_EVERY_MS;
   }
 
@@ -241,8 +254,14 @@ export class AppliedState {
   }
 
   /** The machine has done this already, before it was an entry. */
-  passed({ index, term, timeMs, data }: Entry): void {
+  passed(entry: Entry): void {
+    const { index, term, timeMs, data } = entry;
     invariant(index === this.#applied + 1, 'entries are applied in order, without a gap');
+    const moment = entry.kind === 'noop' ? momentOfEntry(entry) : 0;
+    if (moment === 0) {
+      this.#changedIndex = index;
+      this.#changedTimeMs = timeMs;
+    } else this.#reach(Math.max(moment, this.#moment));
     this.onAdvance?.();
     this.#applied = index;
     this.#knownDue = undefined;
@@ -286,6 +305,7 @@ export class AppliedState {
     if (this.#bytesSince === 0) return;
     const isOld =
       checkpointEveryMs !== undefined &&
+      (this.#moment === 0 || this.#changedIndex > this.hashedIndex) &&
       (clock.monotonicMs() - this.#checkpointMs >= checkpointEveryMs || this.#isStale);
     if (isOld || this.#bytesSince >= this.#dueBytes) this.takeCheckpoint();
   }
@@ -303,7 +323,7 @@ export class AppliedState {
     const mark: SnapshotMark = {
       index: this.#applied,
       term: this.#appliedTerm,
-      timeMs: this.#appliedTimeMs,
+      ...markTime(this.#appliedTimeMs, this.#moment),
       membership: this.#log.membershipAt(this.#applied),
       digest: this.#digest,
     };
@@ -387,8 +407,11 @@ export class AppliedState {
 
   /** The machine's state is that of the mark. */
   #replaced(mark: SnapshotMark, state: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {
+    this.#reach(momentOfState(mark));
     this.onAdvance?.();
     this.#applied = mark.index;
+    this.#changedIndex = mark.index;
+    this.#changedTimeMs = mark.timeMs;
     this.#knownDue = undefined;
     this.#appliedTerm = mark.term;
     this.#appliedTimeMs = mark.timeMs;
@@ -396,6 +419,11 @@ export class AppliedState {
     this.#bytesSince = 0;
     this.#isKnownAt(mark, state);
     this.#o.auditLog?.(markOf(RESUMED, mark.index, mark.timeMs));
+  }
+
+  #reach(moment: number): void {
+    this.#moment = moment;
+    this.#o.moment?.reach(moment);
   }
 
   #isKnownAt(mark: SnapshotMark, { bytes, stateHash }: Pick<HashedSnapshot, 'bytes' | 'stateHash'>): void {

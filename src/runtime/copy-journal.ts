@@ -6,6 +6,7 @@
 // A state in a checkpoint is preceded by the epochs of the log up to it: a log that became a checkpoint
 // still knows how far another one agrees with it.
 import { ByteReader, ByteWriter } from '../base/bytes.ts';
+import { markTime } from '../base/moment.ts';
 import { readRuns, writeRuns } from '../protocols/primary/codec.ts';
 import type { RegionCopy } from '../protocols/primary/copy.ts';
 import type { CopyWrite, EpochRun, LostTail, Mark, Recovered } from '../protocols/primary/messages.ts';
@@ -80,8 +81,8 @@ export function toLogWrite({ promised, isBlank, reset, entries }: CopyWrite): Lo
   };
 }
 
-export function toJournalMark({ epoch, sequence, timeMs, digest }: Mark): SnapshotMark {
-  return { index: sequence, term: epoch, timeMs, digest, membership: NO_MEMBERS };
+export function toJournalMark({ epoch, sequence, timeMs, moment, digest }: Mark): SnapshotMark {
+  return { index: sequence, term: epoch, ...markTime(timeMs, moment), digest, membership: NO_MEMBERS };
 }
 
 /** The log of a copy, for whoever keeps its state. */
@@ -135,8 +136,8 @@ function split(bytes: Uint8Array): {
 }
 
 function fromJournalMark(mark: SnapshotMark, runs: readonly EpochRun[]): Mark {
-  const { index: sequence, term: epoch, timeMs, digest } = mark;
-  return { epoch, sequence, timeMs, digest, runs };
+  const { index: sequence, term: epoch, timeMs, moment, digest } = mark;
+  return { epoch, sequence, ...markTime(timeMs, moment), digest, runs };
 }
 
 // What a region lost with a primary, as one of its copies still had it: set aside in a file, and counted. A tail is set

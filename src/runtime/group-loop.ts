@@ -20,6 +20,7 @@ import { AfterFlush, type Journal } from './journal.ts';
 import { type AppliedStateOptions, GROUP_LIMITS, type StateLimits } from './applied-state.ts';
 import { type Checkpoints, startingPoint } from './checkpoints.ts';
 import type { OperatedGroup, RuledLog } from './group.ts';
+import { type NodeMoment, reachMarkers } from './log-markers.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
 import { RaftGroup } from './raft-group.ts';
 import type { Troubles } from './troubles.ts';
@@ -39,6 +40,7 @@ export interface GroupLoopOptions {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly peers: Peers;
+  readonly moment?: NodeMoment | undefined;
   readonly journal: Journal;
   readonly checkpoints: Checkpoints;
   /** What the journal found, by group number. */
@@ -112,8 +114,9 @@ export class GroupLoop {
 
   /** Adds a group: what was found of it at the start, unless it is given. Throws as `startingPoint` does. */
   add(group: NewGroup, recovered: GroupLoopOptions['recovered'] = this.#options.recovered): OperatedGroup & RuledLog {
-    const { self, clock, journal, checkpoints, random, raft } = this.#options;
+    const { self, clock, journal, checkpoints, random, raft, moment } = this.#options;
     const start = startingPoint(group, { journal, checkpoints, recovered });
+    reachMarkers(moment, start.recovered.entries);
     const { healUntil = 0 } = start.recovered;
     if (healUntil > 0) {
       const facts = { group: group.name, until: healUntil };
@@ -137,6 +140,7 @@ export class GroupLoop {
         journal,
         checkpoints,
         clock,
+        moment,
         limits: this.#options.limits ?? GROUP_LIMITS,
         wake: (awake) => this.#wake(awake),
         notify: this.#options.onNotices,

@@ -8,7 +8,7 @@ import { CorruptionError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import type { Entry, Snapshot } from '../protocols/raft/messages.ts';
 import type { Effects } from '../protocols/raft/effects.ts';
-import type { RaftNode, RaftStatus } from '../protocols/raft/node.ts';
+import type { Proposed, RaftNode, RaftStatus } from '../protocols/raft/node.ts';
 import type { Reconfigured } from '../protocols/raft/reconfiguration.ts';
 import type { TakenOver } from '../protocols/raft/rescue.ts';
 import type { Transferred } from '../protocols/raft/transfer.ts';
@@ -21,6 +21,7 @@ import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-st
 import { ApplyBursts } from './apply-bursts.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
+import { LogMarkers } from './log-markers.ts';
 import { NextRound } from './next-round.ts';
 import type { Tap } from './ports.ts';
 import { wentBackText } from './troubles.ts';
@@ -53,6 +54,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   readonly #options: RaftGroupOptions;
   readonly #state: AppliedState;
   readonly #rulesBarrier: RulesBarrier;
+  readonly #markers: LogMarkers | undefined;
   readonly #admission: Admission;
   readonly #nextRound: NextRound;
   readonly #confirmedReads: ConfirmedReads;
@@ -74,7 +76,8 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.#state = new AppliedState({ ...options, log: options.node, wake }, restored);
     this.#bursts = new ApplyBursts(options.clock, wake);
     this.#rulesBarrier = new RulesBarrier(options.machine);
-    const { clock, guarded, limits } = options;
+    const { clock, guarded, limits, moment } = options;
+    this.#markers = moment && new LogMarkers(moment, (marker) => this.node.mark(marker, clock.wallMs()));
     this.#admission = new Admission({ clock, limits, applied: () => this.applied, applicable: () => this.node.commit });
     this.#nextRound = new NextRound(clock, guarded);
     this.#confirmedReads = new ConfirmedReads({
@@ -113,7 +116,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   #append(command: Uint8Array, answer: Answer): void {
-    const proposed = this.node.propose(command, this.#options.clock.wallMs());
+    const proposed = this.#appendMarked(command);
     if (proposed.kind === 'not-leader') {
       answer(this.#moved());
     } else if (proposed.kind === 'busy') {
@@ -122,6 +125,11 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       this.#proposals.set(proposed.index, { term: proposed.term, answer });
       this.#options.wake(this);
     }
+  }
+
+  #appendMarked(command: Uint8Array): Proposed {
+    this.#markers?.appendIfDue(this.node.term);
+    return this.node.propose(command, this.#options.clock.wallMs());
   }
 
   query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = 'leader'): void {
@@ -150,6 +158,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
   }
 
   reconfigure(voters: readonly NodeId[]): Reconfigured {
+    this.#markers?.appendIfDue(this.node.term);
     const reconfigured = this.node.reconfigure(voters, this.#options.clock.monotonicMs());
     this.#options.wake(this);
     return reconfigured;
@@ -183,16 +192,15 @@ export class RaftGroup implements OperatedGroup, RuledLog {
     this.node.tick(nowMs);
     if (!this.isLeader) return;
     this.changeRules();
-    if (this.#state.isWorkDue) {
-      this.node.propose(TIME_ENTRY, this.#options.clock.wallMs());
-    }
+    if (this.#state.isWorkDue) this.#appendMarked(TIME_ENTRY);
+    else this.#markers?.appendIfDue(this.node.term);
   }
 
   changeRules(): boolean {
     if (!this.isLeader) return false;
     const { term } = this.node;
     const isUnderWay = this.#rulesBarrier.appendIn(term, (command, answer) => {
-      const proposed = this.node.propose(command, this.#options.clock.wallMs());
+      const proposed = this.#appendMarked(command);
       if (proposed.kind !== 'appended') return false;
       this.#proposals.set(proposed.index, { term, answer });
       return true;

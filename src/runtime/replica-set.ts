@@ -7,8 +7,9 @@
 // entries, so that no promotion ever un-sends it.
 import { InvalidInputError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
+import { encodeMarker } from '../base/moment.ts';
 import { decodeMessage, encodeMessage } from '../protocols/primary/codec.ts';
-import { type CopySummary, type Effects, RegionCopy } from '../protocols/primary/copy.ts';
+import { type CopySummary, type Effects, type Proposed, RegionCopy } from '../protocols/primary/copy.ts';
 import type { Appointment } from '../protocols/primary/fencing.ts';
 import type { Envelope, Mark, Promised, StateTransfer } from '../protocols/primary/messages.ts';
 import { COPY_DEFAULTS, type CopyOptions } from '../protocols/primary/state.ts';
@@ -32,6 +33,7 @@ import {
 import { copyStatus } from './copy-status.ts';
 import { HeldNotices } from './held-notices.ts';
 import type { Group, Inspection, ReadPlace, RuledLog } from './group.ts';
+import { LogMarkers, type NodeMoment, reachMarkers } from './log-markers.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
 import { Proposals } from './proposals.ts';
 import { RulesBarrier, type WaitingCall } from './rules-barrier.ts';
@@ -63,6 +65,7 @@ export interface ReplicaSetOptions {
   readonly storage: CopyStorage;
   readonly clock: Clock;
   readonly peers: Peers;
+  readonly moment?: NodeMoment | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
   readonly life: number;
@@ -103,6 +106,7 @@ export class ReplicaSet implements Group, RuledLog {
   readonly #copy: RegionCopy;
   readonly #state: AppliedState;
   readonly #rulesBarrier: RulesBarrier;
+  readonly #markers: LogMarkers | undefined;
   readonly #lostTails: LostTails;
   readonly #afterFlush: AfterFlush<Written>;
   readonly #admission: Admission;
@@ -131,7 +135,7 @@ export class ReplicaSet implements Group, RuledLog {
     this.#options = options;
     this.name = options.name;
     this.number = options.number;
-    const { storage, machine, self, copies, life, clock, fail } = options;
+    const { storage, machine, self, copies, life, clock, fail, moment } = options;
     const { recovered, snapshot } = startOfCopy(options, storage);
     const foundsItself = options.lease === 'always';
     this.#copy = new RegionCopy(
@@ -139,6 +143,8 @@ export class ReplicaSet implements Group, RuledLog {
       recovered,
       this.#now(),
     );
+    reachMarkers(moment, recovered.entries);
+    this.#markers = moment && new LogMarkers(moment, (marker) => this.#copy.mark(marker, this.#now()));
     this.#rulesBarrier = new RulesBarrier(machine);
     if (options.lease === 'always') this.#copy.lease(1, Number.POSITIVE_INFINITY);
     this.#lostTails = new LostTails(storage.disk);
@@ -210,11 +216,16 @@ export class ReplicaSet implements Group, RuledLog {
     if ('kind' in looked) return answer(looked);
     const admitted = this.#admission.admit(command, answer, level);
     if (admitted === undefined) return;
-    const proposed = this.#copy.propose(looked, this.#now());
+    const proposed = this.#appendMarked(looked);
     if (proposed.kind === 'not-primary') return admitted.answer(this.#moved());
     const sinceMs = this.#options.clock.monotonicMs();
     this.#proposals.add(level, { position: proposed.position, bytes: command.length, sinceMs, ...admitted });
     this.#loop.wake();
+  }
+
+  #appendMarked(command: Uint8Array): Proposed {
+    this.#markers?.appendIfDue(this.#copy.promised);
+    return this.#copy.propose(command, this.#now());
   }
 
   query(request: Uint8Array, answer: Answer, at: ReadPlace | ReadBound = { kind: 'primary' }): void {
@@ -266,6 +277,9 @@ export class ReplicaSet implements Group, RuledLog {
   appoint(appointment: Appointment): void {
     // A primary sends the pushes of all that it applies, and the former one has sent these.
     if (appointment.primary === this.#options.self) this.#finishBurst();
+    // An epoch opens with a marker, so that no cut has the epoch without its appointment.
+    const moment = this.#options.moment?.now ?? 0;
+    if (moment > 0) this.#copy.openWith(encodeMarker(moment));
     this.#loop.guarded(() => this.#copy.appoint(appointment, this.#now()));
     this.#loop.wake();
   }
@@ -531,7 +545,8 @@ export class ReplicaSet implements Group, RuledLog {
     this.#copy.tick(nowMs);
     // The primary enters the time into the log where the state has waited for it.
     const isWorkDue = this.#copy.isPrimary && this.#state.isWorkDue;
-    if (isWorkDue) this.#copy.propose(TIME_ENTRY, this.#now());
+    if (isWorkDue) this.#appendMarked(TIME_ENTRY);
+    else if (this.#copy.isPrimary) this.#markers?.appendIfDue(this.#copy.promised);
     this.changeRules();
     this.#proposals.expire(nowMs);
     // Other timers of this tick may add entries, which then share the sync.
@@ -542,7 +557,7 @@ export class ReplicaSet implements Group, RuledLog {
   changeRules(): boolean {
     if (!this.#copy.isPrimary) return false;
     const isUnderWay = this.#rulesBarrier.appendIn(this.#copy.promised, (command, answer) => {
-      const proposed = this.#copy.propose(command, this.#now());
+      const proposed = this.#appendMarked(command);
       if (proposed.kind !== 'appended') return false;
       const sinceMs = this.#options.clock.monotonicMs();
       this.#proposals.add('one', { position: proposed.position, bytes: command.length, sinceMs, answer });

@@ -22,6 +22,7 @@ import { AppliedState, COPY_LIMITS, type StateLimits } from './applied-state.ts'
 import { closeStorage, type CopyStorage } from './copy-journal.ts';
 import type { Group, Inspection, ReadPlace } from './group.ts';
 import { startingPoint } from './checkpoints.ts';
+import { LogMarkers, type NodeMoment } from './log-markers.ts';
 import type { Clock, Logger, Peers, Tap } from './ports.ts';
 import { EntryQueue } from './state-log.ts';
 import { StoreInbox } from './store-inbox.ts';
@@ -87,6 +88,7 @@ export interface StoreCopyOptions {
   readonly storage: CopyStorage;
   readonly clock: Clock;
   readonly peers: Peers;
+  readonly moment?: NodeMoment | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
   readonly life: number;
@@ -129,6 +131,7 @@ export class StoreCopy implements Group {
   /** What this copy has decided and taken, in the order in which it did. */
   readonly #log: EntryQueue;
   readonly #state: AppliedState;
+  readonly #markers: LogMarkers | undefined;
   readonly #afterFlush: AfterFlush<() => void>;
   /** What is to happen when all that was staged is durable. */
   #steps: (() => void)[] = [];
@@ -164,6 +167,7 @@ export class StoreCopy implements Group {
     const guarded = (work: () => void): void => this.#loop.guarded(work);
     const { recovered, snapshot } = startingPoint(options, storage);
     this.#log = new EntryQueue(snapshot);
+    this.#markers = options.moment && new LogMarkers(options.moment, (marker) => this.#append('noop', marker));
     const wake = (): void => this.#loop.wake();
     this.#state = new AppliedState(
       { ...options, ...storage, machine: states, log: this.#log, limits, guarded, wake },
@@ -225,6 +229,8 @@ export class StoreCopy implements Group {
 
   propose(command: Uint8Array, answer: Answer, level: Level = 'quorum'): void {
     if (this.#refuses(level)) return answer({ kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS });
+    // The decision names its own position, so the marker must come before it.
+    this.#markers?.appendIfDue(TERM);
     const { reply, notices, changed } = this.#o.states.decide(command, this.#next);
     if (changed !== undefined) this.#stage(changed.record);
     const mark = changed && this.#gossip.changed(changed.updates, this.#sharedAnswerTo(command));
@@ -416,13 +422,19 @@ export class StoreCopy implements Group {
   }
 
   #stage(record: Uint8Array): void {
+    this.#markers?.appendIfDue(TERM);
     this.#tap(record);
-    const entry: Entry = { ...this.#next, term: TERM, kind: 'command', data: record };
+    this.#append('command', record);
+  }
+
+  #append(kind: Entry['kind'], data: Uint8Array): true {
+    const entry: Entry = { ...this.#next, term: TERM, kind, data };
     const hardState = { term: TERM, votedFor: undefined };
     this.#o.storage.journal.stage(this.#o.number, { entries: [entry], ...(entry.index === 1 ? { hardState } : {}) });
     this.#log.passed(entry);
     this.#state.passed(entry);
     this.#isStaged = true;
+    return true;
   }
 
   /** Where the next record stands. */
@@ -466,6 +478,7 @@ export class StoreCopy implements Group {
     const nowMs = this.#nowMs;
     // The record says nothing new. It has the state saved again where nothing else changes.
     if (this.#state.wasQuiet()) this.#stage(this.#o.states.did({ kind: 'level', isLevel: this.#o.states.isLevel }));
+    this.#markers?.appendIfDue(TERM);
     this.#gossip.tick(nowMs);
     for (const queue of Object.values(this.#waiting)) {
       while (queue[0] !== undefined && queue[0].untilMs <= nowMs) queue.shift()?.answer({ kind: 'uncertain' });

@@ -5,6 +5,7 @@
 // Layout: u8 kind, varint epoch, then the fields in the order of `messages.ts`.
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
+import { readMarkTime, writeMarkTime } from '../../base/moment.ts';
 import type { Entry } from '../state-machine.ts';
 import {
   APPEND_ENTRIES_MAX,
@@ -174,12 +175,12 @@ function readResult(reader: ByteReader): AppendResult {
 
 function writeMark(writer: ByteWriter, mark: Mark): void {
   writePosition(writer, mark);
-  writeRuns(writer.varint(mark.timeMs).u32(mark.digest), mark.runs);
+  writeRuns(writeMarkTime(writer, mark).u32(mark.digest), mark.runs);
 }
 
 function readMark(reader: ByteReader): Mark {
   const position = readPosition(reader);
-  const rest = { timeMs: reader.varint(), digest: reader.u32() };
+  const rest = { ...readMarkTime(reader), digest: reader.u32() };
   return { ...position, ...rest, runs: readRuns(reader) };
 }
 

@@ -162,6 +162,18 @@ export class RegionCopy {
     return { kind: 'appended', position: { epoch, sequence } };
   }
 
+  /** Appends a `noop` with data, to mark a position. Returns whether this copy serves as primary. */
+  mark(data: Uint8Array, now: { nowMs: number; wallMs: number }): boolean {
+    const s = this.#at(now.nowMs);
+    if (s.isServing) s.append('noop', data, now.wallMs);
+    return s.isServing;
+  }
+
+  /** Sets the data of the `noop` with which this copy opens an epoch. */
+  openWith(data: Uint8Array): void {
+    this.#s.openingData = data;
+  }
+
   /** Asks to read; what can't be decided at once is in a later `Effects.reads`. */
   read(ticket: number, bound: Bound, nowMs: number): ResolvedRead | undefined {
     return beginRead(this.#at(nowMs), ticket, bound);

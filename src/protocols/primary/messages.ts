@@ -40,6 +40,8 @@ export interface Mark extends Position {
   readonly timeMs: number;
   /** What the replies to all commands up to here add up to. */
   readonly digest: number;
+  /** The highest marker up to here, if there is one. */
+  readonly moment?: number;
   readonly runs: readonly EpochRun[];
 }
 

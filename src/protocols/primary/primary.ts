@@ -18,8 +18,6 @@ import { sendParts } from './transfer.ts';
 
 type Of<Kind extends Message['kind']> = Extract<Message, { kind: Kind }>;
 
-const NO_BYTES: Uint8Array = new Uint8Array(0);
-
 /** Begins, or after a restart goes on with, the epoch that was promised and is ours. */
 export function becomePrimary(s: CopyState, wallMs: number): void {
   invariant(s.isPrimary, 'only who is appointed becomes primary');
@@ -28,7 +26,7 @@ export function becomePrimary(s: CopyState, wallMs: number): void {
   s.setBlank(false);
   const goesOn = s.log.lastEpoch === s.promised;
   s.start = s.log.last;
-  if (!goesOn) s.append('noop', NO_BYTES, wallMs);
+  if (!goesOn) s.append('noop', s.openingData, wallMs);
   s.progress = new Map(s.others.map((node) => [node, new Progress(s.start + 1, s.nowMs)]));
   s.heartbeatDueMs = s.nowMs;
 }

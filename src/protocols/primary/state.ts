@@ -126,6 +126,8 @@ export class CopyState {
 
   // As replica.
   needsState = false;
+  /** The `noop` that opens an epoch gets this data. */
+  openingData: Uint8Array = new Uint8Array(0);
   incoming: { readonly mark: Mark; readonly parts: Uint8Array[]; bytes: number } | undefined;
   installing: { readonly mark: Mark; readonly from: NodeId } | undefined;
   checkpoint: Mark;

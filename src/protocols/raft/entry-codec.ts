@@ -6,6 +6,7 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type NodeId, nodeId } from '../../base/id.ts';
+import { readMarkTime, writeMarkTime } from '../../base/moment.ts';
 import {
   ENTRY_BYTES_MAX,
   type Entry,
@@ -52,7 +53,7 @@ export function readHardState(reader: ByteReader): HardState {
 }
 
 export function writeMark(writer: ByteWriter, mark: SnapshotMark): void {
-  writer.varint(mark.index).varint(mark.term).varint(mark.timeMs).u32(mark.digest);
+  writeMarkTime(writer.varint(mark.index).varint(mark.term), mark).u32(mark.digest);
   writeMembership(writer, mark.membership);
 }
 
@@ -60,7 +61,7 @@ export function readMark(reader: ByteReader): SnapshotMark {
   return {
     index: reader.varint(),
     term: reader.varint(),
-    timeMs: reader.varint(),
+    ...readMarkTime(reader),
     digest: reader.u32(),
     membership: readMembership(reader),
   };
@@ -70,7 +71,7 @@ export function readMark(reader: ByteReader): SnapshotMark {
 export function skipMark(reader: ByteReader): void {
   reader.varint();
   reader.varint();
-  reader.varint();
+  readMarkTime(reader);
   reader.u32();
   for (let list = 0; list < 4; list++) {
     for (let rest = reader.varint(); rest > 0; rest--) reader.varint();

@@ -58,6 +58,8 @@ export interface SnapshotMark {
   readonly membership: Membership;
   /** A checksum of the replies to all commands up to that entry. Members compare it to detect divergence. */
   readonly digest: number;
+  /** The highest marker up to that entry. Only a continuous backup puts markers into a log. */
+  readonly moment?: number;
 }
 
 /** A saved state that replaces the log up to `index`. */

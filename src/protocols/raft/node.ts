@@ -270,6 +270,19 @@ export class RaftNode {
     return { kind: 'appended', index: entry.index, term: entry.term };
   }
 
+  /**
+   * Appends a `noop` with a few bytes of data, to mark a position. Returns `false` if this member isn't the leader, or
+   * is transferring the leadership.
+   */
+  mark(data: Uint8Array, wallMs: number): boolean {
+    const s = this.#s;
+    if (s.role !== 'leader' || s.transfer !== undefined) return false;
+    s.wallMs = wallMs;
+    s.uncommittedBytes += data.length;
+    s.append('noop', data);
+    return true;
+  }
+
   /** Starts changing the group's voters to `voters`. The change continues by itself over several entries. */
   reconfigure(voters: readonly NodeId[], nowMs: number): Reconfigured {
     return beginChange(this.#at(nowMs), voters);
