@@ -40,6 +40,7 @@ const SERVICE_FOLDERS = [
   'cache',
   'calls',
   'changes',
+  'moments',
   'links',
   'events',
   'sagas',

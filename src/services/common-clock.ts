@@ -43,6 +43,11 @@ export class CommonClock {
     };
   }
 
+  /** It's true once another node's clock was read, or if there is no other node to ask. */
+  get isChecked(): boolean {
+    return !this.#time.isAlone || this.#o.others.length === 0;
+  }
+
   start(): void {
     const { own } = this.#o;
     this.#cancel = own.wakeAt(nextTickMs(own.monotonicMs(), ASK_EVERY_MS), () => {

@@ -221,6 +221,7 @@ function openGroupLoop(
   const { node: self, ports, troubles } = setting;
   const { clock, peers, logger } = ports;
   return new GroupLoop({
+    moment: setting.moment,
     self,
     clock,
     peers,

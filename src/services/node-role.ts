@@ -8,6 +8,7 @@ import type { Recovered } from '../protocols/raft/messages.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
 import type { CopyStorage } from '../runtime/copy-journal.ts';
 import type { Journal } from '../runtime/journal.ts';
+import type { NodeMoment } from '../runtime/log-markers.ts';
 import type { Troubles } from '../runtime/troubles.ts';
 import type {
   AuditHistory,
@@ -205,6 +206,8 @@ export interface NodeSetting extends GivenSetting {
   readonly reconciler?: Pick<Reconciler, 'add' | 'wake' | 'isStopped'> | undefined;
   /** Carries pushes and finds players in a sparse world. It's absent only in tests of single parts. */
   readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
+  /** The node's logs append it as markers. It's absent only in tests of single parts. */
+  readonly moment?: NodeMoment | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */

@@ -8,7 +8,7 @@ import type { PlayerListener } from '../runtime/ports.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { findingsIn } from '../world/findings/findings.ts';
-import { CommonClock, type CommonClockOptions } from './common-clock.ts';
+import { CommonClock } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { Reconciler } from './changes/reconciler.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
@@ -18,6 +18,7 @@ import { describedWorld, type DescribedWorld } from './calls/described-world.ts'
 import { AuditRoom } from './audit-room.ts';
 import { OutcomeChecks } from './outcome-checks.ts';
 import { LimitReports } from './limit-reports.ts';
+import { MomentClock } from './moments/moment-clock.ts';
 import { nodeSizes } from './node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
@@ -25,7 +26,7 @@ import { Preparations } from './preparations.ts';
 import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
-import { NodeLinks } from './links/node-links.ts';
+import { NodeLinks, type NodeLinksOptions } from './links/node-links.ts';
 import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
@@ -35,7 +36,7 @@ import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { worldGroupOf } from './topology/sites.ts';
-import { ageOf, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
+import { ageOf, findNode, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
 import { HistoryKeeper } from './history/history-keeper.ts';
@@ -153,6 +154,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   const limits = take && new LimitReports({ ...ports, troubles, take });
   listenToPeers(parts, role, probe);
   common.start();
+  parts.moment.adopt();
   role.start();
   topologyLog.start();
   reconciler.add(new DrainFinisher(setting, role));
@@ -186,7 +188,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
       for (const part of [reconciler, history, topologyLog, lateness, archive, audit, playerRoom, preparations, common])
         part?.stop();
       await role.stop();
-      for (const part of [outcomeChecks, limits, links, setting.releases]) part?.stop();
+      for (const part of [outcomeChecks, limits, links, parts.moment, setting.releases]) part?.stop();
       await ports.peers.close();
     },
   };
@@ -207,7 +209,7 @@ function adoptGiven(parts: SharedParts, role: NodeRole, later: unknown): Topolog
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
 function adoptIn(
-  { setting, known, outcomeChecks, topologyLog, links }: SharedParts,
+  { setting, known, outcomeChecks, topologyLog, links, moment }: SharedParts,
   role: NodeRole,
   later: unknown,
 ): Topology | undefined {
@@ -221,6 +223,7 @@ function adoptIn(
   ports.incarnations.adopt(known.now);
   ports.adopted?.(known.now);
   links.adopt();
+  moment.adopt();
   role.adopt();
   releases?.adopt();
   topologyLog.adopted();
@@ -231,7 +234,7 @@ function adoptIn(
 interface LaterParts {
   route(): NodeRole['route'];
   readonly groups: NodeRole['groups'];
-  adopt(later: Topology): Topology | undefined;
+  readonly adopt: (later: Topology) => Topology | undefined;
 }
 
 interface SharedParts {
@@ -241,6 +244,7 @@ interface SharedParts {
   readonly setting: NodeSetting;
   readonly known: KnownTopology;
   readonly common: CommonClock;
+  readonly moment: MomentClock;
   readonly preparations: Preparations;
   readonly outcomeChecks: OutcomeChecks;
   readonly playerRoom: PlayerRoom;
@@ -266,9 +270,8 @@ function sharedParts(
     troubles.end(`link ${other}`);
     releases?.lost(other);
   };
-  const links = new NodeLinks({ ...given.ports, self: node, known, closed, adopt: (next) => later.adopt(next) });
+  const { links, common, moment } = linksAndClocks(given, troubles, { known, closed, adopt: later.adopt });
   const { peers } = links;
-  const common = commonClock({ own, peers, troubles }, links);
   const ports = { ...given.ports, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, troubles, release: version });
   const preparations = preparationsFor(ports, { self: node, known, releases });
@@ -293,6 +296,7 @@ function sharedParts(
     topologyLog,
     reconciler,
     links,
+    moment,
     ports,
     troubles,
     releases,
@@ -302,7 +306,7 @@ function sharedParts(
     threw,
   };
   const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, preparations, outcomeChecks, playerRoom, topologyLog, reconciler, links };
+  return { setting, known, common, moment, preparations, outcomeChecks, playerRoom, topologyLog, reconciler, links };
 }
 
 /** What players call now, and what is known of its code. */
@@ -366,13 +370,30 @@ function statusOf(
   };
 }
 
-function commonClock(o: Omit<CommonClockOptions, 'others'>, links: NodeLinks): CommonClock {
-  return new CommonClock({
-    ...o,
+/** These parts need each other: the links carry the moment, which follows the clock that the links compare. */
+function linksAndClocks(
+  { node: self, ports }: GivenSetting,
+  troubles: Troubles,
+  o: Pick<NodeLinksOptions, 'known' | 'closed' | 'adopt'>,
+): Pick<SharedParts, 'links' | 'common' | 'moment'> {
+  const isGateway = (node: NodeId): boolean => findNode(o.known.now, node)?.isGateway === true;
+  const moment: MomentClock = new MomentClock({
+    get clock() {
+      return common.clock;
+    },
+    isTicking: () => o.known.now.backup !== undefined && !isGateway(self),
+    isChecked: () => common.isChecked,
+  });
+  const links = new NodeLinks({ ...ports, ...o, self, moments: { moment, logger: ports.logger, isGateway } });
+  const common: CommonClock = new CommonClock({
+    own: ports.clock,
+    peers: links.peers,
+    troubles,
     get others() {
       return links.clocks;
     },
   });
+  return { links, common, moment };
 }
 
 function settingOf(setting: NodeSetting, known: KnownTopology): NodeSetting {

@@ -310,7 +310,6 @@ export class RegionCopies {
     const { topology, node: self, ports } = setting;
     const { clock, entropy, logger, peers } = ports;
     const { number, name, copies } = plan;
-    const { limits, watched } = this.#tuning;
     const opening = this.#openings.get(number) ?? new Opening();
     this.#openings.set(number, opening);
     const rules = openRules(setting, plan, opening);
@@ -332,9 +331,10 @@ export class RegionCopies {
       name,
       self,
       copies,
-      machine: watched?.(plan, machine, versionedMachine.space) ?? machine,
+      moment: setting.moment,
+      machine: this.#tuning.watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
-      ...(limits === undefined ? {} : { limits }),
+      ...(this.#tuning.limits && { limits: this.#tuning.limits }),
       storage,
       clock,
       peers,

@@ -11,6 +11,7 @@ import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { inBatches } from '../../base/in-batches.ts';
 import { pauseFor } from '../../runtime/in-pieces.ts';
+import type { NodeMoment } from '../../runtime/log-markers.ts';
 import type { Clock, Events, Published, StreamRecord, Streams } from '../../runtime/ports.ts';
 import {
   BATCH_BYTES_MAX,
@@ -39,6 +40,7 @@ const SUBJECTS = ['item', 'guild', 'player'] as const;
 export interface StreamEventsOptions {
   readonly clock: Clock;
   readonly streams: Streams;
+  readonly moment?: Pick<NodeMoment, 'now'> | undefined;
   /** The way to any log of the world. */
   readonly links: Events;
   /** The named regions, by number. Events from or to a zone take the links. */
@@ -80,9 +82,15 @@ export class StreamEvents implements Events {
   }
 
   publish(batch: EventBatch, notify: (published: Published) => void): void {
-    const { links, regions } = this.#o;
-    if (regions.has(batch.origin) && regions.has(batch.to)) void this.#append(batch).then(notify);
-    else links.publish(batch, notify);
+    const { links, moment, regions } = this.#o;
+    if (!regions.has(batch.origin) || !regions.has(batch.to)) return links.publish(batch, notify);
+    if ((moment?.now ?? 0) === 0) return void this.#append(batch).then(notify);
+    // Streams carry no moments. So the links deliver first, and a backup never has an event without its cause.
+    links.publish(batch, (published) => {
+      const events = published.kind === 'taken' ? batch.events.filter(({ number }) => number <= published.upTo) : [];
+      if (events.length === 0) notify(published);
+      else void this.#append({ ...batch, events }).then(notify);
+    });
   }
 
   async #append(batch: EventBatch): Promise<Published> {
@@ -189,6 +197,7 @@ export function openEvents(setting: NodeSetting, route: Pick<Route, 'ask'>): Ope
   const events = new StreamEvents({
     clock,
     streams,
+    moment: setting.moment,
     links,
     regions: new Map(namedRegions(topology).map(({ number, name }) => [number, name])),
     get here() {

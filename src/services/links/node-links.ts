@@ -9,6 +9,7 @@ import { linkFrame } from '../../wire/peers/peer.ts';
 import type { NodeStatus } from '../../wire/status/status.ts';
 import { BatchedSender, withOwnLink } from '../calls/batched-sender.ts';
 import { TopologyCopies } from '../changes/topology-copies.ts';
+import { type MomentLinksOptions, withMoments } from '../moments/moment-links.ts';
 import { isSparse } from '../topology/beside-0.2.0.ts';
 import type { KnownTopology } from '../topology/lineage.ts';
 import { nodePlan, regionNodesOf, type Topology } from '../topology/topology.ts';
@@ -26,6 +27,8 @@ export interface NodeLinksOptions {
   readonly logger?: Logger;
   readonly peers: Peers;
   readonly known: Pick<KnownTopology, 'now' | 'others'>;
+  /** It's absent only in tests of single parts. */
+  readonly moments?: MomentLinksOptions;
   adopt(later: Topology): void;
   /** Called when an unused link has closed. That is no failure. */
   closed(node: NodeId): void;
@@ -47,9 +50,9 @@ export class NodeLinks {
 
   constructor(options: NodeLinksOptions) {
     this.#o = options;
-    const { self, clock, known } = options;
+    const { self, clock, known, moments } = options;
     this.#links = new OnDemandLinks({ clock, peers: options.peers, closed: (node) => this.#closed(node) });
-    const peers = withOwnLink({ self, clock, peers: this.#links });
+    const peers = withOwnLink({ self, clock, peers: moments ? withMoments(this.#links, moments) : this.#links });
     const sender = new BatchedSender(clock, peers);
     const relay = new Relay({ self, clock, sender });
     [this.peers, this.#sender, this.#relay] = [peers, sender, relay];

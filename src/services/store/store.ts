@@ -328,6 +328,7 @@ function openFolder(
   return new StoreCopy({
     number: STORE,
     name: STORE_NAME,
+    moment: setting.moment,
     copies: storeCopies(topology),
     self,
     states,

@@ -47,6 +47,7 @@ const OF_WORLD: Schemas = {
   revoked: list(object({ name: text(1, 32), below: count }), 65_535),
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
+  backup: object({ to: text(1, 1_024), keepMs: count }),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),

@@ -211,6 +211,8 @@ export interface Topology {
   readonly rewind?: Rewind;
   /** The addresses of external services, such as the archive or the cache. */
   readonly engines?: Engines;
+  /** The address of the continuous backup, and how long it keeps each moment. */
+  readonly backup?: { readonly to: string; readonly keepMs: number };
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
   /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */

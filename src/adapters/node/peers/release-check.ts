@@ -6,6 +6,7 @@
 // - A node that answers is asked once for its topology. Only 0.2.0 knows that question, or any other `link` message.
 // Invariant: until the node is accepted, it gets only those questions, and none of its frames is delivered.
 import { InvalidInputError } from '../../../base/errors.ts';
+import { withoutMoment } from '../../../wire/peers/frame-moment.ts';
 import { encodeFrames, FrameReader } from '../../../wire/peers/frame.ts';
 import { areRulesTooOld } from '../../../wire/peers/oldest-release.ts';
 import { decodePeerMessage, encodePeerMessage, linkFrame, type PeerMessage } from '../../../wire/peers/peer.ts';
@@ -73,7 +74,7 @@ export class ReleaseCheck {
   }
 
   #note(frame: Uint8Array): void {
-    const message = frame.length === 0 ? undefined : decodePeerMessage(frame);
+    const message = frame.length === 0 ? undefined : decodePeerMessage(withoutMoment(frame));
     this.#frames += 1;
     this.#kinds.add(message?.kind ?? 'empty');
     if (message?.kind === 'release') this.#isTooOld = areRulesTooOld(message.rules);
