@@ -23,6 +23,7 @@ export const LONG_PURE: readonly string[] = [
   'test/host/catalogue-calls.test.ts',
   'test/services/gateway/home-calls.test.ts',
   'test/sim/agreement.test.ts',
+  'test/sim/backup/',
   'test/sim/failed-plans.test.ts',
 ];
 

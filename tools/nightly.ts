@@ -29,6 +29,7 @@ function stepsFrom(seed: number): readonly Step[] {
     })),
     { words: `run sim -- --seeds ${SEEDS} --from ${seed}` },
     { words: 'run sim -- --planted' },
+    { words: 'test -- backup/seeds', env: { BACKUP_SEEDS: `${seed}-${seed + 199}` } },
     ...['quest/world', 'homestead/world', 'loot'].map((file) => ({
       words: `run bluemarble -- test --twin --world examples/${file}.ts --seeds 200 --from ${seed}`,
     })),

@@ -1,6 +1,7 @@
 // A simulated cluster with all that judges it: what logs, disks and answers must keep is checked after every step.
 //
 // `run.ts` makes one out of a seed and disturbs it; `simulate/game.ts` makes one for a studio's own test.
+import { recoverJournal } from '../runtime/journal-recovery.ts';
 import { shardsOf } from '../services/topology/surroundings.ts';
 import type { Topology } from '../services/topology/topology.ts';
 import type { Whereabouts } from '../services/zones/open-zones.ts';
@@ -112,6 +113,18 @@ export class JudgedWorld {
     const [groups, regions] = [this.invariants.histories, this.regionInvariants.histories];
     this.answerChecker = new AnswerChecker({ groups, regions, store: this.store?.levels }, verdicts);
     this.workload = new Workload(this.cluster, { plan, answerChecker: this.answerChecker });
+  }
+
+  /** Tells the checkers what a restore has written to the nodes' disks. Call it before any node starts. */
+  noteRestored(): void {
+    for (const [node, { drive }] of this.cluster.globals)
+      this.invariants.restored(node, recoverJournal(drive.disk).recovered);
+    for (const [node, { drives }] of this.cluster.regions) {
+      for (const [number, { disk }] of drives) {
+        const found = recoverJournal(disk).recovered.get(number);
+        if (found !== undefined) this.regionInvariants.histories.get(number)?.beginsAt(node, found.snapshot);
+      }
+    }
   }
 
   /** Returns true if every version of the world's code has this stock feature. Only then can a check read its data. */

@@ -7,7 +7,7 @@ import type { NodeId } from '../../base/id.ts';
 import { areSameNodes } from '../../base/quorum.ts';
 import type { Voters } from '../../base/quorum.ts';
 import { decodeMembership } from '../../protocols/raft/entry-codec.ts';
-import type { Entry, Membership } from '../../protocols/raft/messages.ts';
+import type { Entry, Membership, Recovered } from '../../protocols/raft/messages.ts';
 import type { RaftNode } from '../../protocols/raft/node.ts';
 import type { LogHistory } from './log-history.ts';
 import type { Verdicts } from './violation.ts';
@@ -47,6 +47,12 @@ export class Configurations {
       news.unshift(entry);
     }
     return news;
+  }
+
+  /** A restore has written this log. Its members were checked in the world that it comes from. */
+  beginsWith({ snapshot, entries }: Recovered): void {
+    if (snapshot.index > 0) this.#known[0] = { index: 0, term: 0, membership: snapshot.membership };
+    for (const entry of entries) if (entry.kind === 'configuration') this.written(entry);
   }
 
   /** A configuration entry reached a disk. Returns whether it is new. */

@@ -150,6 +150,15 @@ export class Invariants {
     }
   }
 
+  /** A restore has written these logs to the disk of a node that has never run. */
+  restored(node: number, found: ReadonlyMap<number, Recovered>): void {
+    for (const [number, recovered] of found) {
+      this.hosts(node, number);
+      this.#histories.get(number)?.beginsAt(node, recovered.snapshot);
+      this.#configurations.get(number)?.beginsWith(recovered);
+    }
+  }
+
   /** The groups of a process that starts. */
   lives(node: number, groups: ReadonlyMap<number, RaftGroup>): void {
     this.#open[node] = groups;

@@ -41,6 +41,7 @@ export interface CopyDisk {
 
 /** An entry that some disk has had. */
 export interface KnownEntry {
+  readonly kind: Entry['kind'];
   readonly timeMs: number;
   readonly data: Uint8Array;
   /** `undefined` until somebody has applied it. */
@@ -109,6 +110,14 @@ export class LogHistory {
   /** Where the command was applied, if it was. */
   appliedAt(session: number, number: number): readonly LogPosition[] {
     return this.#applied.get(session)?.get(number) ?? [];
+  }
+
+  /** A restore has written this snapshot. The entries before it are unknown, and count as committed in its epoch. */
+  beginsAt(node: number, { term: epoch, index: sequence }: Recovered['snapshot']): void {
+    if (sequence === 0) return;
+    this.chain.follows({ epoch, sequence: 1 }, 0);
+    this.committed = { epoch, sequence };
+    this.diskOf(node).checkpoints.add(textOf(this.committed));
   }
 
   /** A file of a copy that is no journal became durable. */
@@ -308,14 +317,14 @@ export class LogHistory {
   }
 
   /** An entry is on a disk, behind one of that epoch: wherever else it is, it is the same, and so is the log before it. */
-  #stands(place: LogPosition, behind: number, { timeMs, data }: Entry, isDurable: boolean): void {
+  #stands(place: LogPosition, behind: number, { kind, timeMs, data }: Entry, isDurable: boolean): void {
     if (!this.chain.follows(place, behind)) this.broken('LM', `entry ${textOf(place)} follows one of epoch ${behind}`);
     const key = keyOf(place);
     const known = this.at(place);
     const differs = known !== undefined && (known.timeMs !== timeMs || !isEqual(known.data, data));
     const wasUndone = differs && this.#unsynced.has(key) && known.reply === undefined;
     if (known === undefined || wasUndone) {
-      this.#entries.set(key, { timeMs, data, reply: undefined, notices: [], stateHash: undefined });
+      this.#entries.set(key, { kind, timeMs, data, reply: undefined, notices: [], stateHash: undefined });
       this.#unsynced.add(key);
       this.stamped(timeMs);
     } else if (differs) this.broken('LM', `two entries ${textOf(place)}`);

@@ -110,7 +110,8 @@ export class StoreInvariants {
   durable(node: number, { name, bytes }: { readonly name: string; readonly bytes: Uint8Array }): void {
     if (!name.startsWith('journal-')) return;
     const { seen } = this.#diskOf(node);
-    for (const { data } of writesIn(bytes).flatMap(({ write }) => write.entries)) {
+    for (const { kind, data } of writesIn(bytes).flatMap(({ write }) => write.entries)) {
+      if (kind !== 'command') continue;
       const record = decodeRecord(data);
       if (record.kind === 'taken') seen.join(this.#madeBy([record.update]));
       else if (record.kind === 'decided') seen.join(this.#madeBy(record.updates));

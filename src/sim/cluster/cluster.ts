@@ -12,6 +12,7 @@ import { findRegion, tileOwnersOf } from '../../services/topology/growth.ts';
 import { withHistory } from '../../services/topology/lineage.ts';
 import type { NodePlan, RegionPlan, Topology } from '../../services/topology/topology.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import { withoutMoment } from '../../wire/peers/frame-moment.ts';
 import type { Appointment } from '../../wire/topology/placement.ts';
 import { regionAt } from '../../world/space/region-map.ts';
 import { MachineClock } from '../machine/queue.ts';
@@ -384,7 +385,8 @@ export class Cluster {
       lost: network.lost,
       doubled: network.doubled,
       isDatagram: (a, b) => network.isDatagram && !this.#regions.has(a) && !this.#regions.has(b),
-      sent: (from, to, frame) => {
+      sent: (from, to, bytes) => {
+        const frame = withoutMoment(bytes);
         invariants.sent(from, to, frame);
         regionInvariants.sent(from, to, frame);
         spaceInvariants.sent(from, to, frame);

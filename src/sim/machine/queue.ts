@@ -6,7 +6,7 @@
 
 const MILLION = 1_000_000;
 /** Where every wall clock would stand without skew when a simulated world begins. Unix ms. */
-const WALL_START_MS = 1_800_000_000_000;
+export const WALL_START_MS = 1_800_000_000_000;
 /** More events than a run ever has: time and order are one number then, which is quick to compare. */
 const ORDERS: number = 2 ** 24;
 

@@ -158,7 +158,7 @@ export interface Plan {
   readonly driftPpmMax: number;
   readonly timerLateUsMax: number;
   /** All clocks are set alike, so that no node asks others for the time: they may jump together. */
-  readonly hasOneClock?: true;
+  readonly hasOneClock?: boolean;
   readonly segmentBytes: number;
   /** Each step of saving or taking over a state is a piece, so that all else happens in between. */
   readonly limits: Pick<StateLimits, 'checkpointBytesMin' | 'trailingEntries'> & AdmissionLimits;

@@ -41,7 +41,7 @@ import { areLogsOpen, areRegionsLevel, haveLivingCopiesApplied, isGroupLevel } f
 import { JudgedWorld } from '../judged-world.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { MachineClock } from '../machine/queue.ts';
-import { calmPlan } from '../plan/plan.ts';
+import { calmPlan, type Plan } from '../plan/plan.ts';
 import { callFromOutside, type OutsideCall } from '../play/session-calls.ts';
 import { beganAs, worldMadeOf } from '../play/worlds.ts';
 import { PlayRecord } from '../twin/play-record.ts';
@@ -94,12 +94,15 @@ export interface GameOptions {
   /** Whether players use the shipped client and the nodes' own spaces. */
   readonly walking?: boolean;
   readonly copy?: CopiedWorld | undefined;
+  /** Changes the calm clocks, links and disks of a game. Only our own tests set it. */
+  readonly plan?: Partial<Plan>;
 }
 
 /** A real world as it stood at one moment, from which a game goes on. */
 export interface CopiedWorld {
   readonly topology: Topology;
-  readonly states: CopiedStates;
+  /** Without them, the logs begin with what the nodes' disks hold. */
+  readonly states?: CopiedStates;
   /** Its time. */
   readonly wallMs: number;
   /** The digest of the code that decides there, and earlier code that some log may still have, by digest. */
@@ -148,11 +151,11 @@ export class SimulatedGame implements Growth {
     const { seed, regions, twin, shards = twin ? TWIN_SHARDS : 1, walking = false, copy, isDrawn = false } = options;
     const record = twin && new PlayRecord();
     this.#options = options;
-    this.#rules = new WatchedRules(copy === undefined ? 0 : BEHIND);
+    this.#rules = new WatchedRules(copy?.states === undefined ? 0 : BEHIND);
     refuseUnsound(features);
     this.#published = { file: 'the first world', features, digest: copy?.digest ?? 'simulated' };
     const planned = copy?.topology ?? newTopology(features, shards, options);
-    const placed = isDrawn ? withFewCopies(planned) : planned;
+    const placed = isDrawn && copy === undefined ? withFewCopies(planned) : planned;
     const made = worldMadeOf(features, { drawDeed: nobodyPlays, made: this.#made, placed });
     // Staff can make gold and items in every world.
     const world = { ...made, hasOwnMint: true };
@@ -169,7 +172,7 @@ export class SimulatedGame implements Growth {
             mapsRegionOf(this.#judged.cluster.world)?.name ??
             this.#space.regionOf(playerId(player)) ??
             this.#regionNames.get(player),
-      plan: calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }),
+      plan: { ...calmPlan(seed, { hasRegions: this.#hasRegions, hasStore: this.#hasRegions }), ...options.plan },
       world: { ...world, studio: this.#codeOf(world.features, copy?.earlier) },
       topology: world.topology,
       smallStateBytes: isDrawn ? 0 : SMALL_STATE_BYTES,

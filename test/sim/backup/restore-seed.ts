@@ -1,0 +1,89 @@
+// Plays one seed: a troubled world goes back to a random moment, and must be whole there.
+import assert from 'node:assert/strict';
+import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
+import { Random } from '../../../src/base/random.ts';
+import { worldFeatures } from '../../../src/presets/registry.ts';
+import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { CALLS, NAMES, type NotedCall, NotedPlayers } from './noted-players.ts';
+import { type RestoredDisks, restoredDisks } from './restored-disks.ts';
+import { BEGAN_MS, FIRST_CODE, LATER_CODE, SKEW_MS_MAX, TroubledPlay } from './troubled-play.ts';
+import { byMarkers, TrueCuts } from './true-cuts.ts';
+
+/** A call this close to the moment may lie on either side of it. */
+const MARGIN_MS = SKEW_MS_MAX + 300;
+/** Every log has a marker of the last moment by then. */
+const MARKED_MS = 1_500;
+/** The restored world starts this much later, so the costs that were reserved for lost calls are due for a refund. */
+const DOWN_MS = 600_000;
+const SETTLE_MS_MAX = 30_000;
+
+/** Plays a seed's world to its end, and returns the moments at which players were calling. */
+export async function playSeed(seed: number): Promise<{ readonly play: TroubledPlay; readonly moments: number[] }> {
+  const play = new TroubledPlay(seed);
+  await play.play();
+  await play.game.wait(MARKED_MS);
+  play.game.finish();
+  play.game.end();
+  const moments = [];
+  for (let atMs = play.fromMs + MARGIN_MS + MOMENT_EVERY_MS; atMs <= play.untilMs; atMs += MOMENT_EVERY_MS)
+    moments.push(momentAt(BEGAN_MS + atMs));
+  return { play, moments };
+}
+
+/** Checks the cut of each moment, and starts a world from one. Returns how many calls that world has kept and dropped. */
+export async function restoreSeed(seed: number): Promise<{ readonly kept: number; readonly dropped: number }> {
+  const { play, moments } = await playSeed(seed);
+  const random = new Random(`restore ${seed}`);
+  const moment = random.pick(moments) ?? 0;
+  const cuts = new TrueCuts(play.game.judged, byMarkers);
+  for (const each of moments) if (each <= moment) cuts.moveTo(each);
+  const disks = await restoredDisks(play, cuts, moment);
+  for (const each of moments) if (each > moment) cuts.moveTo(each);
+  const game = restoredGame(seed, disks);
+  const { calls } = play.players;
+  try {
+    await game.start();
+    const players = new NotedPlayers(game, random, calls.length);
+    await players.enter(NAMES);
+    const kept = await countOnceSettled(game, players);
+    checkTimes(calls, kept, timeOfMoment(moment) - BEGAN_MS);
+    await players.enter(['eve']);
+    const outcomes = CALLS.map((call, at) => players.act(players.all[at % players.all.length] ?? assert.fail(), call));
+    assert.deepEqual(new Set(await Promise.all(outcomes)), new Set(['done']));
+    assert.deepEqual(await countOnceSettled(game, players), kept.union(new Set(players.calls.map(({ note }) => note))));
+    game.judged.compareCopies();
+    game.finish();
+    return { kept: kept.size, dropped: calls.length - kept.size };
+  } finally {
+    game.end();
+  }
+}
+
+function restoredGame(seed: number, { topology, writeTo }: RestoredDisks): SimulatedGame {
+  const earlier = new Map([[FIRST_CODE.digest, worldFeatures(FIRST_CODE.features)]]);
+  const copy = { topology, wallMs: BEGAN_MS + DOWN_MS, digest: LATER_CODE.digest, earlier };
+  const game = new SimulatedGame(LATER_CODE.features, { seed, regions: true, isDrawn: true, copy });
+  writeTo(game.judged.cluster);
+  game.judged.noteRestored();
+  return game;
+}
+
+/** Events and goods that were on their way must arrive first. */
+async function countOnceSettled(game: SimulatedGame, players: NotedPlayers): Promise<ReadonlySet<number>> {
+  for (let waitMs = 100; ; waitMs *= 2) {
+    await game.wait(waitMs);
+    try {
+      return await players.count();
+    } catch (cause) {
+      if (!(cause instanceof assert.AssertionError) || 2 * waitMs > SETTLE_MS_MAX) throw cause;
+    }
+  }
+}
+
+function checkTimes(calls: readonly NotedCall[], kept: ReadonlySet<number>, atMs: number): void {
+  for (const { note, call, beganMs, doneMs } of calls) {
+    if (kept.has(note))
+      assert.ok(beganMs <= atMs + MARGIN_MS, `${call} began ${beganMs - atMs} ms later, and is there`);
+    else assert.ok(doneMs >= atMs - MARGIN_MS, `${call} was confirmed ${atMs - doneMs} ms before, and is lost`);
+  }
+}
