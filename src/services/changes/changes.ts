@@ -7,6 +7,7 @@ import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
 import { type AddShard, addShard } from './added-shards.ts';
 import { type AddSite, addSite } from './added-site.ts';
+import { type SetBackup, setBackup } from './backup-change.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
 import { type ReplaceNode, replaceInTopology } from './replaced-nodes.ts';
@@ -27,6 +28,7 @@ export type TopologyChange =
   | SwitchShards
   | DrainShard
   | AddSite
+  | SetBackup
   | SplitZone
   | MergeZone;
 
@@ -42,6 +44,7 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'switch-shards': switchShards,
   'drain-shard': drainShard,
   'add-site': addSite,
+  'set-backup': setBackup,
   'split-zone': splitZone,
   'merge-zone': mergeZone,
 };

@@ -45,8 +45,8 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const places = new Map<unknown, number>(now.nodes.map(({ name }, at) => [name, at]));
   const placeOf = (node: Fields): number => places.get(node['name']) ?? places.size;
   const nodes = itemsOf('nodes').toSorted((a, b) => placeOf(a) - placeOf(b));
-  // The part lacks these fields once the store has arrived.
-  const { storeWanted: _wanted, storeChange: _change, ...lasting } = now;
+  // The part lacks these fields once the store has arrived, or the backup has stopped.
+  const { storeWanted: _wanted, storeChange: _change, backup: _backup, ...lasting } = now;
   // Releases before 0.3.0 can't read this list, even if it's empty.
   const revoked = itemsOf('revoked');
   return parseTopology({
@@ -62,9 +62,9 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange, revoked = [], salts, besideData } = topology;
+  const { store, storeWanted, storeChange, revoked = [], salts, besideData, backup } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData }],
+    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, backup }],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),

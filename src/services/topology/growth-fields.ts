@@ -10,6 +10,7 @@ import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
 import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { backupPlan } from './backup-plan.ts';
 import { FORGEABLE } from './salts.ts';
 
 /** A city of 30 km needs 2,500 of the usual tiles. */
@@ -48,6 +49,7 @@ const OF_WORLD: Schemas = {
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   backup: object({ to: text(1, 1_024), keepMs: count }),
+  backup: backupPlan,
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),

@@ -11,6 +11,7 @@ import type { Foundation } from '../../wire/topology/placement.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
+import type { BackupPlan } from './backup-plan.ts';
 import { type Engines, engines } from './engines.ts';
 import { withGrowthFields } from './growth-fields.ts';
 import type { PlannedTile, TakenArea, WantedMove } from './tile-plans.ts';
@@ -213,6 +214,8 @@ export interface Topology {
   readonly engines?: Engines;
   /** The address of the continuous backup, and how long it keeps each moment. */
   readonly backup?: { readonly to: string; readonly keepMs: number };
+  /** The bucket and the retention of the continuous backup. It's absent while the backup is off. */
+  readonly backup?: BackupPlan;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
   /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */
