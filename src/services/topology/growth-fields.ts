@@ -48,7 +48,6 @@ const OF_WORLD: Schemas = {
   revoked: list(object({ name: text(1, 32), below: count }), 65_535),
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
-  backup: object({ to: text(1, 1_024), keepMs: count }),
   backup: backupPlan,
   store: nodes,
   storeWanted: nodes,

@@ -212,8 +212,6 @@ export interface Topology {
   readonly rewind?: Rewind;
   /** The addresses of external services, such as the archive or the cache. */
   readonly engines?: Engines;
-  /** The address of the continuous backup, and how long it keeps each moment. */
-  readonly backup?: { readonly to: string; readonly keepMs: number };
   /** The bucket and the retention of the continuous backup. It's absent while the backup is off. */
   readonly backup?: BackupPlan;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
