@@ -22,7 +22,7 @@ export interface NotedCall {
   doneMs: number;
 }
 
-type List = 'slay' | 'buy' | 'bought' | 'chop' | 'build' | 'rewarded' | 'paid' | 'tip' | 'tipped' | 'wave';
+type List = 'slay' | 'buy' | 'bought' | 'refused' | 'chop' | 'build' | 'rewarded' | 'paid' | 'tip' | 'tipped' | 'wave';
 type Rows = Partial<Record<List, readonly number[]>> & {
   readonly earned?: number;
   readonly held: { readonly gold: number; readonly items: readonly unknown[]; readonly stacks: { wood?: number } };
@@ -62,15 +62,12 @@ export class NotedPlayers {
   /** Returns the numbers of the calls that the world has. Throws unless each has had all its effects, once. */
   async count(): Promise<ReadonlySet<number>> {
     const rows = await Promise.all(this.all.map(rowsOf));
-    const listed = (list: List) => rows.flatMap((row) => row[list] ?? []).toSorted((a, b) => a - b);
-    const pairs = [
-      ['slay', 'rewarded'],
-      ['buy', 'paid'],
-      ['buy', 'bought'],
-      ['tip', 'tipped'],
-    ] as const;
-    for (const [cause, effect] of pairs)
-      assert.equal(`${effect} ${listed(effect).join()}`, `${effect} ${listed(cause).join()}`);
+    const listed = (...lists: List[]) =>
+      rows.flatMap((row) => lists.flatMap((list) => row[list] ?? [])).toSorted((a, b) => a - b);
+    assert.deepEqual(
+      { slay: listed('rewarded'), buy: listed('bought', 'refused'), paid: listed('bought'), tip: listed('tipped') },
+      { slay: listed('slay'), buy: listed('buy'), paid: listed('paid'), tip: listed('tip') },
+    );
     for (const { held, earned = 0, tipped = [], tip = [], paid = [], build = [], chop = [] } of rows) {
       const gold = FIRST_GOLD + earned + tipped.length - tip.length - paid.length - build.length;
       assert.deepEqual(

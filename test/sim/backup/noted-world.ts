@@ -12,7 +12,15 @@ const plus = (known: readonly number[] | undefined, more: number) => [...(known 
 export function notedWorld(bounty: number) {
   const fieldParts = feature('regional', {
     goods,
-    deeds: table({ player: t.player.key, slay: notes, buy: notes, bought: notes, chop: notes, build: notes }),
+    deeds: table({
+      player: t.player.key,
+      slay: notes,
+      buy: notes,
+      bought: notes,
+      refused: notes,
+      chop: notes,
+      build: notes,
+    }),
     slain: event({ player: t.player, ...note }),
   });
 
@@ -75,8 +83,10 @@ export function notedWorld(bounty: number) {
       ),
     })
     .queries({ mine: ({ deeds, player }) => ({ ...deeds.get(player) }) })
-    .replied(heroes, 'sell', ({ deeds, player }, outcome) => {
-      if (outcome.kind === 'done') deeds.update(player, { bought: plus(deeds.get(player)?.bought, outcome.value) });
+    .replied(heroes, 'sell', ({ deeds, player }, outcome, { note }) => {
+      // A shard refuses a request that has waited too long for another shard.
+      const list = outcome.kind === 'done' ? 'bought' : 'refused';
+      deeds.update(player, { [list]: plus(deeds.get(player)?.[list], note) });
     });
 
   const pals = feature('tunable', { waves: table({ player: t.player.key, wave: t.set(t.int) }) })

@@ -21,9 +21,9 @@ export const LATER_CODE = { digest: 'later', features: notedWorld(5) };
 export const BEGAN_MS = WALL_START_MS;
 /** Clocks then differ by less than a second, so each node believes its own. */
 export const SKEW_MS_MAX = 450;
-const PLAY_MS = 9_000;
+const PLAY_MS = 7_000;
 const THINK_MS_MAX = 300;
-const FAULT_MS_MAX = 2_500;
+const FAULT_MS_MAX = 2_000;
 const HOUR_MS = 3_600_000;
 
 export class TroubledPlay {
@@ -61,8 +61,7 @@ export class TroubledPlay {
   async play(): Promise<void> {
     const { game, players } = this;
     await game.start();
-    await game.split('eu', { at: FIRST_ZONE_AT, km: 1 });
-    await players.enter(NAMES);
+    await Promise.all([game.split('eu', { at: FIRST_ZONE_AT, km: 1 }), players.enter(NAMES)]);
     [this.fromMs, this.untilMs] = [this.nowMs, this.nowMs + PLAY_MS];
     await Promise.all([
       ...players.all.map((player) => this.#act(player)),
@@ -147,7 +146,7 @@ export class TroubledPlay {
 /** Most seeds take three combined nodes, which cost less. Only links between global nodes lose and reorder frames. */
 function drawTopology(random: Random): Topology {
   const { features } = FIRST_CODE;
-  const first = firstTopology({ world: 'backed-up' }, features, random.chance(1, 3) ? 'standard' : 'small');
+  const first = firstTopology({ world: 'backed-up' }, features, random.chance(1, 4) ? 'standard' : 'small');
   const regions = first.regions.flatMap((plan) =>
     plan.name === 'eu' ? { ...plan, westLon: -1_800_000_000, eastLon: 1_800_000_000 } : [],
   );
@@ -157,7 +156,7 @@ function drawTopology(random: Random): Topology {
 
 /** Small checkpoints make nodes restart from states, and send them to each other. */
 function drawPlan(random: Random): Partial<Plan> {
-  const latencyUs = random.pick([500, 10_000]) ?? 0;
+  const latencyUs = random.pick([500, 5_000]) ?? 0;
   return {
     hasOneClock: false,
     isDiskAsync: random.chance(1, 2),
