@@ -1,0 +1,135 @@
+// Names the objects that a continuous backup has besides its logs, and reads them safely.
+//
+// Nodes write them (`world-uploads.ts`, `audit-uploads.ts`), and restores read them (`fetch-files.ts`).
+// Invariant: an object is written after all objects that it names. A bucket without a key has no backup.
+import { StartError } from '../../adapters/node/start-error.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
+import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
+import type { Span } from '../../wire/staff/audit-spans.ts';
+
+export const OWNER = 'files/owner';
+export const PROBES = 'files/probes/';
+/** Each key of the world has the name `NUMBER-MARK`. */
+export const KEYS = 'files/keys/';
+/** Each version of the code has the name `DIGEST-HASH`, and lists its files. */
+export const CODE = 'files/code/';
+/** Each file of the code has its SHA-256 as its name, so versions share it. */
+export const CODE_FILES = 'files/code-files/';
+export const TIMELINES = 'files/timelines/';
+const CODE_FILES_MAX = 100_000;
+
+/** Says whose backup a bucket holds. Each `backup --to` writes a new `probe`, which all nodes must then see. */
+export interface BucketOwner {
+  readonly id: string;
+  readonly world: string;
+  readonly probe: string;
+}
+
+export interface StoredCode {
+  readonly digest: string;
+  readonly keptAtMs: number;
+  readonly files: readonly { readonly name: string; readonly hash: string }[];
+}
+
+/** An object with the lines of one span of an audit log. */
+export interface AuditPiece extends Span {
+  readonly key: string;
+  /** This is the hash of the lines. It's `trimmed` or `gap` if the object has only the mark that stands for them. */
+  readonly content: string;
+}
+
+const word = text(1, 128);
+export const bucketOwner: Schema<BucketOwner> = object({ id: word, world: word, probe: word });
+export const storedCode: Schema<StoredCode> = object({
+  digest: word,
+  keptAtMs: integer(0, Number.MAX_SAFE_INTEGER),
+  files: list(object({ name: text(1, 255), hash: word }), CODE_FILES_MAX),
+});
+
+/** Each version of `world.json` has the name `TIME-HASH`. */
+export function factsFolder(timeline: string): string {
+  return `${TIMELINES}${timeline}/world/`;
+}
+
+export function skipsFolder(timeline: string): string {
+  return `${TIMELINES}${timeline}/skips/`;
+}
+
+/** A log's name may have characters that a key can't have. */
+export function auditFolder(timeline: string, log: string): string {
+  return `${TIMELINES}${timeline}/audit/${log.replace(/[^a-z\d-]/g, (other) => `_${other.charCodeAt(0)}_`)}/`;
+}
+
+export function pieceKey(folder: string, { after, upTo }: Span, content: string): string {
+  return `${folder}${sortable(after)}-${sortable(upTo)}-${content}`;
+}
+
+/** Returns the pieces in the order of their starts. They may overlap. */
+export async function listPieces(bucket: Bucket, folder: string): Promise<readonly AuditPiece[]> {
+  return (await listNames(bucket, folder)).flatMap((name) => {
+    const [, after, upTo, content] = /^(\d+)-(\d+)-(\w+)$/.exec(name) ?? [];
+    return content === undefined ? [] : [{ key: folder + name, after: Number(after), upTo: Number(upTo), content }];
+  });
+}
+
+export function hasLines({ content }: AuditPiece): boolean {
+  return content !== 'gap' && content !== 'trimmed';
+}
+
+export function sortable(number: number): string {
+  return String(Math.round(number)).padStart(16, '0');
+}
+
+/** The bucket has failed, or an object is wrong. `why` is a clause for other sentences. */
+export class BucketError extends StartError {
+  readonly why: string;
+
+  constructor(why: string) {
+    super(`The backup can't be used: ${why}.`);
+    this.why = why;
+  }
+}
+
+/** Explains any failed upload in a clause. */
+export function whyOf(cause: unknown): string {
+  if (cause instanceof BucketError) return cause.why;
+  return (cause instanceof Error ? cause.message : String(cause)).replace(/\.$/, '');
+}
+
+/** Returns the value of a bucket's answer. Throws `BucketError` otherwise, as all functions below do. */
+export async function answered<Value>(call: Promise<EngineAnswer<Value>>): Promise<Value> {
+  const answer = await call;
+  if (answer.kind !== 'done') throw new BucketError(answer.why);
+  return answer.value;
+}
+
+export async function listNames(bucket: Bucket, folder: string): Promise<readonly string[]> {
+  return (await answered(bucket.list(folder))).map(({ key }) => key.slice(folder.length));
+}
+
+export function missing(key: string): never {
+  throw new BucketError(`the object ${key} is missing`);
+}
+
+export async function getBytes(bucket: Bucket, key: string): Promise<Uint8Array> {
+  return (await answered(bucket.get(key))) ?? missing(key);
+}
+
+export async function getJson<Value>(
+  bucket: Bucket,
+  key: string,
+  schema: Pick<Schema<Value>, 'parse'>,
+): Promise<Value | undefined> {
+  const bytes = await answered(bucket.get(key));
+  try {
+    return bytes && schema.parse(JSON.parse(new TextDecoder().decode(bytes)), 'object');
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError)) throw cause;
+    throw new BucketError(`the object ${key} is damaged`);
+  }
+}
+
+export async function putJson(bucket: Bucket, key: string, value: unknown): Promise<void> {
+  await answered(bucket.put(key, new TextEncoder().encode(JSON.stringify(value))));
+}
