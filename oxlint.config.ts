@@ -49,6 +49,7 @@ const SERVICE_FOLDERS = [
   'placement',
   'store',
   'history',
+  'restore',
   'space',
   'zones',
   'gateway',

@@ -6,6 +6,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { hostFault } from '../base/host.ts';
 import { parseDuration } from '../host/duration.ts';
+import { momentOf, type PastTime } from '../host/past-time.ts';
 import type { Question } from '../host/operator.ts';
 import { DATA_FOLDER, findRunningDev } from './running-dev.ts';
 import { TOPOLOGY_NAMES } from '../wire/topology/topology-names.ts';
@@ -63,6 +64,13 @@ export function duration(text: string): number {
   const durationMs = parseDuration(text);
   if (durationMs !== undefined) return durationMs;
   throw new InvalidArgumentError('It must be a span such as 500ms, 30s, 5m or 2h.');
+}
+
+/** Reads the value of `--at`. */
+export function pastTime(text: string): PastTime {
+  const atMs = momentOf(text, Date.now());
+  if (atMs !== undefined || text === 'now') return { text, atMs };
+  throw new InvalidArgumentError('Write a time in UTC, such as 14:05 or "2026-05-01 14:05", or "10m ago", or now.');
 }
 
 /** An IP address or a DNS name of one machine. */

@@ -5,7 +5,7 @@
 import { systemClock } from '../adapters/node/clock.ts';
 import { keptFeatures } from '../host/code/kept-code.ts';
 import { type ChangeToTry, type ChangedLog, changedLogs, withAllShards } from '../host/publish/change-trial.ts';
-import { replay } from '../host/code/log-trial.ts';
+import { replay } from '../services/restore/past-log.ts';
 import { codeOf } from '../host/code/remembered-code.ts';
 import type { OwnFeatures } from '../host/code/world-change.ts';
 import type { World } from '../host/world-folder.ts';

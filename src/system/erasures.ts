@@ -30,7 +30,7 @@ import { charactersOf, refusalOfCharacter } from './account-characters.ts';
 const DAY_MS = 86_400_000;
 /** An erasure waits this many days, unless the studio chooses another number. */
 export const WAIT_DAYS = 3;
-const WAIT_DAYS_MAX = 30;
+export const WAIT_DAYS_MAX = 30;
 export const LISTED_MAX = 100;
 export const REPEATED_MAX = 1_000;
 /** Erasures repeat in the CRDT store for this long, because an isolated replica may still bring data back. */

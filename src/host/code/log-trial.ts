@@ -4,10 +4,10 @@
 // log entry, so copies will get the same result. It writes nothing. Copies must reach the same state, and load it at
 // their next start. So the trial applies the change twice, then saves and reloads the state.
 import { atOnce } from '../../base/slices.ts';
-import { stateWithoutHead } from '../../runtime/copy-journal.ts';
 import { endOfState, type StoredState } from '../../runtime/stored-log.ts';
 import { factsOf } from '../../services/audit-facts.ts';
 import { heldByRemoved } from '../../services/held-goods-fact.ts';
+import { replay } from '../../services/restore/past-log.ts';
 import type { HeldByFeature } from '../../wire/economy/held-goods.ts';
 import { type FeatureRegistry, type FeatureVersions, isSameRule } from '../../world/feature-versions.ts';
 import type { Feature, Surroundings } from '../../world/feature.ts';
@@ -18,9 +18,6 @@ import type { LostValues } from '../../world/tables/renaming.ts';
 import { REVISE } from '../../world/revision.ts';
 import { catalogueRefusal } from '../../world/ledger/catalogue-change.ts';
 import { rollbackObstacles } from './rollback-obstacles.ts';
-
-/** The trial reports progress each time it has replayed this many entries. */
-const SIGN_ENTRIES = 1_000;
 
 /** A feature's stored state: its size, and the results of its operator queries that take no arguments. */
 export interface FeatureStateSummary {
@@ -188,20 +185,6 @@ function goodsOfRemoved(
       goods === undefined && needs.includes(holdings.name) ? [name] : [],
     ),
   };
-}
-
-/** Brings a new machine to the state that was stored. */
-export function replay(
-  { machine }: Pick<VersionedMachine, 'machine'>,
-  { stored, isRegion, at }: Pick<LogToTry, 'stored' | 'isRegion' | 'at'>,
-): void {
-  if (stored === undefined) return;
-  const { snapshot, entries } = stored;
-  if (snapshot !== undefined) machine.restore(isRegion ? stateWithoutHead(snapshot.state) : snapshot.state);
-  for (const { index, term, timeMs, kind, data } of entries) {
-    if (index % SIGN_ENTRIES === 0) at(undefined);
-    if (kind === 'command') machine.apply({ index, term, timeMs, command: data });
-  }
 }
 
 interface KeptFeature extends FeatureStateSummary {

@@ -14,6 +14,21 @@ export interface Rewind {
   readonly kept: KeptSessions | null;
   /** Whether the keys of staff and programs go on. A release before 0.2.0 promised that for its backups. */
   readonly keepsKeys: boolean;
+  /** The last restore from a continuous backup. Later rewinds keep it. */
+  readonly branch?: Branch;
+}
+
+/** A restore from a continuous backup starts a branch of the world. Nodes of different branches never link. */
+export interface Branch {
+  readonly id: string;
+  /** Says whether the world is only a copy, which calls nothing outside. */
+  readonly isSealed: boolean;
+}
+
+export interface MomentRestore extends Branch {
+  /** The time that the world goes back to, in Unix ms. */
+  readonly toMs: number;
+  readonly nowMs: number;
 }
 
 export interface KeptSessions {
@@ -27,18 +42,45 @@ export interface KeptSessions {
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
 
-export const rewind: Schema<Rewind> = object({
+const withBranch = object({
   cause: oneOf(['backup', 'loss']),
   id,
   atMs: time,
   kept: nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time })),
   keepsKeys: boolean(),
+  branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean() })),
 });
+
+/** It leaves out a missing branch, because earlier releases can't read that field. */
+export const rewind: Schema<Rewind> = {
+  ...withBranch,
+  parse: (input, path) => withoutNull(withBranch.parse(input, path)),
+  encode: (writer, value) => withBranch.encode(writer, { branch: null, ...value }),
+  decode: (reader) => withoutNull(withBranch.decode(reader)),
+};
+
+function withoutNull({ branch, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
+  return { ...rest, ...(branch && { branch }) };
+}
+
+/** Returns whether the world is a copy of another one's past. */
+export function isSealed(topology: Rewound): boolean {
+  return topology.rewind?.branch?.isSealed === true;
+}
+
+/** Each restore must have a random `id`. */
+export function rewindToMoment({ toMs, nowMs, ...branch }: MomentRestore, before: Rewind | undefined): Rewind {
+  return { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
+}
+
+function branchOf(before: Rewind | undefined): Pick<Rewind, 'branch'> {
+  return before?.branch === undefined ? {} : { branch: before.branch };
+}
 
 /** `before` is the rewind that the backup itself has. */
 export function rewindToBackup(takenAtMs: number, nowMs: number, before?: Rewind): Rewind {
   const kept = { signedFor: before?.id ?? null, fromMs: firstSessionMs(before), toMs: takenAtMs };
-  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false };
+  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...branchOf(before) };
 }
 
 /** An earlier restore of the same backup has signed alike, so only the time tells its tokens apart. */
@@ -49,7 +91,7 @@ export function firstSessionMs(rewind: Rewind | undefined): number {
 /** It's later than `before`, whatever the clock says. */
 export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind {
   const atMs = Math.max(nowMs, (before?.atMs ?? 0) + 1);
-  return { cause: 'loss', id: `loss-${atMs}`, atMs, kept: null, keepsKeys: false };
+  return { cause: 'loss', id: `loss-${atMs}`, atMs, kept: null, keepsKeys: false, ...branchOf(before) };
 }
 
 interface Rewound {

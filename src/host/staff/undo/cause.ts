@@ -4,11 +4,9 @@
 // the audit log. These functions are pure.
 import { entriesIn, ENTRY } from '../../../services/outside/plan-causes.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
-import { parseDuration } from '../../duration.ts';
+import { momentOf } from '../../past-time.ts';
 
 const DAY_MS = 86_400_000;
-const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
-const DATE = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)?Z?$/;
 /** A plan has 400 characters for its cause. */
 const RANGES_CHARS_MAX = 120;
 
@@ -21,23 +19,6 @@ export interface CauseOptions {
   readonly entries?: string | undefined;
   readonly rightful: number;
   readonly once: boolean;
-}
-
-/** Parses `10:00`, `2026-01-03T10:00` or `2h` (ago) into Unix ms. Returns `undefined` for any other text. */
-export function momentOf(text: string, nowMs: number): number | undefined {
-  const ago = parseDuration(text.replace(/ ago$/, ''));
-  if (ago !== undefined) return nowMs - ago;
-  const [, hours, minutes, seconds = 0] = CLOCK.exec(text) ?? [];
-  if (hours !== undefined) {
-    const todayMs =
-      Math.floor(nowMs / DAY_MS) * DAY_MS + ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000;
-    return todayMs > nowMs ? todayMs - DAY_MS : todayMs;
-  }
-  if (!DATE.test(text)) return undefined;
-  const atMs = Date.parse(
-    text.length > 10 && !text.endsWith('Z') ? `${text.replace(' ', 'T')}Z` : text.replace(' ', 'T'),
-  );
-  return Number.isNaN(atMs) ? undefined : atMs;
 }
 
 /** Returns the cause, or a sentence that says what is wrong with it. */

@@ -1,7 +1,8 @@
 // What people type to name the cause of an exploit.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { causeOf, describeCause, momentOf } from '../../../../src/host/staff/undo/cause.ts';
+import { momentOf } from '../../../../src/host/past-time.ts';
+import { causeOf, describeCause } from '../../../../src/host/staff/undo/cause.ts';
 import { causeDescribed } from '../../../../src/services/outside/plan-causes.ts';
 
 const NOW_MS = Date.parse('2026-01-03T11:00:00Z');

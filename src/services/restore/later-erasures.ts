@@ -1,0 +1,111 @@
+// Carries erasures across a restore. The newest state of the accounts' log knows all of them, also those after the cut.
+//
+// `host/backup` appends entries to the cut of that log, so the restored world has them before it decides anything.
+// Nodes then keep their ports closed until every log has erased these players.
+import { invariant } from '../../base/errors.ts';
+import type { Entry } from '../../protocols/state-machine.ts';
+import { pauseFor } from '../../runtime/in-pieces.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import { erasures, erasuresStanding, REPEATED_MAX, WAIT_DAYS_MAX } from '../../system/erasures.ts';
+import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
+import { STORE } from '../../wire/calls/levels.ts';
+import { encodeWith } from '../../wire/schema.ts';
+import { askService } from '../calls/ask-service.ts';
+import type { AskingRoute } from '../calls/group-calls.ts';
+import { logsOf } from '../changes/unfinished-changes.ts';
+import { homeIn } from '../topology/surroundings.ts';
+import type { Topology } from '../topology/topology.ts';
+import type { PastLog } from './past-log.ts';
+
+const DAY_MS = 86_400_000;
+const LOOK_MS = 250;
+/** `bluemarble erasures` shows this as the author. */
+const BY = 'restore';
+const STANDING = { name: `${erasures.name}.standing`, shape: erasuresStanding };
+
+export interface KnownErasures {
+  /** The players whose erasure has begun. */
+  readonly begun: ReadonlySet<number>;
+  /** The times at which the other erasures are due, by player. */
+  readonly waiting: ReadonlyMap<number, number>;
+}
+
+interface ErasureRow {
+  readonly player: number;
+  readonly number: number;
+  readonly dueAtMs: number;
+}
+
+export function erasuresIn({ machine }: PastLog): KnownErasures {
+  const part = machine.parts().find(({ feature }) => feature.name === erasures.name);
+  const table = part?.feature.tables?.(part.state).find(({ name }) => name.split('.').at(-1) === 'erasures');
+  const rows = (table?.newest(table.size) ?? []) as readonly unknown[] as readonly ErasureRow[];
+  return {
+    begun: new Set(rows.filter(({ number }) => number > 0).map(({ player }) => player)),
+    waiting: new Map(rows.filter(({ number }) => number === 0).map(({ player, dueAtMs }) => [player, dueAtMs])),
+  };
+}
+
+export interface RepeatedErasures {
+  /** They follow the cut. */
+  readonly entries: readonly Entry[];
+  /** The number of erasures that are due after them. */
+  readonly due: number;
+  /** The number of those that hadn't begun at the cut. */
+  readonly added: number;
+}
+
+/** Applies entries to `cut` that bring its erasures to `latest`. A waiting erasure may become due up to a day later. */
+export function repeatErasures(cut: PastLog, latest: KnownErasures, nowMs: number): RepeatedErasures {
+  const { machine, end } = cut;
+  const before = erasuresIn(cut);
+  const laterMs = Math.max(nowMs, end.timeMs);
+  const entries: Entry[] = [];
+  const append = (call: string, args: object, timeMs: number): void => {
+    const [index, term, command] = [end.index + entries.length + 1, end.term, commandOf(call, args)];
+    const reply = decodeReply(machine.machine.apply({ index, term, timeMs, command }).reply);
+    // One call covers all characters of an account, so the calls for the others are refused.
+    const isTaken = reply.kind !== 'rejected' || ['no-erasure', 'already-erased'].includes(reply.reason);
+    invariant(isTaken, `the log of accounts takes erasures.${call}`);
+    entries.push({ index, term, timeMs, kind: 'command', data: command });
+  };
+  // A cancellation keeps the cut's time. Otherwise, the erasure could become due first.
+  for (const [player, dueAtMs] of before.waiting)
+    if (latest.waiting.get(player) !== dueAtMs) append('keep', { player }, end.timeMs);
+  const players = [...latest.begun.difference(before.begun)];
+  for (let from = 0; from < players.length; from += REPEATED_MAX)
+    append('repeat', { players: players.slice(from, from + REPEATED_MAX), by: BY }, laterMs);
+  for (const [player, dueAtMs] of latest.waiting) {
+    if (before.waiting.get(player) === dueAtMs || latest.begun.has(player)) continue;
+    const days = Math.min(WAIT_DAYS_MAX, Math.max(0, Math.ceil((dueAtMs - laterMs) / DAY_MS)));
+    append('erase', { player, by: BY, days }, laterMs);
+  }
+  const { begun, waiting } = erasuresIn(cut);
+  const due = begun.size + [...waiting.values()].filter((dueAtMs) => dueAtMs <= laterMs).length;
+  return { entries, due, added: due - before.begun.size };
+}
+
+function commandOf(call: string, args: object): Uint8Array {
+  const schema = erasures.commands[call]?.args;
+  invariant(schema !== undefined, `erasures have the command ${call}`);
+  return encodeCommand({ ...OF_A_SERVICE, call: `${erasures.name}.${call}`, args: encodeWith(schema, args) });
+}
+
+export interface ErasingWorld {
+  readonly clock: Clock;
+  readonly route: AskingRoute;
+  topology(): Topology;
+}
+
+/** Resolves once every log has applied the world's first `count` erasures. */
+export async function untilErased(count: number, { clock, route, topology }: ErasingWorld): Promise<void> {
+  const group = homeIn(topology(), erasures.name);
+  if (group === undefined) return;
+  for (;;) {
+    const standing = await askService(route, { group, mode: 'query' }, STANDING, {});
+    const through = standing.kind === 'done' ? standing.value.logs.filter(({ upTo }) => upTo >= count) : [];
+    const logs = new Set(through.map(({ log }) => log));
+    if (logs.has(STORE) && logsOf(topology()).every(({ number }) => logs.has(number))) return;
+    await pauseFor(clock, LOOK_MS);
+  }
+}

@@ -1,0 +1,63 @@
+// Opens a stored log as a state machine that no node runs. Nothing that the machine does reaches a world.
+//
+// Restores, trials of changes and the commands that read the past call it.
+import { invariant } from '../../base/errors.ts';
+import { stateWithoutHead } from '../../runtime/copy-journal.ts';
+import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
+import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
+import { type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
+import { logRules, type WorldCode } from '../topology/log-rules.ts';
+import { surroundingsOf } from '../topology/surroundings.ts';
+import type { Topology } from '../topology/topology.ts';
+
+/** A replay reports progress each time it has applied this many entries. */
+const SIGN_ENTRIES = 1_000;
+
+/** A world's topology, and the code that replays its logs. */
+export interface PastRules {
+  readonly topology: Topology;
+  readonly code: WorldCode;
+}
+
+export interface PastLog {
+  readonly plan: LogPlan;
+  readonly machine: VersionedMachine;
+  /** The last entry that the machine has. */
+  readonly end: LogPlace;
+}
+
+export const NOTHING_STORED: StoredState = { snapshot: undefined, entries: [] };
+
+/** The topology must have this log. `failed` hears of rules that throw. Throws if the state or its code can't be read. */
+export function openPastLog(
+  { topology, code }: PastRules,
+  number: number,
+  stored: StoredState = NOTHING_STORED,
+  failed?: Parameters<typeof createVersionedMachine>[2],
+): PastLog {
+  const plan = logsOf(topology).find((log) => log.number === number);
+  invariant(plan !== undefined, `log ${number} is in the topology`);
+  const rules = logRules(plan, { ...code, topology });
+  const machine = createVersionedMachine(rules, surroundingsOf(topology, number), failed);
+  replay(machine, { stored, isRegion: 'copies' in plan });
+  const { index, term, timeMs } = endOfState(stored);
+  return { plan, machine, end: { index, term, timeMs } };
+}
+
+export interface LogToReplay {
+  readonly stored: StoredState | undefined;
+  readonly isRegion: boolean;
+  /** Reports progress. */
+  readonly at?: (feature: undefined) => void;
+}
+
+/** Brings a new machine to the state that was stored. */
+export function replay({ machine }: Pick<VersionedMachine, 'machine'>, { stored, isRegion, at }: LogToReplay): void {
+  if (stored === undefined) return;
+  const { snapshot, entries } = stored;
+  if (snapshot !== undefined) machine.restore(isRegion ? stateWithoutHead(snapshot.state) : snapshot.state);
+  for (const { index, term, timeMs, kind, data } of entries) {
+    if (index % SIGN_ENTRIES === 0) at?.(undefined);
+    if (kind === 'command') machine.apply({ index, term, timeMs, command: data });
+  }
+}
