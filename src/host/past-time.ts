@@ -6,7 +6,7 @@ import { parseDuration } from './duration.ts';
 
 const DAY_MS = 86_400_000;
 const DAYS = /^(\d{1,4})d$/;
-const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
+export const CLOCK: RegExp = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?$/;
 const DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?))? ?(Z|[+-]\d\d:\d\d)?$/;
 
 /** A time as an operator has written it. `now` has no `atMs`, and means the newest moment of a backup. */
