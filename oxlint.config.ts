@@ -70,6 +70,7 @@ const HOST_FOLDERS = [
   'publish',
   'joining',
   'growth',
+  'invites',
   'staff',
   'staff/gift',
   'staff/undo',

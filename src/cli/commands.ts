@@ -21,6 +21,7 @@ import { loadCommand } from './load.ts';
 import { withLocalPaths } from './local-paths.ts';
 import { mapsCommand } from './maps-command.ts';
 import { newCommand } from './new.ts';
+import { inviteCommand } from './invite-command.ts';
 import { backupCommand, certsCommand, nodeCommand, shardCommands, topologyCommand } from './operating-commands.ts';
 import { EXIT_HELP } from './options.ts';
 import { auditCommand, callCommands, locksCommand, sagasCommand } from './player-commands.ts';
@@ -70,6 +71,7 @@ export function makeProgram(script: string, first?: string): Command {
   featureCommands(program);
   program.commandsGroup('To operate a world:');
   topologyCommand(program);
+  inviteCommand(program);
   certsCommand(program);
   backupCommand(program);
   archiveCommand(program);

@@ -47,6 +47,8 @@ import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
 import { planNodeStart } from '../host/node-start.ts';
 import { readTopology } from '../host/topology-file.ts';
+import { NodeAddresses } from '../host/invites/node-addresses.ts';
+import { networkOf } from '../services/topology/network.ts';
 import { readAsDigest, readAsKept } from '../host/code/code-levels.ts';
 import { Checkpoints } from '../runtime/checkpoints.ts';
 import {
@@ -79,7 +81,7 @@ import { keepFolderOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
 import { sharedHalfOf } from '../adapters/node/keys/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
 import { NodeSkips } from '../host/hangs/node-skips.ts';
-import { CodeLoader, type LoadOrder, type ListeningPorts } from '../host/publish/code-loader.ts';
+import { CodeLoader, type LoadOrder } from '../host/publish/code-loader.ts';
 import { whereOf } from '../services/gateway/identities.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
@@ -181,19 +183,19 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
-    adopted: (later) => adopted(later, { ...options, peers, isSupervised: parent !== undefined }),
+    adopted: (later) => adopted(later, { ...options, peers, ports, isSupervised: parent !== undefined }),
     lastFile: openLastFile(),
     fail,
     tap: openTap(options.tap, plan.name),
   };
   const isApart = parent === undefined || options.isApart;
-  const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart };
+  const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart, mayOpen: true };
   const node = startWorldNode(setting, version());
-  const ports = portsOf(node, { options, plan, proofs, logger }, () => ({ code: live.taken, ...loader.status }));
+  const ports = portsOf(node, { options, plan, proofs, logger, peers }, () => ({ code: live.taken, ...loader.status }));
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
   const takeSkips = (): void => acceptSkips(skips, { node, plan, peers, logger });
-  const closed = (): unknown => options.isApart || node.worldEnds();
+  const closed = (): unknown => options.isApart || networkOf(node.topology()) || node.worldEnds();
   parent?.listen({
     message: (message) => heard(node, { parent, published, code, loader, takeSkips }, message),
     closed,
@@ -237,36 +239,39 @@ function portsOf(
     readonly plan: NodePlan;
     readonly proofs: NodeCredentials;
     readonly logger: OwnedLogger;
+    readonly peers: OpenedPeers;
   },
   more: () => object,
-): ListeningPorts {
+): NodeAddresses {
   const { options, plan, proofs, logger } = o;
   const playersPort = node.players === undefined ? undefined : options.playersPort;
   const served = {
-    host: plan.host,
     logger,
     routes: { ...routesOf(node), status: () => ({ ...node.status(), ...more(), playersPort }) },
     ...(node.players === undefined ? {} : { players: node.players }),
     ...fromOutside(node, options),
     certificate: proofs.players,
   };
-  const servers: Awaited<ReturnType<typeof openHttp>>[] = [];
-  return {
-    async open() {
-      servers.push(await openHttp({ ...served, port: plan.httpPort, supervisors: forSupervisors(node, proofs.key) }));
-      if (playersPort !== undefined) servers.push(await openHttp({ ...served, port: playersPort, isPublic: true }));
-    },
-    close: async () => void (await Promise.all(servers.splice(0).map((server) => server.close()))),
-  };
+  const supervisors = forSupervisors(node, proofs.key);
+  return new NodeAddresses({
+    plan,
+    playersPort,
+    clock: systemClock,
+    logger,
+    topology: () => node.topology(),
+    openHttp: (address) => openHttp({ ...served, ...address, ...(!address.isPublic && { supervisors }) }),
+    openLinks: (host) => o.peers.listenAt(host, proofs.secure()),
+  });
 }
 
 /** A node that restarts must know every log that its folder may hold, so the topology goes to disk first. */
 function adopted(
   later: Topology,
-  o: NodeOptions & { readonly peers: OpenedPeers; readonly isSupervised: boolean },
+  o: NodeOptions & { readonly peers: OpenedPeers; readonly ports: NodeAddresses; readonly isSupervised: boolean },
 ): void {
   keepTopology(o.data, later);
   o.peers.adopt(plansOf(later));
+  o.ports.follow();
   // A supervisor stops a drained node. Without one, the node stops by itself.
   const isOver = later.nodes.some((node) => node.name === o.name && isDrained(later, node));
   if (isOver && !o.isSupervised) process.kill(process.pid, 'SIGTERM');

@@ -22,6 +22,7 @@ const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
   ['audit', NO_AUDIT_LOG],
   ['undo', NO_AUDIT_LOG],
   ['backup', USE_UP],
+  ['invite', USE_UP],
   ['replace-key', USE_UP],
   ['restore', USE_UP],
 ]);

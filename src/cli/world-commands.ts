@@ -47,6 +47,7 @@ interface UpOptions extends AskOptions {
   readonly topology?: string;
   readonly only?: readonly string[];
   readonly join?: readonly string[];
+  readonly token?: string;
   readonly gateway?: NodeAtHost;
   readonly site?: string;
   readonly url?: string;
@@ -205,6 +206,7 @@ function topologyOf(given: string | undefined): { topologyFile: string | undefin
 function withJoinOptions(up: Command): Command {
   return up
     .option('--join <machines>', 'join a running world: ask these machines which nodes run here', names)
+    .option('--token <token>', 'with --join: the token that `bluemarble invite` has printed for this machine')
     .option('--gateway <name@host>', 'with --join: add this gateway at the start, and drain it at the end', nodeAtHost)
     .option('--site <name>', 'with --gateway: its site')
     .option('--url <address>', 'with --gateway: the address at which players reach it')
@@ -225,7 +227,10 @@ function joinOptionsOf(options: UpOptions): Omit<JoinOptions, 'folder'> {
     throw new StartError(
       '--join gets everything from the world. Leave --topology, --only, --backup and --dry-run out.',
     );
-  return { join, gateway: gatewayOf(options) };
+  const { token } = options;
+  if (token !== undefined && (join === undefined || gateway !== undefined))
+    throw new StartError('--token needs --join, and no --gateway. Copy the line that `bluemarble invite` has printed.');
+  return { join, token, gateway: gatewayOf(options) };
 }
 
 function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | undefined {

@@ -6,6 +6,7 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { changedParts } from '../services/changes/topology-parts.ts';
 import { isInLog } from '../services/topology/beside-0.2.0.ts';
 import { highestOf, wasChanged } from '../services/topology/growth.ts';
+import { networkOf } from '../services/topology/network.ts';
 import { parseTopology, type Topology } from '../services/topology/topology.ts';
 import { withKeptTopology } from './topology-file.ts';
 
@@ -43,7 +44,9 @@ export function nodesHere(
   { here, topology }: Omit<PlacedWorld, 'folder'>,
   later: Topology,
 ): readonly string[] | undefined {
-  if (here === undefined) return undefined;
+  // No other machine can join before this one has saved that `invite` has opened the world.
+  const isOpened = networkOf(topology) === undefined && networkOf(later) !== undefined;
+  if (here === undefined) return isOpened ? later.nodes.map(({ name }) => name) : undefined;
   const hosts = topology.nodes.filter(({ name }) => here.includes(name)).map(({ host }) => host);
   const others = new Set(topology.nodes.filter(({ name }) => !here.includes(name)).map(({ id }) => id));
   return later.nodes.filter(({ id, host }) => hosts.includes(host) && !others.has(id)).map(({ name }) => name);

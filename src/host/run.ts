@@ -30,6 +30,7 @@ import { hasStockFeature } from './stock-in-world.ts';
 import { kindOf } from './page/happenings.ts';
 import { openCopies, type OpenedPage, openPage } from './page/open-page.ts';
 import { type Findings, type Report, reportOf } from './status/report.ts';
+import { MachineKeeper } from './invites/machine-keeper.ts';
 import { withLost } from './repair/promoting.ts';
 import { answerRelayed } from './staff/relay.ts';
 import { PollPace } from './status/poll-pace.ts';
@@ -100,7 +101,8 @@ export class Run {
   readonly #network: Network;
   readonly #startedAtMs: number;
   /** Where the world runs on several machines. */
-  readonly #apart: MultiMachineSupervisor | undefined;
+  #apart: MultiMachineSupervisor | undefined;
+  readonly #keeper: MachineKeeper;
   readonly #pace = new PollPace();
   #watch: Watch | undefined;
   #looks: { stop(): Promise<void> } | undefined;
@@ -123,6 +125,7 @@ export class Run {
       supervisor: () => this.#supervisor,
       event: (text) => this.#show.event(text),
       changed: () => this.#network.retell(),
+      certify: () => this.#keeper.follow(),
       emptied: () => this.#endEmptied(),
     });
     this.#options = options;
@@ -139,20 +142,15 @@ export class Run {
       base: options.isWan ? wanDelays(world.topology) : [],
       notify: (node, faults) => this.#supervisor.nodeControl(node)?.notify(faults),
     });
-    const { folder, here } = world;
-    this.#apart = here && new MultiMachineSupervisor({ folder, topology: now, here: () => this.#world.here ?? [] });
-    this.#supervisor = new Supervisor({
-      get topology() {
-        return withoutLost(now());
-      },
-      here,
+    const { folder } = world;
+    this.#apart = this.#openApart();
+    this.#supervisor = this.#openSupervisor();
+    this.#keeper = new MachineKeeper({
       clock: ports.clock,
-      startMs: options.startMs,
-      start: ({ name }, listener) => this.#startNode(name, listener),
-      notify: (event) => this.#notify(event),
-      // Nobody watches a run that ends by the clock.
-      awaitsOperator: () => this.#hasHung && options.forMs === undefined,
-      ...(here === undefined ? { giveUp: (names) => this.#giveUp(names) } : {}),
+      local: () => this.#world,
+      world: () => this.#watch && this.#changeable(this.#watch),
+      serveMachines: () => this.#serveMachines(),
+      failed: (cause) => this.#failed(cause),
     });
     const facts = (): readonly NodeFacts[] => this.#supervisor.facts;
     this.#hangs = new HangWatch({
@@ -191,9 +189,7 @@ export class Run {
     this.#backup.start();
     this.#hangs.start();
     try {
-      await this.#apart?.openServer((question, holder) =>
-        answerHolder(this.#guarded(), question, holder).catch((cause) => this.#failed(cause)),
-      );
+      await this.#serveMachines();
       const report = await this.#live();
       if (this.#stops.isAtOnce) return EXIT_AT_ONCE;
       if (report === undefined) return EXIT_OK;
@@ -208,6 +204,7 @@ export class Run {
       await this.#page?.close();
       await this.#looks?.stop();
       await this.#supervisor.stop();
+      await this.#keeper.close();
       await this.#apart?.close();
       this.#stops.release();
     }
@@ -222,6 +219,8 @@ export class Run {
     if (said !== undefined) return said;
     const relayed = this.#apart && (await answerRelayed(this.#world, question, this.#ports.clock));
     if (relayed !== undefined) return relayed;
+    const invited = await this.#keeper.answer(question);
+    if (invited !== undefined) return invited;
     const skipped = await this.#skipDesk?.answer(question);
     if (skipped !== undefined) return skipped;
     const watch = this.#watch;
@@ -251,6 +250,39 @@ export class Run {
       this.#happened(newest === undefined ? 'healed' : 'cut', newest ?? answer.text);
     }
     return answer;
+  }
+
+  #openSupervisor(): Supervisor {
+    const world = (): World => this.#world;
+    return new Supervisor({
+      get topology() {
+        return withoutLost(world().topology);
+      },
+      get here() {
+        return world().here;
+      },
+      clock: this.#ports.clock,
+      startMs: this.#options.startMs,
+      start: ({ name }, listener) => this.#startNode(name, listener),
+      notify: (event) => this.#notify(event),
+      // Nobody watches a run that ends by the clock.
+      awaitsOperator: () => this.#hasHung && this.#options.forMs === undefined,
+      ...(world().here === undefined ? { giveUp: (names) => this.#giveUp(names) } : {}),
+    });
+  }
+
+  #openApart(): MultiMachineSupervisor | undefined {
+    const { folder, here } = this.#world;
+    const now = { topology: () => this.#world.topology, here: () => this.#world.here ?? [] };
+    return here && new MultiMachineSupervisor({ folder, ...now });
+  }
+
+  /** `bluemarble invite` turns a world on one machine into one on several while it runs. */
+  async #serveMachines(): Promise<void> {
+    this.#apart ??= this.#openApart();
+    await this.#apart?.openServer((question, holder) =>
+      answerHolder(this.#guarded(), question, holder).catch((cause) => this.#failed(cause)),
+    );
   }
 
   #guarded(): GuardedSupervisor {
@@ -435,22 +467,36 @@ export class Run {
       clock: this.#ports.clock,
       facts: () => this.#facts(),
       lookElsewhere: (answerMs) => this.#apart?.machines.look(answerMs),
-      troubles: () => skippedQueries(now(), this.#skips.all, this.#world.own?.digest ?? ''),
+      troubles: () => [
+        ...skippedQueries(now(), this.#skips.all, this.#world.own?.digest ?? ''),
+        ...this.#keeper.troubles,
+      ],
       linkFaults: () => this.#network.faults,
       inHand: () => this.#inHand.work ?? this.#apart?.machines.inHand,
       crowd: () => this.#crowd?.stats,
     });
     this.#watch = watch;
     this.#finishing = new ReplacementDriver(this.#changeable(watch));
+    const apart = (): MultiMachineSupervisor | undefined => this.#apart;
     this.#skipDesk = new SkipDesk({
       here: this.#skips,
-      machines: this.#apart?.machines,
+      get machines() {
+        return apart()?.machines;
+      },
       world: () => this.#world,
       view: () => this.#look(watch),
       event: (text) => this.#show.event(text),
     });
-    const near = new NearWatch({ watch, skips: this.#skips, local: this.#local, machines: this.#apart?.machines });
+    const near = new NearWatch({
+      watch,
+      skips: this.#skips,
+      local: this.#local,
+      get machines() {
+        return apart()?.machines;
+      },
+    });
     this.#looks = repeat(this.#ports.clock, LOOK_EVERY_MS, async () => {
+      this.#keeper.tick();
       const isWatched = this.#show.isLive || this.#page?.broadcaster.isWatched === true || this.#crowd !== undefined;
       // Several machines catch up with each other by their polls, so they skip none.
       const isDue = this.#pace.isDue(watch.view) || this.#show.isLineDue(watch.upMs) || this.#apart !== undefined;

@@ -31,6 +31,9 @@ import { withFormerCode, type AskOthers, askOthers, type KnownWorld, refuseFewer
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
 import { defaultFileFor, type DefaultWorldOptions } from './code/default-world.ts';
 import { isCodeKept, keptFile, remembered, todaysStock } from './code/kept-code.ts';
+import { useToken } from './invites/use-token.ts';
+import { keepCertificates } from './machines/own-certificates.ts';
+import { networkOf } from '../services/topology/network.ts';
 import { type Joined, type JoinOptions, joinWorld } from './growth/join-world.ts';
 import { ALL_DRAINED } from './growth/local-world.ts';
 import { editedOffline, hereAtStart, namedHere, withKeptTopologies } from './logged-topology.ts';
@@ -69,13 +72,15 @@ export interface UpOptions extends Omit<RunOptions, 'gameAddress'>, UpPlanOption
  */
 export async function runUp(options: UpOptions, ports: RunPorts): Promise<number> {
   const booting = { clock: ports.clock, note: ports.terminal.note };
+  const { token } = options;
+  if (token !== undefined) await onceBooted(() => useToken(options, token, ports), booting);
   const joined = options.join && (await onceBooted(() => joinWorld(options, ports), booting));
   if (joined === undefined && findWorld(options.folder, options.only)?.here?.length === 0) return sayDrained(ports);
   return runPlanned({ ...options, joined }, ports);
 }
 
 function sayDrained({ terminal }: RunPorts): number {
-  terminal.note(`${ALL_DRAINED} To use it again, start it with --join.\n`);
+  terminal.note(`${ALL_DRAINED} To use it again, start it with --join. A new token needs an empty folder.\n`);
   return 0;
 }
 
@@ -104,7 +109,9 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   }, booting);
   if (planned.here?.length === 0) return endDrained(planned, ports);
   refuseLoss(planned, options.acceptsLossOf);
-  const gameAddress = await options.servePage?.(planned.here === undefined ? planned.basePort : undefined);
+  const gameAddress = await options.servePage?.(
+    planned.here === undefined || networkOf(planned.topology) ? planned.basePort : undefined,
+  );
   const world = withFolder(planned);
   for (const line of changes) terminal.note(`This world changes: ${line}.\n`);
   const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
@@ -114,6 +121,7 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
     );
   }
+  await keepCertificates(world);
   const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, ports);
   const tryIt = async (): Promise<void> => {
     if (toTry === undefined) return;
@@ -236,9 +244,10 @@ export interface PlannedWorld {
 }
 
 /** What a start makes of the world in a folder: it writes nothing. Throws `StartError` for what can't be started. */
-export async function planUp(options: UpPlanOptions, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
+export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
+  const found = foundWorld(wanted);
+  const options = withoutFirstPlaces(wanted, found);
   const { folder, topologyFile } = options;
-  const found = foundWorld(options);
   const worldFile = options.worldFile ?? (await defaultFileFor(found, options));
   const asking = options.joined?.here ?? namedHere(found, options.only);
   const named = worldFile === undefined ? undefined : await readAsInWorld(found, worldFile);
@@ -310,6 +319,13 @@ function foundWorld(options: UpPlanOptions): World | undefined {
   const found = kept?.here === undefined ? kept : withFileGateways(kept, options.topologyFile);
   if (found === undefined || joined === undefined) return spread(found, options);
   return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
+}
+
+/** A service file may keep the `--port` and `--topology` that the world had before `invite` opened it. */
+function withoutFirstPlaces(options: UpPlanOptions, found: World | undefined): UpPlanOptions {
+  if (found === undefined || networkOf(found.topology) === undefined || options.basePort !== found.basePort)
+    return options;
+  return { ...options, basePort: undefined, topologyFile: undefined };
 }
 
 /** A new gateway of the file may run on this machine. */

@@ -180,6 +180,8 @@ export interface GivenSetting extends WorldCode {
   readonly ports: NodePorts;
   /** Whether the world's nodes are started separately, so that other nodes may run another release. */
   readonly isApart?: boolean;
+  /** Says that `bluemarble invite` may open this world to other machines. Its nodes count as apart from then on. */
+  readonly mayOpen?: boolean;
 }
 
 /** The same as `WorldNodeOptions`, with the older name `doors` for `ports`. */

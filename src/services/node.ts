@@ -23,6 +23,7 @@ import { nodeSizes } from './node-sizes.ts';
 import { listenToPeers } from './peer-listener.ts';
 import { PlayerRoom } from './player-room.ts';
 import { Preparations } from './preparations.ts';
+import { networkOf } from './topology/network.ts';
 import { isWorldRevised, Releases, type ReleasesOptions } from './releases.ts';
 import type { NodeProbe } from './node-probe.ts';
 import type { GivenSetting, NodeRole, NodeSetting, SettingWithDoors } from './node-role.ts';
@@ -410,9 +411,10 @@ function releasesFor(
   given: GivenSetting,
   { known, ...parts }: Pick<ReleasesOptions, 'peers' | 'release' | 'troubles'> & { readonly known: KnownTopology },
 ): Releases | undefined {
-  if (given.isApart !== true) return undefined;
+  if (given.isApart !== true && given.mayOpen !== true) return undefined;
   return new Releases({
     ...given,
+    isTogether: given.isApart !== true && networkOf(known.now) === undefined,
     get topology() {
       return known.now;
     },

@@ -1,6 +1,6 @@
 // Tracks the rules that each node can decide by. No log changes its rules before every node knows the new ones.
 //
-// `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together need none.
+// `node.ts` has one where machines are upgraded one by one. Nodes that one supervisor starts together announce nothing.
 // A node announces the rules for every log over each new link, and again after a publish. Leaders keep the current
 // rules until all nodes announce the same. An announcement ends with its link, because a node may come back with 0.2.0.
 // `release-survey.ts` asks the unlinked nodes.
@@ -11,6 +11,7 @@ import type { LinkNews } from '../wire/peers/link-news.ts';
 import { encodePeerMessage, type PeerMessage } from '../wire/peers/peer.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import { isAskedAlike } from '../world/feature-versions.ts';
+import { networkOf } from './topology/network.ts';
 import { AnnouncedRules, listedLogFor } from './announced-rules.ts';
 import { ReleaseSurvey } from './release-survey.ts';
 import { logRules, type WorldCode } from './topology/log-rules.ts';
@@ -25,6 +26,8 @@ export interface ReleasesOptions extends WorldCode, Pick<WorldUpgradeOptions, 't
   /** As it is at each moment. */
   readonly topology: Topology;
   readonly self: NodeId;
+  /** Says that one supervisor has started all nodes. That holds until the world is opened to other machines. */
+  readonly isTogether?: boolean;
   readonly clock: Clock;
   readonly peers: Pick<Peers, 'send' | 'flush' | 'connected' | 'linked'>;
 }
@@ -38,6 +41,7 @@ export class Releases {
   readonly upgrade: WorldUpgrade;
   readonly #o: ReleasesOptions;
   #rules: AnnouncedRules;
+  #isTogether: boolean;
   readonly #said = new Map<NodeId, Announcement>();
   readonly #survey: ReleaseSurvey;
   readonly #changed: (() => void)[] = [];
@@ -46,6 +50,7 @@ export class Releases {
 
   constructor(options: ReleasesOptions) {
     this.#o = options;
+    this.#isTogether = options.isTogether === true;
     this.#rules = AnnouncedRules.of(options);
     this.#survey = new ReleaseSurvey({
       ...options,
@@ -60,6 +65,7 @@ export class Releases {
       finished: () => this.#sayToLinked(),
     });
     options.studio?.live?.watch(() => this.#renew());
+    if (this.#isTogether) this.upgrade.finish();
   }
 
   get #others(): readonly NodePlan[] {
@@ -82,6 +88,7 @@ export class Releases {
 
   /** The clause that says who is waited for, and why; empty where nobody is. It may start a survey like `areAlike`. */
   get awaited(): string {
+    if (this.#isTogether) return '';
     // In a small world, a node is linked to all others and needn't ask.
     const hasHeardAll = this.#others.every(({ id }) => this.#said.has(id) && isLinked(this.#o.peers, id));
     return hasHeardAll ? shortened(this.#differences) : this.#survey.awaited;
@@ -101,7 +108,9 @@ export class Releases {
   adopt(): void {
     this.upgrade.review();
     this.#survey.forget(this.#o.self);
-    if (AnnouncedRules.of(this.#o).text === this.#rules.text) this.#notify();
+    const isOpened = this.#isTogether && networkOf(this.#o.topology) !== undefined;
+    if (isOpened) this.#isTogether = false;
+    if (!isOpened && AnnouncedRules.of(this.#o).text === this.#rules.text) this.#notify();
     else this.#renew();
   }
 
@@ -175,6 +184,7 @@ export class Releases {
   }
 
   #sayTo(nodes: readonly NodeId[]): void {
+    if (this.#isTogether) return;
     const { peers, release } = this.#o;
     const said = encodePeerMessage({
       kind: 'release',
@@ -209,6 +219,7 @@ export class Releases {
 
   #notify(): void {
     this.#misread.clear();
+    if (this.#isTogether) return;
     for (const changed of this.#changed) changed();
   }
 }

@@ -26,6 +26,8 @@ export interface Said {
 }
 
 export interface Playing {
+  /** The line that the program has begun with. */
+  readonly first: string;
   /** Tells the program to end; its last line. */
   finish(): Promise<string>;
 }
@@ -61,7 +63,12 @@ export function whyNoMachines(): string | false {
  * Numbered from 1. `names`: what they call each other, in that order, if not by address. `program`: the one that they have, if not
  * that of the sources.
  */
-export function openMachines(t: Ending, count: number, names: readonly string[] = [], program: () => readonly string[] = () => PROGRAM): Machines {
+export function openMachines(
+  t: Ending,
+  count: number,
+  names: readonly string[] = [],
+  program: () => readonly string[] = () => PROGRAM,
+): Machines {
   const folder = mkdtempSync(join(tmpdir(), 'bm-machines-'));
   t.after(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
   const spaceOf = (machine: number): string => `bm-${process.pid}-${machine}`;
@@ -76,7 +83,10 @@ export function openMachines(t: Ending, count: number, names: readonly string[] 
     const etc = `/etc/netns/${space}`;
     mkdirSync(etc, { recursive: true });
     t.after(() => rmSync(etc, { recursive: true }));
-    writeFileSync(`${etc}/hosts`, names.map((name, place) => `${hostOf(place + 1)} ${name}\n`).join('') + '127.0.0.1 localhost\n');
+    writeFileSync(
+      `${etc}/hosts`,
+      names.map((name, place) => `${hostOf(place + 1)} ${name}\n`).join('') + '127.0.0.1 localhost\n',
+    );
   };
   add(hub);
   ip('-n', hub, 'link', 'add', 'bridge', 'type', 'bridge');
@@ -123,8 +133,8 @@ export function openMachines(t: Ending, count: number, names: readonly string[] 
         if (done === true) throw new Error(await err);
         return value;
       };
-      await next();
       return {
+        first: await next(),
         finish() {
           child.kill('SIGTERM');
           return next();

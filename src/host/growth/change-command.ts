@@ -59,7 +59,7 @@ interface ChangePorts extends Pick<CommandPorts, 'clock'> {
   readonly terminal: Pick<Terminal, 'note'>;
 }
 
-type Heard = ChangeAnswer | { readonly kind: 'no-world' };
+type Heard<Answer = ChangeAnswer> = Answer | Extract<ChangeAnswer, { kind: 'later' }> | { readonly kind: 'no-world' };
 
 /** Returns the exit code. */
 export async function runChange(change: TopologyChange, options: ChangeOptions, ports: CommandPorts): Promise<number> {
@@ -116,16 +116,20 @@ async function sendChange(
   { clock }: ChangePorts,
 ): Promise<Heard> {
   if (refusal !== undefined) return { kind: 'refused', sentence: refusal };
+  const question: ChangeQuestion = { kind: 'wish', wish: change, by: userName(), keepsKeys, acceptsFindings };
+  return askUntilAnswered<ChangeAnswer>(folder, question, clock);
+}
+
+/** Repeats a question for half a minute while the answer is `later`. The question must be safe to repeat. */
+export async function askUntilAnswered<Answer extends { readonly kind: string }>(
+  folder: string,
+  question: object,
+  clock: CommandPorts['clock'],
+): Promise<Heard<Answer>> {
   const untilMs = clock.monotonicMs() + ACCEPT_MS_MAX;
-  let unsure: Heard | undefined;
+  let unsure: Heard<Answer> | undefined;
   for (;;) {
-    const answer = await askAnySupervisor(folder, {
-      kind: 'wish',
-      wish: change,
-      by: userName(),
-      keepsKeys,
-      acceptsFindings,
-    });
+    const answer = await askAnySupervisor<Answer>(folder, question);
     if (answer.kind === 'later') unsure = answer;
     else if (answer.kind !== 'no-world' || unsure === undefined) return answer;
     if (clock.monotonicMs() >= untilMs) return unsure;
@@ -169,10 +173,10 @@ async function follow(
   }
 }
 
-async function askAnySupervisor(folder: string, question: ChangeQuestion): Promise<Heard> {
+async function askAnySupervisor<Answer = ChangeAnswer>(folder: string, question: object): Promise<Heard<Answer>> {
   const near = await askControl(folder, question);
   const reply = near.kind === 'answered' ? near : await askRemoteSupervisor(folder, question);
-  if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as ChangeAnswer;
+  if (reply.kind === 'answered' && reply.answer !== null) return reply.answer as Answer;
   if (reply.kind === 'no-part' && near.kind === 'nobody') return { kind: 'no-world' };
   const tried = reply.kind === 'nobody' ? ` Tried: ${reply.tried.join(', ')}.` : '';
   return { kind: 'later', sentence: `No supervisor answers.${tried}` };

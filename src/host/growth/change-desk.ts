@@ -197,6 +197,9 @@ function hindranceOf(world: GrowingWorld, change: TopologyChange, { inHand, trou
   if (change.kind === 'add-nodes' && change.role === 'gateway') return undefined;
   if (change.kind === 'drain-nodes' && change.nodes.every(isGateway)) return undefined;
   if (inHand !== undefined) return `${inHand}. Try again when that is done`;
+  // The rules may wait for the very machine that an invitation replaces.
+  if (change.kind === 'admit-machine' || (change.kind === 'invite-machines' && change.opening === null))
+    return undefined;
   // Draining a dead node is one way to let the rules change.
   if (change.kind === 'drain-nodes' || !troubles.some(isOfRules)) return undefined;
   return "an upgrade or a publish isn't finished. See `bluemarble status`";

@@ -29,6 +29,8 @@ export interface JoinOptions {
   readonly folder: string;
   /** Machines of the world, each as `HOST` or `HOST:PORT`. */
   readonly join?: readonly string[] | undefined;
+  /** The token that `bluemarble invite` has printed for this machine. */
+  readonly token?: string | undefined;
   /** A gateway that adds itself at the start, and drains itself at the end. */
   readonly gateway?: AddNodes | undefined;
 }
@@ -39,18 +41,28 @@ export interface Joined {
 }
 
 /** Returns `undefined` for a machine that has joined before. Throws `StartError` for what an operator must change. */
-export async function joinWorld(options: JoinOptions, { clock, terminal }: CommandPorts): Promise<Joined | undefined> {
+export async function joinWorld(options: JoinOptions, ports: CommandPorts): Promise<Joined | undefined> {
   const { folder, gateway } = options;
   const found = findWorld(folder);
   if (found !== undefined && found.here === undefined)
     throw new StartError(`${folder} has a whole world. To join another one, choose a new folder with --data.`);
   if (gateway === undefined && (found?.here?.length ?? 0) > 0) return undefined;
+  // A service file keeps its token after a drain, and that token is used.
+  if (found !== undefined && options.token !== undefined) return undefined;
+  return keepAsking(() => askToJoin(options), ports);
+}
+
+/** Repeats `ask` for as long as it returns a sentence, and prints each new one. */
+export async function keepAsking<Answer extends object>(
+  ask: () => Promise<Answer | string>,
+  { clock, terminal }: CommandPorts,
+): Promise<Answer> {
   let noted = '';
   for (;;) {
-    const joined = await askToJoin(options);
-    if (typeof joined !== 'string') return joined;
-    if (joined !== noted) terminal.note(`${joined} This machine keeps asking.\n`);
-    noted = joined;
+    const answer = await ask();
+    if (typeof answer !== 'string') return answer;
+    if (answer !== noted) terminal.note(`${answer} This machine keeps asking.\n`);
+    noted = answer;
     await waitFor(clock, AGAIN_MS).over;
   }
 }
@@ -126,7 +138,7 @@ async function joinAt(caller: MachineCaller, machine: MachineAddress, o: Applica
 }
 
 /** An IPv6 address with a port stands in brackets. */
-function addressOf(address: string): Pick<MachineAddress, 'host' | 'port'> {
+export function addressOf(address: string): Pick<MachineAddress, 'host' | 'port'> {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|([^:]+))(?::(\d{1,5}))?$/.exec(address) ?? [];
   const number = port === undefined ? OPERATOR_PORT : Number(port);
   if (number < 1 || number > 65_535) throw new StartError(`The port of ${address} must be from 1 to 65535.`);

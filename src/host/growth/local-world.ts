@@ -22,6 +22,8 @@ export interface LocalWorldOptions {
   event(text: string): void;
   /** The world has other nodes now. */
   changed(): void;
+  /** Resolves when the local nodes have their certificates. */
+  certify?(): Promise<void>;
   /** The topology has no node on this machine any more. */
   emptied(): void;
 }
@@ -90,6 +92,7 @@ export class LocalWorld {
   async #follow(): Promise<void> {
     const supervisor = this.#o.supervisor();
     const world = this.#world;
+    if (this.#o.certify !== undefined) await this.#o.certify();
     const { topology } = world;
     const plans = topology.nodes.filter((node) => isHere(world, node.name) && !isDrained(topology, node));
     await supervisor.keepOnly(plans);

@@ -6,7 +6,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import type { Hang, Skip } from '../../wire/status/hangs.ts';
 import { boolean, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { missingSkips, SKIPS_MAX } from '../code/kept-skips.ts';
-import { storingHosts } from '../machines/certificate-rights.ts';
+import { storingHosts } from '../../services/topology/network.ts';
 import type { Machines } from '../machines/machines.ts';
 import { describeRun } from '../status/hanging-rules.ts';
 import { areMostCopies, holderNames } from './finished-entries.ts';

@@ -12,6 +12,7 @@ import { fetchCode } from './catching-up.ts';
 import { codeFolder, isCodeKept, isLater } from '../code/kept-code.ts';
 import type { MachineReport, SharedWorld } from '../machines/machine-questions.ts';
 import { MultiMachineSupervisor } from '../machines/machines.ts';
+import { keepCertificates } from '../machines/own-certificates.ts';
 import { basePortOf } from '../topology-file.ts';
 import type { World } from '../world-folder.ts';
 import { trustedReports } from '../machines/certificate-rights.ts';
@@ -153,6 +154,8 @@ export function askOthers(folder: string): AskOthers {
   return async ({ found, given, here }) => {
     const topology = found?.topology ?? given;
     if (topology === undefined) return undefined;
+    // They may have expired while this machine was off.
+    await keepCertificates({ folder, topology, here });
     const apart = new MultiMachineSupervisor({ folder, topology: () => topology, here: () => here });
     try {
       const { keyMark, machines } = apart;

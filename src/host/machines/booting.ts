@@ -12,6 +12,8 @@ import { PlayersCertificate } from '../../adapters/node/keys/players-certificate
 import { isArriving, StartError } from '../../adapters/node/start-error.ts';
 import { loadOrCreateWorldKey, loadWorldKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import { isLoopback } from '../../base/host.ts';
+import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
+import { networkOf } from '../../services/topology/network.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { engineFiles } from '../../services/topology/engines.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
@@ -66,6 +68,8 @@ const OPEN_LINKS =
 export interface NodeCredentials {
   readonly key: Uint8Array;
   readonly wire: Wire;
+  /** Loads the node's certificate once `invite` has opened the world, and returns a wire with TLS. Throws `StartError`. */
+  secure(): Wire;
   /** The certificate for players who connect with `wss`, if there is one. */
   readonly players: PlayersCertificate | undefined;
   /** Returns the problem with these credentials that an operator must fix, if any. */
@@ -83,7 +87,7 @@ export function loadNodeCredentials(o: {
   readonly name: string;
   readonly letsPlain: boolean;
 }): NodeCredentials {
-  const { folder, topology, name, letsPlain } = o;
+  const { folder, topology, name } = o;
   const { world } = topology;
   const file = `${folder}/world.key`;
   // Links that leave this machine can be intercepted.
@@ -97,17 +101,22 @@ export function loadNodeCredentials(o: {
   }
   const players = PlayersCertificate.in(folder);
   const engines = engineFiles(topology.engines ?? {}).map(watchTlsFiles);
-  const trouble = (own: string | undefined): string | undefined => {
+  let certificates: Certificates | undefined;
+  const trouble = (): string | undefined => {
+    const own = certificates === undefined && isFar ? OPEN_LINKS : certificates?.trouble();
     const all = [own, players?.trouble(), ...engines.map((each) => each())];
     return all.filter((each) => each !== undefined).join('; ') || undefined;
   };
-  if (!hasCertificates(folder, name))
-    return { key, wire: PLAIN, players, trouble: () => trouble(isFar ? OPEN_LINKS : undefined) };
-  const certificates = new Certificates({ folder, name, world });
-  if (isRevoked(topology, { name, generation: certificates.generation }))
-    throw new StartError(revokedSentence(name), { mayPass: true });
-  const wire = secureWire({ world, certificates, letsPlain, handshakeMs: TLS_MS_MAX });
-  return { key, wire, players, trouble: () => trouble(certificates.trouble()) };
+  const secure = (letsPlain = false): Wire => {
+    certificates = new Certificates({ folder, name, world });
+    if (isRevoked(topology, { name, generation: certificates.generation }))
+      throw new StartError(revokedSentence(name), { mayPass: true });
+    return secureWire({ world, certificates, letsPlain, handshakeMs: TLS_MS_MAX });
+  };
+  if (networkOf(topology) !== undefined) return { key, wire: secure(), secure, players, trouble };
+  // `invite` writes the certificates before it opens the world.
+  const isSecure = hasCertificates(folder, name) && (isFar || !hasMachineAuthority(folder));
+  return { key, wire: isSecure ? secure(o.letsPlain) : PLAIN, secure, players, trouble };
 }
 
 /**

@@ -5,6 +5,7 @@
 import { type CertificateHolder, OPERATOR } from '../../adapters/node/keys/certificates.ts';
 import { isRevoked, revokedSentence } from '../../services/topology/revocations.ts';
 import type { Topology } from '../../services/topology/topology.ts';
+import { storingHosts } from '../../services/topology/network.ts';
 import type { MachineReport } from './machine-questions.ts';
 import { WITHHELD } from '../../services/topology/salts.ts';
 
@@ -54,11 +55,6 @@ export function trustedReports(
 ): ReadonlyMap<string, MachineReport> {
   const hosts = storingHosts({ nodes });
   return new Map([...reports].filter(([host]) => hosts.has(host)));
-}
-
-/** Returns the hosts that run more than gateways. */
-export function storingHosts({ nodes }: Pick<Topology, 'nodes'>): ReadonlySet<string> {
-  return new Set(nodes.filter(({ isGateway }) => isGateway !== true).map(({ host }) => host));
 }
 
 /** Returns the one of a machine's nodes whose certificate has the most rights. */

@@ -8,16 +8,9 @@
 //   OUT/gateway.key                    the world.key of all other machines
 //   OUT/10.0.0.1/                      for the world's folder on that machine: world.key and certs/
 //   OUT/operator/                      for an operator on a machine without nodes
-import {
-  AUTHORITY_FILE,
-  CERTS_FOLDER,
-  certifiedName,
-  certifiedTitle,
-  generationOf,
-  OPERATOR,
-} from '../../adapters/node/keys/certificates.ts';
+import { AUTHORITY_FILE, CERTS_FOLDER, OPERATOR } from '../../adapters/node/keys/certificates.ts';
 import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
-import { certificatesIn, endOfCertificate, readPem, writePem } from '../../adapters/node/keys/tls-files.ts';
+import { certificatesIn, readPem, writePem } from '../../adapters/node/keys/tls-files.ts';
 import {
   makeFolder,
   namesIn,
@@ -34,7 +27,7 @@ import {
   staffHalfOf,
   writeWorldKey,
 } from '../../adapters/node/keys/world-key.ts';
-import { createAuthority, issue, type Issued } from '../../adapters/pki/authority.ts';
+import { createAuthority, type Issued } from '../../adapters/pki/authority.ts';
 import { withGatewaysOf } from '../../services/topology/file-edits.ts';
 import { lineageOf } from '../../services/topology/lineage.ts';
 import { addressFaults } from '../../services/topology/topology-rules.ts';
@@ -43,19 +36,15 @@ import { openOthers } from './far-world.ts';
 import { printResult } from '../lines.ts';
 import { orRefuse } from '../refusals.ts';
 import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
-import { validGeneration } from '../../services/topology/revocations.ts';
-import { storingHosts } from './certificate-rights.ts';
+import { AUTHORITY_DAYS, type Certified, certify } from './own-certificates.ts';
+import { readMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
+import { storingHosts, trustedMachines } from '../../services/topology/network.ts';
 
 const AUTHORITY_KEY_FILE = 'authority.key';
 export const GATEWAY_KEY_FILE = 'gateway.key';
 const OLD_KEY =
   "This world's key is from before 0.3.0, so a gateway's folder can still make staff keys with it. " +
   'To end that, see "Limit the gateways of an older world" in docs/upgrade/0.3.0.md.\n';
-const DAY_MS = 86_400_000;
-/** The authority lasts longer than any world will need it. */
-const AUTHORITY_DAYS = 7_300;
-/** A certificate is renewed when less than this share of its lifetime is left. */
-const LEFT_MIN = 1 / 3;
 
 export interface CertsOptions {
   readonly topologyFile: string;
@@ -70,13 +59,6 @@ export interface CertsOptions {
   readonly added?: readonly Pick<NodePlan, 'name' | 'host'>[] | undefined;
 }
 
-interface Certified {
-  readonly name: string;
-  readonly folder: string;
-  readonly endsAt: string;
-  readonly isNew: boolean;
-}
-
 /** Throws `StartError` if the topology file is invalid, or if a file can't be read or written. */
 export async function makeCertificates(options: CertsOptions, terminal: Terminal): Promise<void> {
   const out = makeFolder(options.out);
@@ -85,10 +67,22 @@ export async function makeCertificates(options: CertsOptions, terminal: Terminal
   if (fault !== undefined)
     throw new StartError(`${options.topologyFile} names no machines that others reach: ${fault}`);
   const topology = await latestOf(given, { ...options, out });
+  // An invited machine signs for operators and gateways. The other invited machines need nothing from it.
+  const home = options.topologyFile.replace(/[^/\\]*$/, '.');
+  const own = trustedMachines(topology).length === 0 ? undefined : readMachineAuthority(home);
+  const invited = own === undefined ? [] : trustedMachines(topology);
   const machines = machinesOf(topology, options.added ?? []);
+  for (const { host } of invited) machines.delete(host);
   const hosts = [...machines.keys()].map((host) => folderOf(out, host).slice(out.length + 1));
   keepOutOfGit(out, [KEY_FILE, GATEWAY_KEY_FILE, AUTHORITY_FILE, AUTHORITY_KEY_FILE, OPERATOR, ...hosts]);
-  const authority = await authorityIn(out, topology.world);
+  const authority = own ?? (await authorityIn(out, topology.world));
+  const trusted = invited.map((machine) => machine.authority).join('') || authority.certificate;
+  const certifyIn = (folder: string, name: string): Promise<Certified> => {
+    const certificate = `${makeFolder(`${folder}/${CERTS_FOLDER}`)}/${AUTHORITY_FILE}`;
+    writePem({ certificate }, { certificate: trusted, key: '' });
+    return certify(authority, name, { ...options, folder, topology });
+  };
+  if (own !== undefined) writeWorldKey(`${out}/${KEY_FILE}`, loadWholeKey(`${home}/${KEY_FILE}`));
   loadOrCreateWorldKey(`${out}/${KEY_FILE}`);
   const key = loadWholeKey(`${out}/${KEY_FILE}`);
   const storing = storingHosts(topology);
@@ -98,10 +92,10 @@ export async function makeCertificates(options: CertsOptions, terminal: Terminal
   for (const [host, nodes] of machines) {
     const folder = makeFolder(folderOf(out, host));
     writeWorldKey(`${folder}/${KEY_FILE}`, storing.has(host) ? key : gatewayKeyOf(key));
-    for (const { name } of nodes) made.push(await certify(authority, name, { ...options, folder, topology }));
+    for (const { name } of nodes) made.push(await certifyIn(folder, name));
   }
   const folder = makeFolder(`${out}/${OPERATOR}`);
-  made.push(await certify(authority, OPERATOR, { ...options, folder, topology }));
+  made.push(await certifyIn(folder, OPERATOR));
   publishJson(folder, TOPOLOGY_FILE, topology);
   printResult(terminal, options.isJson, made, linesOf(made));
 }
@@ -113,7 +107,7 @@ export function wholeKeyFiles(out: string): readonly string[] {
 }
 
 /** Returns the present and future nodes by host. Throws `StartError` if a name would belong to two machines. */
-function machinesOf({ nodes }: Topology, added: NonNullable<CertsOptions['added']>): ReadonlyMap<string, typeof added> {
+function machinesOf({ nodes }: Topology, added: NonNullable<CertsOptions['added']>): Map<string, typeof added> {
   const all = new Map<string, (typeof added)[number]>();
   for (const node of [...nodes, ...added]) {
     const { host = node.host } = all.get(node.name) ?? {};
@@ -175,33 +169,6 @@ async function authorityIn(out: string, world: string): Promise<Issued> {
   const authority = await createAuthority(`${world} CA ${new Date().toISOString()}`, AUTHORITY_DAYS);
   writePem(files, authority);
   return authority;
-}
-
-async function certify(
-  authority: Issued,
-  name: string,
-  o: CertsOptions & { readonly folder: string; readonly topology: Topology },
-): Promise<Certified> {
-  const { days, renewsAll, topology } = o;
-  const folder = makeFolder(`${o.folder}/${CERTS_FOLDER}`);
-  writePem({ certificate: `${folder}/${AUTHORITY_FILE}` }, authority);
-  const files = { certificate: `${folder}/${name}.crt`, key: `${folder}/${name}.key` };
-  const found = readPem(files);
-  const endsAtMs = found === undefined ? 0 : endOfCertificate(found, authority);
-  const generation = validGeneration(topology, name);
-  const isRevoked =
-    found !== undefined &&
-    endsAtMs > 0 &&
-    generationOf(certificatesIn(found.certificate, files.certificate)[0]) < generation;
-  const isNew = renewsAll || isRevoked || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
-  const reported = (endMs: number): Certified => {
-    return { name, folder: o.folder, endsAt: new Date(endMs).toISOString(), isNew };
-  };
-  if (!isNew) return reported(endsAtMs);
-  const dnsName = certifiedName(name, topology.world);
-  const issued = await issue(authority, { title: certifiedTitle({ name, generation }, topology.world), dnsName, days });
-  writePem(files, issued);
-  return reported(endOfCertificate(issued, authority));
 }
 
 function linesOf(made: readonly Certified[]): readonly string[] {

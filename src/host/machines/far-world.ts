@@ -10,11 +10,13 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import { atHost } from '../../base/host.ts';
 import { type Lineage, lineageOf, predatesRestore } from '../../services/topology/lineage.ts';
 import { withShardsOf } from '../../services/topology/shards.ts';
+import { keepCertificates } from './own-certificates.ts';
 import { parseTopology, type Topology } from '../../services/topology/topology.ts';
 import type { FolderQuestion, MachineAnswer } from './machine-questions.ts';
 import { addressesOf, Machines } from './machines.ts';
 import { findWorld, TOPOLOGY_FILE } from '../world-folder.ts';
-import { speakerOf, storingHosts, trustedReports } from './certificate-rights.ts';
+import { speakerOf, trustedReports } from './certificate-rights.ts';
+import { storingHosts } from '../../services/topology/network.ts';
 
 const LOOK_MS_MAX = 2_000;
 /** This matches the timeout for a local supervisor. */
@@ -88,6 +90,7 @@ export async function openOthers(folder: string, here?: readonly string[]): Prom
   if (world === undefined && JSON.stringify(known) !== JSON.stringify(topology))
     publishJson(folder, TOPOLOGY_FILE, known);
   topology = known;
+  if (world === undefined) await keepCertificates({ folder, topology });
   if (later !== undefined) await machines.look(LOOK_MS_MAX);
   return { topology, machines, caller };
 }

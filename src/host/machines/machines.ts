@@ -24,7 +24,8 @@ import type { MachineAck, MachineQuestion, MachineReport } from './machine-quest
 import type { NodeAction, NodeControl } from '../node-process.ts';
 import type { NodeFacts } from '../status/view.ts';
 import { KEY_FILE } from '../world-folder.ts';
-import { speakerOf, storingHosts } from './certificate-rights.ts';
+import { speakerOf } from './certificate-rights.ts';
+import { storingHosts } from '../../services/topology/network.ts';
 import { areWithheld } from '../../services/topology/salts.ts';
 
 /** A status poll waits just as long for a node. */
@@ -314,7 +315,7 @@ export class MultiMachineSupervisor {
     const here = this.#options.here();
     const own = addressesOf(this.#options.topology()).filter(({ names }) => names.some((name) => here.includes(name)));
     const [first] = own;
-    if (first === undefined) return;
+    if (first === undefined || this.#server !== undefined) return;
     const plan = { hosts: own.map(({ host }) => host), port: first.port, certificates: this.#certificates };
     this.#server = await openMachineServer(
       plan,

@@ -5,11 +5,10 @@ import { goalOf } from '../../services/changes/log-members.ts';
 import { listed } from '../../services/changes/unfinished-changes.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
+import { MACHINES_MIN } from '../../services/topology/network.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
 
-/** With fewer machines, one of them has half of a log's nodes. */
-const MACHINES_MIN = 3;
 const SPREAD = 'run `bluemarble members all --spread`';
 
 /** Returns the risks of a running world. Nodes that are down add to them. */

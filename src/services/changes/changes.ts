@@ -10,6 +10,14 @@ import { type AddSite, addSite } from './added-site.ts';
 import { type SetBackup, setBackup } from './backup-change.ts';
 import { type CancelDrain, cancelDrain, type DrainNodes, drainNodes } from './drained-nodes.ts';
 import { type SetMembers, setMembers } from './log-members.ts';
+import {
+  type AdmitMachine,
+  admitMachine,
+  type InviteMachines,
+  inviteMachines,
+  type SettleMachines,
+  settleMachines,
+} from './invited-machines.ts';
 import { type ReplaceNode, replaceInTopology } from './replaced-nodes.ts';
 import { type SpreadLogs, spreadLogs } from './spread-logs.ts';
 import type { ChangeFacts, ChangeKind } from './change-kind.ts';
@@ -24,6 +32,9 @@ export type TopologyChange =
   | SetMembers
   | SpreadLogs
   | ReplaceNode
+  | InviteMachines
+  | AdmitMachine
+  | SettleMachines
   | AddShard
   | SwitchShards
   | DrainShard
@@ -40,6 +51,9 @@ const KINDS: { readonly [Kind in TopologyChange['kind']]: ChangeKind<Extract<Top
   'set-members': setMembers,
   'spread-logs': spreadLogs,
   'replace-node': replaceInTopology,
+  'invite-machines': inviteMachines,
+  'admit-machine': admitMachine,
+  'settle-machines': settleMachines,
   'add-shard': addShard,
   'switch-shards': switchShards,
   'drain-shard': drainShard,

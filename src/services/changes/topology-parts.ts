@@ -9,6 +9,7 @@ import { parseTopology, type Topology } from '../topology/topology.ts';
 type Fields = Readonly<Record<string, unknown>>;
 
 const WORLD = 'world';
+const NETWORK = 'network';
 const LISTS = ['nodes', 'groups', 'regions', 'tiles', 'moves'] as const;
 type List = (typeof LISTS)[number] | 'revoked';
 
@@ -53,6 +54,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
     ...lasting,
     ...parts.get(WORLD),
     ...parts.get(SALTS_PART),
+    ...parts.get(NETWORK),
     ...lists,
     nodes,
     ...(revoked.length > 0 && { revoked }),
@@ -66,6 +68,7 @@ function partsOf(topology: Topology): Map<string, Fields> {
   return new Map<string, Fields>([
     [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, backup }],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
+    ...(topology.network === undefined ? [] : [[NETWORK, { network: topology.network }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),
     ...revoked.map((each) => [`revoked ${each.name}`, { ...each }] as const),
     ...groups.map((group) => [`groups ${group.number}`, { ...group }] as const),

@@ -4,6 +4,7 @@
 import type { NodeId } from '../../base/id.ts';
 import { storeHolders } from '../topology/store-plan.ts';
 import { holdersOf } from '../topology/growth.ts';
+import { invitationClauses } from '../topology/network.ts';
 import { type GroupPlan, nodeName, type NodePlan, type RegionPlan, type Topology } from '../topology/topology.ts';
 
 export type LogPlan = GroupPlan | RegionPlan;
@@ -17,6 +18,7 @@ export function unfinishedChanges(topology: Topology): readonly string[] {
   const { nodes, regions } = topology;
   const draining = nodes.filter(({ isDraining }) => isDraining === true);
   return [
+    ...invitationClauses(topology),
     ...memberChanges(topology),
     ...drainClauses(topology, draining),
     ...tileClauses(topology, regions),

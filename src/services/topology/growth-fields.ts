@@ -7,6 +7,7 @@ import type { NodeId } from '../../base/id.ts';
 import { stated } from '../../base/json-text.ts';
 import { TILE_SHIFT_MAX, TILE_SHIFT_MIN } from '../../base/zone-tiles.ts';
 import { ADDRESS_MAX, GATEWAY_URL } from '../../wire/clients/gateway-list.ts';
+import { networkSchema } from './network.ts';
 import { REPLACED_IDS_MAX } from '../../wire/topology/placement.ts';
 import { LOG_NUMBER_MAX, NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { boolean, integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
@@ -49,6 +50,7 @@ const OF_WORLD: Schemas = {
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   backup: backupPlan,
+  network: networkSchema,
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),

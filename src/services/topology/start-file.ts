@@ -12,6 +12,7 @@ import {
   withSettingsOf,
 } from './file-edits.ts';
 import { wasChanged } from './growth.ts';
+import { networkOf } from './network.ts';
 import type { Topology } from './topology.ts';
 
 /** Stores the topology file whose edits the world took last from this node. */
@@ -59,7 +60,10 @@ export class StartFile {
 
   #edited(now: Topology): Topology {
     if (this.#last === undefined) return this.#file;
-    return withAddressesOf(this.#listening, withoutOldValues(this.#self, this.#file, this.#before(now), now));
+    const edited = withoutOldValues(this.#self, this.#file, this.#before(now), now);
+    // `bluemarble invite` gives a running node its new address.
+    const isOpened = networkOf(now) !== undefined && networkOf(this.#listening) === undefined;
+    return isOpened ? edited : withAddressesOf(this.#listening, edited);
   }
 
   /** A new folder's file may be old, unless the world has never changed. */

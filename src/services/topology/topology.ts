@@ -13,6 +13,7 @@ import { LOG_NUMBER_MAX, LOGS_MAX, NODES_MAX } from '../../wire/topology/topolog
 import { type FeatureVersions, featureVersions } from '../../world/feature-versions.ts';
 import type { BackupPlan } from './backup-plan.ts';
 import { type Engines, engines } from './engines.ts';
+import type { Network } from './network.ts';
 import { withGrowthFields } from './growth-fields.ts';
 import type { PlannedTile, TakenArea, WantedMove } from './tile-plans.ts';
 import { type Rewind, rewind } from './rewind.ts';
@@ -226,6 +227,8 @@ export interface Topology {
   readonly revoked?: readonly { readonly name: string; readonly below: number }[];
   /** Part of every signature, once a drain has removed a machine. */
   readonly salts?: Salts;
+  /** The machines and their invitations, once `bluemarble invite` has opened the world. Only commands write it. */
+  readonly network?: Network;
   /** The gateways whose machine has the data and the key of a drained node. A name stays while its gateway is stopped. */
   readonly besideData?: readonly string[];
   /** The nodes with a copy of the CRDT store. The default is all nodes with a copy of a region. */

@@ -1,9 +1,9 @@
 // Opens a TCP port, and explains a failure to the operator in one sentence.
 //
 // `peers` and `http` listen through it.
-import { createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 
-import { atHost } from '../../../base/host.ts';
+import { atHost, isLoopback } from '../../../base/host.ts';
 import { StartError } from '../start-error.ts';
 
 /**
@@ -66,6 +66,21 @@ export function whyNotListen(host: string, port: number): Promise<NodeJS.ErrnoEx
     server.once('error', resolve);
     server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(undefined)));
   });
+}
+
+/** Returns why other machines can't reach this one at `host`. The error's message is a clause. */
+export async function whyNotOwnAddress(host: string): Promise<Error | undefined> {
+  const server = createServer();
+  try {
+    await listen(server, { host, port: 0, setting: 'port' });
+    // Debian gives a machine's own name the address 127.0.1.1.
+    const { address } = server.address() as AddressInfo;
+    return isLoopback(address) ? new Error(`${host} is a loopback address on this machine`) : undefined;
+  } catch (cause) {
+    return new Error(`this machine doesn't have the address ${host}`, { cause });
+  } finally {
+    server.close();
+  }
 }
 
 // Node's `http` without its fetch client, for every process that serves. Asked for in this way, only what is named is

@@ -166,7 +166,8 @@ function judged({ names, world, mayHaveOthers }: MachineAddress, certificate: Pe
 
 type Read = { readonly kind: 'json'; readonly value: unknown } | { readonly kind: 'unreadable' };
 
-async function jsonIn(message: IncomingMessage, bytesMax: number): Promise<Read> {
+/** Reads a whole body. One that is longer than `bytesMax` counts as unreadable. */
+export async function jsonIn(message: IncomingMessage, bytesMax: number): Promise<Read> {
   const chunks: Buffer[] = [];
   let length = 0;
   try {

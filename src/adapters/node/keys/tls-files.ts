@@ -201,7 +201,8 @@ interface PemFiles {
   readonly key: string;
 }
 
-interface Pem {
+/** A certificate and its private key. */
+export interface Pem {
   readonly certificate: string;
   readonly key: string;
 }
@@ -220,6 +221,11 @@ export function readPem(files: PemFiles): Pem | undefined {
 export function writePem(files: Pick<PemFiles, 'certificate'> & Partial<PemFiles>, { certificate, key }: Pem): void {
   if (files.key !== undefined) write(files.key, key, OWNER_ONLY);
   write(files.certificate, certificate, EVERYBODY);
+}
+
+/** Writes a file that only its owner can read. Throws like `writePem`. */
+export function writePrivatePem(file: string, text: string): void {
+  write(file, text, OWNER_ONLY);
 }
 
 /** In Unix ms; 0 for one that another authority has issued, and for one that is damaged. */

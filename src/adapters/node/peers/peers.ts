@@ -14,6 +14,7 @@ import { encodeFrames, FrameWriter } from '../../../wire/peers/frame.ts';
 import type { Claim } from '../../../wire/peers/incarnation.ts';
 import { systemClock } from '../clock.ts';
 import type { FaultGate } from './fault-gate.ts';
+import { isLoopback } from '../../../base/host.ts';
 import type { NodeUse } from './keepalive.ts';
 import { listen } from '../http/listen.ts';
 import { addressTowards, Handshake, type Obstacle, obstacleTo } from './peer-handshake.ts';
@@ -94,6 +95,11 @@ export interface OpenedPeers extends Peers {
   readonly port: number;
   /** Nodes were replaced: links to whoever is not among `nodes` end, and new ones are let in. */
   adopt(nodes: readonly PeerPlan[]): void;
+  /**
+   * Also listens at this host, and uses `wire` there and for all further calls. Links that stand go on. The former
+   * address keeps its wire, so a plain one stays on loopback. Rejects with `StartError` if the port can't be opened.
+   */
+  listenAt(host: string, wire: Wire): Promise<void>;
   /** Closes the links to the nodes with these names, or to all. They are dialled again. */
   reconnect(names?: readonly string[]): void;
 }
@@ -103,7 +109,7 @@ interface Peer {
   readonly id: NodeId;
   readonly name: string;
   readonly generationMin: number;
-  readonly host: string;
+  host: string;
   readonly port: number;
   dialled: boolean;
   link: PeerLink | undefined;
@@ -123,9 +129,10 @@ interface Peer {
 
 class TcpPeers implements Peers {
   readonly #options: PeersOptions;
-  readonly #wire: Wire;
+  #wire: Wire;
+  #host: string;
   readonly #rare: Logger;
-  readonly #server: Server;
+  readonly #servers: Server[] = [];
   readonly #peers = new Map<NodeId, Peer>();
   readonly #unproved = new Set<Socket>();
   readonly #writer = new FrameWriter();
@@ -150,7 +157,7 @@ class TcpPeers implements Peers {
     this.#options = options;
     this.#wire = options.wire ?? PLAIN;
     this.#rare = rareLogger(options.logger);
-    this.#server = createServer((socket) => this.#accept(socket));
+    this.#host = options.listen.host;
     for (const plan of options.nodes) this.#know(plan, { dialled: options.dial.includes(plan.id), wasThere: false });
     options.gate?.attach({
       pass: (to, frame) => this.#pass(to, frame),
@@ -159,12 +166,20 @@ class TcpPeers implements Peers {
     });
   }
 
-  async open(): Promise<number> {
-    const port = await listen(this.#server, { ...this.#options.listen, setting: 'peerPort in the topology' });
-    this.#server.on('error', (cause) => {
+  async open(host: string = this.#host, wire: Wire = this.#wire): Promise<number> {
+    const server = createServer((socket) => this.#accept(socket, wire));
+    const port = await listen(server, { ...this.#options.listen, host, setting: 'peerPort in the topology' });
+    this.#servers.push(server);
+    server.on('error', (cause) => {
       this.#rare.log('error', 'peer-accept-failed', { cause: cause.message });
     });
     return port;
+  }
+
+  async listenAt(host: string, wire: Wire): Promise<void> {
+    await this.open(host, wire);
+    [this.#host, this.#wire] = [host, wire];
+    this.#dialAll();
   }
 
   listen(listener: PeerListener): void {
@@ -190,7 +205,11 @@ class TcpPeers implements Peers {
     }
     // Its machine may be started much later: the supervisors tell what is awaited.
     const dialled = !this.#isOnDemand;
-    for (const plan of nodes) if (!this.#peers.has(plan.id)) this.#know(plan, { dialled, wasThere: true });
+    for (const plan of nodes) {
+      const known = this.#peers.get(plan.id);
+      if (known === undefined) this.#know(plan, { dialled, wasThere: true });
+      else if (isLoopback(known.host) && !isLoopback(plan.host)) known.host = plan.host;
+    }
     this.#dialAll();
   }
 
@@ -235,15 +254,14 @@ class TcpPeers implements Peers {
     this.#closed = true;
     this.#cancelAlive?.();
     this.#options.gate?.close();
-    const ended = Promise.withResolvers<void>();
-    this.#server.close(() => ended.resolve());
+    const ended = this.#servers.map((server) => new Promise((resolve) => server.close(resolve)));
     for (const socket of this.#unproved) socket.destroy();
     for (const peer of this.#peers.values()) {
       clearTimeout(peer.redial);
       peer.attempt?.destroy();
       peer.link?.close('leaving');
     }
-    await ended.promise;
+    await Promise.all(ended);
   }
 
   #know({ id, name = '', generationMin = 0, host, port }: PeerPlan, o: Pick<Peer, 'dialled' | 'wasThere'>): void {
@@ -314,7 +332,7 @@ class TcpPeers implements Peers {
     }
   }
 
-  #accept(socket: Socket): void {
+  #accept(socket: Socket, wire: Wire): void {
     if (this.#listener === undefined || this.#closed) {
       socket.destroy();
       return;
@@ -332,13 +350,13 @@ class TcpPeers implements Peers {
     const heard = (spoken: Socket): void => {
       introduce(spoken, this.#handshake(undefined), (introduction) => {
         this.#unproved.delete(socket);
-        if (introduction.kind === 'proved') return this.#join(spoken, introduction, false);
+        if (introduction.kind === 'proved') return this.#join(spoken, introduction, false, wire);
         this.#refuse(introduction.cause, from);
         const peer = introduction.node === undefined ? undefined : this.#peers.get(introduction.node);
         if (peer !== undefined && introduction.cause === 'too-old') peer.isTooOld = true;
       });
     };
-    this.#wire.accept(socket, heard, (cause) => this.#refuse(cause, from));
+    wire.accept(socket, heard, (cause) => this.#refuse(cause, from));
   }
 
   #dial(peer: Peer): void {
@@ -346,9 +364,10 @@ class TcpPeers implements Peers {
     if (peer.attempt !== undefined || this.#isBarred(peer.id)) return;
     clearTimeout(peer.redial);
     const { host, port } = peer;
-    const localAddress = addressTowards(host, this.#options.listen.host);
+    const localAddress = addressTowards(host, this.#host);
     const address = { host, port, noDelay: true, ...(localAddress && { localAddress }) };
-    const socket = this.#wire.dial(address, peer.name);
+    const wire = this.#wire;
+    const socket = wire.dial(address, peer.name);
     peer.attempt = socket;
     const begunMs = performance.now();
     const handshake = this.#handshake(peer.id);
@@ -362,12 +381,12 @@ class TcpPeers implements Peers {
       isConnected = true;
       clearTimeout(connecting);
     });
-    socket.once(this.#wire.opened, () => socket.write(handshake.hello()));
+    socket.once(wire.opened, () => socket.write(handshake.hello()));
     introduce(socket, handshake, (introduction) => {
       clearTimeout(connecting);
       peer.attempt = undefined;
       if (introduction.kind === 'proved') {
-        this.#join(socket, introduction, true);
+        this.#join(socket, introduction, true, wire);
         return;
       }
       if (!peer.dialled) return;
@@ -418,9 +437,9 @@ class TcpPeers implements Peers {
     this.#rare.log(level, 'peer-refused', { cause, from });
   }
 
-  #join(socket: Socket, proved: Extract<Introduction, { kind: 'proved' }>, dialled: boolean): void {
+  #join(socket: Socket, proved: Extract<Introduction, { kind: 'proved' }>, dialled: boolean, wire: Wire): void {
     const peer = this.#peers.get(proved.node);
-    if (peer !== undefined && !this.#wire.isOf(socket, peer.name, peer.generationMin)) {
+    if (peer !== undefined && !wire.isOf(socket, peer.name, peer.generationMin)) {
       this.#refuse('other-certificate', proved.node);
       socket.destroy();
       this.#redialLater(peer);

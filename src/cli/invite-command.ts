@@ -1,0 +1,46 @@
+// `bluemarble invite`: a running world gets further machines.
+import { type Command, Option } from 'commander';
+import { systemClock as clock } from '../adapters/node/clock.ts';
+import { openTerminal } from '../adapters/node/terminal.ts';
+import { type AskOptions, duration, EXIT_HELP, host, withData, withJson } from './options.ts';
+
+const VALID_MS = 3_600_000;
+
+interface InviteOptions extends AskOptions {
+  readonly host?: string;
+  readonly replace?: string;
+  readonly valid?: number;
+  readonly cancel?: true;
+}
+
+export function inviteCommand(program: Command): void {
+  withJson(withData(program.command('invite')))
+    .summary('add or replace machines while players play')
+    .description('Opens the running world to other machines, and prints the command that each of them runs.')
+    .argument('<machine...>', 'the addresses of the new machines', (text, before: readonly string[] = []) => [
+      ...before,
+      host(text),
+    ])
+    .option('--host <address>', "this machine's address in your private network; the first invitation needs it", host)
+    .option('--replace <address>', 'give the new machine the nodes of this lost one', host)
+    .option('--valid <span>', 'how long the tokens last, up to 24h (default: 1h)', duration)
+    .addOption(new Option('--cancel', 'end the unused tokens of these machines').conflicts(['replace', 'valid']))
+    .addHelpText(
+      'after',
+      `
+Once three machines run, the copies spread by themselves, and \`bluemarble status\` shows the progress.
+A second run prints new tokens, and ends the former ones.
+
+Examples:
+  bluemarble invite --host 10.0.0.1 10.0.0.2 10.0.0.3
+  bluemarble invite 10.0.0.4 --replace 10.0.0.1
+${EXIT_HELP}`,
+    )
+    .action(async (machines: readonly string[], options: InviteOptions, command: Command) => {
+      const { invite } = await import('../host/invites/invite-command.ts');
+      const { data: folder, json: isJson, host: own = null, replace: replaces = null, valid = VALID_MS } = options;
+      const isFolderNamed = command.getOptionValueSource('data') === 'cli';
+      const wanted = { folder, isFolderNamed, isJson, host: own, replaces, validMs: options.cancel ? 0 : valid };
+      process.exitCode = await invite([...new Set(machines)], wanted, { terminal: openTerminal(), clock });
+    });
+}

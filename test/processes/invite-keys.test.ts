@@ -1,0 +1,78 @@
+// The keys of invited machines, with real TLS: pins, renewals, and links that a running node opens to the network.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { type Applicant, openInviteServer, presentToken } from '../../src/adapters/node/http/invite-server.ts';
+import { Certificates } from '../../src/adapters/node/keys/certificates.ts';
+import { pinOf } from '../../src/adapters/node/keys/machine-authority.ts';
+import { PLAIN } from '../../src/adapters/node/peers/peer-wire.ts';
+import { openPeers } from '../../src/adapters/node/peers/peers.ts';
+import { nodeId } from '../../src/base/id.ts';
+import { loadNodeCredentials } from '../../src/host/machines/booting.ts';
+import { certify, keepCertificates, machineAuthority } from '../../src/host/machines/own-certificates.ts';
+import { seedTopology } from '../../src/services/topology/topology.ts';
+import { freeBasePort } from '../support/free-base-port.ts';
+import { whyNoLoopbackMachines } from '../support/loopback-machines.ts';
+import type { Ending } from '../support/players.ts';
+import { folderOf } from '../support/real-world.ts';
+import { until } from '../support/wait-until.ts';
+
+async function openedFolder(t: Ending) {
+  const folder = folderOf(t);
+  const own = await machineAuthority(folder, 'first');
+  const machines = [{ host: 'first', authority: own.certificate }];
+  const network = { machines, invitations: [], successions: [], localAddresses: [] };
+  const world = { folder, topology: { ...seedTopology({ world: 'w', host: 'first' }), network }, here: ['eu'] };
+  await keepCertificates(world);
+  return { ...world, own };
+}
+
+test("a token's secret goes only to the pinned server, which learns the caller's authority and address", async (t) => {
+  const [inviter, newcomer] = [await machineAuthority(folderOf(t), 'a'), await machineAuthority(folderOf(t), 'b')];
+  const address = { host: '127.0.0.1', port: await freeBasePort() };
+  const heard: Applicant[] = [];
+  const server = await openInviteServer(address, inviter, async (applicant) => ({ count: heard.push(applicant) }));
+  t.after(() => server.close());
+  const token = { secret: 'secret', pin: pinOf(inviter.certificate), host: address.host };
+  assert.deepEqual(await presentToken(address, newcomer, { ...token, pin: pinOf(newcomer.certificate) }), { kind: 'stranger' });
+  assert.equal((await presentToken(address, newcomer, { ...token, secret: 'x'.repeat(999) })).kind, 'nobody');
+  assert.equal((await presentToken(address, { certificate: '', key: '' }, token)).kind, 'nobody');
+  assert.deepEqual(await presentToken(address, newcomer, token), { kind: 'answered', answer: { count: 1 } });
+  assert.equal(heard[0]?.authority, newcomer.certificate);
+  assert.deepEqual(['127.0.0.1', '127.0.0.2'].map((host) => heard[0]?.isAt(host)), [true, false]);
+});
+
+test('a machine renews an expired certificate without any other, and leaves a fresh one alone', async (t) => {
+  const world = await openedFolder(t);
+  const open = (): Certificates => new Certificates({ folder: world.folder, name: 'eu', world: 'w' });
+  await certify(world.own, 'eu', { ...world, days: -1, renewsAll: true });
+  assert.throws(open, /ended on/);
+  await keepCertificates(world);
+  const { cert } = open().credentials;
+  await keepCertificates(world);
+  assert.equal(readFileSync(`${world.folder}/certs/eu.crt`, 'utf8'), cert);
+});
+
+test('an opened node takes plain links only at its former address', { skip: whyNoLoopbackMachines }, async (t) => {
+  const { folder } = await openedFolder(t);
+  const topology = seedTopology({ world: 'w' });
+  const { key, wire, secure } = loadNodeCredentials({ folder, topology, name: 'eu', letsPlain: true });
+  assert.equal(wire, PLAIN, 'certificates that were written before a crash count only once the world is opened');
+  const port = await freeBasePort();
+  const [linked, events]: [number[], string[]] = [[], []];
+  const start = async (id: number, host: string) => {
+    const nodes = [1, 2, 3].map((each) => ({ id: nodeId(each), name: 'eu', host, port: port + each }));
+    const logger = { log: (_level: string, event: string) => void events.push(event) };
+    const listen = { host: '127.0.0.1', port: port + id };
+    const peers = await openPeers({ self: nodeId(id), world: 'w', key, listen, nodes, dial: [nodeId(1)], logger });
+    peers.listen({ up: (other) => void (id === 1 && linked.push(other)), lost() {}, received() {} });
+    t.after(() => peers.close());
+    return peers;
+  };
+  await (await start(1, '127.0.0.1')).listenAt('127.0.0.2', secure());
+  await start(2, '127.0.0.2');
+  await until(() => events.includes('peer-refused'));
+  await start(3, '127.0.0.1');
+  await until(() => linked.length > 0);
+  assert.deepEqual(linked, [3]);
+});

@@ -1,0 +1,124 @@
+// A world goes from one machine to three while it's played. Each machine is a network namespace.
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { InvitedWorld, isSound, OUTSIDE, WORLD } from '../support/invited-world.ts';
+import { whyNoMachines } from '../support/machines.ts';
+import { untilNight } from '../support/nightly.ts';
+import { pidsOf } from '../support/real-world.ts';
+import { waitUntil } from '../support/wait-until.ts';
+
+const BOTS = fileURLToPath(new URL('../../examples/quest/bots/main.ts', import.meta.url));
+const skip = untilNight || whyNoMachines();
+
+test('quest goes from one machine to three, loses the first one, and gets a replacement', { skip }, async (t) => {
+  const world = new InvitedWorld(t);
+  const { hostOf } = world.machines;
+  world.up(1, '--world', WORLD, '--topology', 'small', '--players-port', '7480', '--bots', BOTS);
+  const before = await world.until(1, (view) => isSound(view) && view.regions.some(({ players = 0 }) => players >= 12));
+
+  // Like a proxy, this player knows only the loopback port of a node that will be drained.
+  const near = await world.play(1, 'near', 'ws://127.0.0.1:7482');
+  const beganMs = Date.now();
+  const [second = [], third = []] = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
+  world.up(2, ...second);
+  world.up(3, ...third);
+  const spread = await world.settledOn(1, 2, 3);
+  t.diagnostic(`the move took ${Date.now() - beganMs} ms`);
+  await world.finish(near, 'the move', ['grouped', 'nearby']);
+  assert.deepEqual(
+    spread.nodes.map(({ name }) => name),
+    ['node-1', 'node-4', 'node-5'],
+  );
+  assert.equal(pidsOf(spread)[0], pidsOf(before)[0], 'the first node has not restarted');
+  await world.until(1, ({ regions }) => regions.some(({ players = 0 }) => players >= 12));
+
+  const urls = [1, 2, 3, 4].map((machine) => `ws://${hostOf(machine)}:7480`);
+  const far = await world.play(OUTSIDE, 'far', ...urls);
+  const alive = await world.attempt(2, 'invite', hostOf(4), '--replace', hostOf(1));
+  assert.match(alive.err, /node-1 is up/);
+  world.machines.cut(1);
+  const printed = await world.crash(1);
+  assert.ok(!printed.includes('bm1.') && !printed.includes('bots failed'), printed);
+  await world.until(
+    2,
+    ({ nodes, regions }) =>
+      nodes[0]?.condition === 'away' && regions.every(({ isSought, primary }) => !isSought && primary !== 'node-1'),
+  );
+  await world.run(3, 'who', '1');
+  const [fourth = []] = await world.invite(2, hostOf(4), '--replace', hostOf(1));
+  world.up(4, ...fourth, '--bots', BOTS);
+  await world.settledOn(2, 3, 4);
+  await world.finish(far, 'the loss of the first machine', ['grouped']);
+
+  // The lost machine's folder still has its authority, which opens nothing any more.
+  world.machines.join(1);
+  assert.match((await world.attempt(1, 'status')).err, /No machine of the world answers/);
+  // BACKUP
+});
+
+test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {
+  const world = new InvitedWorld(t);
+  const { hostOf, folder } = world.machines;
+  const first = ['--world', WORLD, '--topology', 'standard', '--shards', '2', '--port', '8400'];
+  world.up(1, ...first);
+  await world.until(1, isSound);
+  await world.run(1, 'node', 'add', 'vault', '--kind', 'region');
+  await world.run(1, 'zone', 'split', 'eu', '--map', 'vault', '--on', 'vault', '--no-simulation');
+  assert.match((await world.attempt(1, 'invite', '--host', hostOf(4), hostOf(2))).err, /doesn't have the address/);
+  const [ended = []] = await world.invite(1, '--host', hostOf(1), hostOf(2));
+  const [second = [], third = []] = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
+  assert.match((await world.attempt(2, 'up', ...ended)).err, /wrong, used or expired/);
+  assert.match((await world.attempt(4, 'up', ...second)).err, /This token is for the machine/);
+  const stolen = second.map((word) => word.replace(`@${hostOf(2)}`, `@${hostOf(4)}`));
+  assert.match((await world.attempt(4, 'up', ...stolen)).err, /works only from the address/);
+
+  // Both machines crash as soon as the second one has been admitted, and start with their unchanged lines.
+  world.up(2, ...second);
+  await waitUntil('the second machine is admitted', () =>
+    readFileSync(`${world.folderOf(1)}/topology.json`, 'utf8').includes('"isAccepted": true'),
+  );
+  await Promise.all([world.crash(2), world.crash(1)]);
+  rmSync(`${world.folderOf(1)}/certs/global-1.crt`);
+  world.up(1, ...first);
+  world.up(2, ...second);
+  const two = await world.until(2, ({ nodes }) => nodes.every(({ condition }) => condition === 'up'));
+  assert.deepEqual(two.unfinished, [
+    `${hostOf(2)} has joined, and waits for a third machine`,
+    `${hostOf(3)} is invited, and hasn't joined yet`,
+  ]);
+
+  const player = await world.play(1, 'near', 'ws://127.0.0.1:8408');
+  world.up(3, ...third);
+  assert.equal((await world.settledOn(1, 2, 3)).nodes.length, 10);
+  await world.finish(player, 'the move', ['grouped', 'nearby']);
+  await world.crash(3);
+  world.up(3, ...third);
+  await world.settledOn(1, 2, 3);
+
+  // A further machine comes and goes, and an operator's own computer gets a certificate.
+  const [fourth = []] = await world.invite(3, hostOf(4));
+  const leaving = world.up(4, ...fourth);
+  const { machines } = await world.settledOn(1, 2, 3, 4);
+  const made = await world.machines.run(
+    2,
+    'certs',
+    '--topology',
+    `${world.folderOf(2)}/topology.json`,
+    '--out',
+    `${folder}/keys`,
+  );
+  assert.equal(made.code, 0, made.err);
+  const drained = await world.machines.run(
+    OUTSIDE,
+    'node',
+    'drain',
+    ...(machines?.at(-1)?.nodes ?? []),
+    '--data',
+    `${folder}/keys/operator`,
+  );
+  assert.equal(drained.code, 0, drained.err);
+  await waitUntil('the drained machine has stopped', () => leaving.process.exitCode === 0);
+  assert.match((await world.attempt(4, 'status')).err, /No machine of the world answers/);
+});
