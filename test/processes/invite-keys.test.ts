@@ -34,12 +34,17 @@ test("a token's secret goes only to the pinned server, which learns the caller's
   const server = await openInviteServer(address, inviter, async (applicant) => ({ count: heard.push(applicant) }));
   t.after(() => server.close());
   const token = { secret: 'secret', pin: pinOf(inviter.certificate), host: address.host };
-  assert.deepEqual(await presentToken(address, newcomer, { ...token, pin: pinOf(newcomer.certificate) }), { kind: 'stranger' });
+  assert.deepEqual(await presentToken(address, newcomer, { ...token, pin: pinOf(newcomer.certificate) }), {
+    kind: 'stranger',
+  });
   assert.equal((await presentToken(address, newcomer, { ...token, secret: 'x'.repeat(999) })).kind, 'nobody');
   assert.equal((await presentToken(address, { certificate: '', key: '' }, token)).kind, 'nobody');
   assert.deepEqual(await presentToken(address, newcomer, token), { kind: 'answered', answer: { count: 1 } });
   assert.equal(heard[0]?.authority, newcomer.certificate);
-  assert.deepEqual(['127.0.0.1', '127.0.0.2'].map((host) => heard[0]?.isAt(host)), [true, false]);
+  assert.deepEqual(
+    ['127.0.0.1', '127.0.0.2'].map((host) => heard[0]?.isAt(host)),
+    [true, false],
+  );
 });
 
 test('a machine renews an expired certificate without any other, and leaves a fresh one alone', async (t) => {

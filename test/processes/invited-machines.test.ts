@@ -55,7 +55,6 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
   // The lost machine's folder still has its authority, which opens nothing any more.
   world.machines.join(1);
   assert.match((await world.attempt(1, 'status')).err, /No machine of the world answers/);
-  // BACKUP
 });
 
 test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {

@@ -46,7 +46,7 @@ export async function invite(
     terminal.note(`${answer.kind === 'no-world' ? noWorld(folder) : answer.sentence}${again}\n`);
     return answer.kind === 'refused' && answer.isUsage === true ? EXIT_USAGE : EXIT_NOT_DONE;
   }
-  const { join, pin, playersPort, warnings } = answer;
+  const { join, pin, playersPort } = answer;
   const joined = hosts.filter((host) => !answer.hosts.includes(host));
   const known = joined.map((host) => `${host} has joined already.`);
   if (validMs === 0) {
@@ -65,11 +65,10 @@ export async function invite(
     `  ${up} --join ${shellWord(join)} --token ${token}`,
   ]);
   const ending = `Keep each line secret until its machine has joined, which it can do until ${endsAt}.`;
-  printResult(terminal, isJson, { join, invited, joined, endsAt, warnings }, [
+  printResult(terminal, isJson, { join, invited, joined, endsAt }, [
     ...known,
     ...lines,
     ...(invited.length > 0 ? [ending] : []),
   ]);
-  for (const warning of warnings) terminal.note(`${warning}\n`);
   return 0;
 }

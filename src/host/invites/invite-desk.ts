@@ -64,7 +64,6 @@ export type InviteAnswer =
       readonly hosts: readonly string[];
       readonly endsAtMs: number;
       readonly playersPort?: number | undefined;
-      readonly warnings: readonly string[];
     }
   | NotDone;
 
@@ -113,7 +112,7 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
   const hosts = invitations.filter(({ digest }) => digests.includes(digest)).map(({ host }) => host);
   const join = topology.operatorPort === undefined ? own.host : atHost(own.host, topology.operatorPort);
   const playersPort = planned.network?.localAddresses.find(({ isPublic }) => isPublic)?.port;
-  return { kind: 'invited', join, playersPort, pin: pinOf(own.authority), hosts, endsAtMs, warnings: [] };
+  return { kind: 'invited', join, playersPort, pin: pinOf(own.authority), hosts, endsAtMs };
 }
 
 /** A wrong token costs no poll and no entry in a log. */

@@ -49,7 +49,7 @@ export const INVALID_TOKEN =
 export const HAS_OWN_CERTIFICATES =
   'This world has its certificates from `bluemarble certs`. See "Add a machine" in docs/operate/grow.md.';
 export const NO_HOST = 'Say with --host at which address the others reach this machine.';
-const LOCAL_SERVER = /[/@,](?:localhost|127\.[\d.]+|\[::1\])(?:[:/?,]|$)/;
+const LOCAL_SERVER = /[/@,](?:localhost|127\.[\d.]+|\[::1\])(?:[:/?,&]|$)/;
 
 export const inviteMachines: ChangeKind<InviteMachines> = {
   schema: object({ kind: oneOf(['invite-machines']), opening: nullable(networkSchema), invitations: invitationList }),
@@ -145,6 +145,9 @@ function opened(now: Topology, network: Network | null): Topology | string {
   const [slot] = Object.entries(now.engines ?? {}).find(([, address]) => LOCAL_SERVER.test(address)) ?? [];
   if (slot !== undefined)
     return `Other machines can't reach this world's ${slot} at a loopback address. First change it with \`bluemarble up --service ${slot}=ADDRESS\`.`;
+  const bucket = now.backup?.to;
+  if (bucket !== undefined && (!bucket.startsWith('s3://') || LOCAL_SERVER.test(bucket.replaceAll(/%2F|%3A/gi, '/'))))
+    return "Other machines can't write to this machine's backup. First run `bluemarble backup --to s3://BUCKET/PREFIX`, or `bluemarble backup --stop`.";
   return addressFault(host) ?? { ...now, nodes: now.nodes.map((node) => ({ ...node, host })), network };
 }
 

@@ -25,7 +25,11 @@ function invite(hosts: string, terms: Partial<Invitation> = {}): TopologyChange 
   const machines = [{ host: 'a', authority: 'of a' }];
   const usual = { endsAtMs: 100, inviter: 'a', replaces: null, isAccepted: false };
   const invitations = hosts.split('').map((host) => ({ host, digest: host.repeat(64), ...usual, ...terms }));
-  return { kind: 'invite-machines', opening: { machines, invitations: [], successions: [], localAddresses: [] }, invitations };
+  return {
+    kind: 'invite-machines',
+    opening: { machines, invitations: [], successions: [], localAddresses: [] },
+    invitations,
+  };
 }
 
 function admit(host: string, authority = `of ${host}`, nowMs = 10): TopologyChange {
@@ -49,7 +53,10 @@ function changed(first: Topology, ...changes: readonly TopologyChange[]): Topolo
 
 const accepted = (result: Topology | string): Topology => (typeof result === 'string' ? assert.fail(result) : result);
 const refusal = (result: Topology | string): string => (typeof result === 'string' ? result : 'accepted');
-const hostsOf = (topology: Topology): string => trustedMachines(topology).map(({ host }) => host).join('');
+const hostsOf = (topology: Topology): string =>
+  trustedMachines(topology)
+    .map(({ host }) => host)
+    .join('');
 
 for (const world of [SMALL, NINE]) {
   test(`a world of ${world.nodes.length} nodes keeps that number, and survives any of its three machines`, () => {
@@ -61,7 +68,10 @@ for (const world of [SMALL, NINE]) {
       const spread = changed(world, ...order, SETTLE);
       const staying = spread.nodes.filter(({ isDraining }) => isDraining !== true);
       const third = world.nodes.length / 3;
-      assert.deepEqual([...Map.groupBy(staying, ({ host }) => host).values()].map(({ length }) => length), [third, third, third]);
+      assert.deepEqual(
+        [...Map.groupBy(staying, ({ host }) => host).values()].map(({ length }) => length),
+        [third, third, third],
+      );
       assert.deepEqual(plannedRisks(spread), []);
       const primaries = ({ regions }: Topology): number => new Set(regions.map((log) => goalOf(log)[0])).size;
       assert.equal(primaries(spread), primaries(world));
@@ -71,7 +81,9 @@ for (const world of [SMALL, NINE]) {
 
 test('no copy moves until the nodes of a third machine run, and status says what is missing', () => {
   const two = changed(SMALL, invite('b'), admit('b'), SETTLE);
-  assert.deepEqual(unfinishedChanges(two), ['b has joined, and waits for a third machine. Run `bluemarble invite HOST`']);
+  assert.deepEqual(unfinishedChanges(two), [
+    'b has joined, and waits for a third machine. Run `bluemarble invite HOST`',
+  ]);
   assert.deepEqual(memberChanges(accepted(tried(changed(two, invite('c'), admit('c')), SETTLE, 'c'))), []);
 });
 
@@ -98,7 +110,10 @@ test("a replacement gets the lost machine's nodes, and ends that machine's trust
   assert.deepEqual(moved.retired, [1, 2, 3]);
   assert.equal(tried(moved, admit('e')), INVALID_TOKEN);
   const inPlace = changed(spread, invite('c', { replaces: 'c' }), admit('c', 'new'));
-  assert.deepEqual(trustedMachines(inPlace).map(({ authority }) => authority), ['of a', 'of b', 'new']);
+  assert.deepEqual(
+    trustedMachines(inPlace).map(({ authority }) => authority),
+    ['of a', 'of b', 'new'],
+  );
 });
 
 test('a world that is restored on one machine trusts none of its former machines, and can be opened again', () => {
@@ -115,6 +130,11 @@ test("an invitation that couldn't work is refused", () => {
   assert.match(refusal(tried(SMALL, invite('a'))), /a is this machine/);
   assert.match(refusal(tried(SMALL, invite('b', { host: '127.0.0.2' }))), /can't reach/);
   assert.match(refusal(tried(SMALL, invite('b', { replaces: 'f' }))), /has no machine f/);
-  assert.match(refusal(tried({ ...SMALL, engines: { cache: 'redis://localhost:6379' } }, invite('b'))), /cache at a loopback/);
+  assert.match(
+    refusal(tried({ ...SMALL, engines: { cache: 'redis://localhost:6379' } }, invite('b'))),
+    /cache at a loopback/,
+  );
+  for (const to of ['/backups', 's3://b/w?endpoint=http://127.0.0.1:8333'])
+    assert.match(refusal(tried({ ...SMALL, backup: { to, keepMs: 60_000 } }, invite('b'))), /this machine's backup/);
   assert.match(refusal(tried(seedTopology({ world: 'far', host: 'a' }), invite('b'))), /bluemarble certs/);
 });
