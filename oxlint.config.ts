@@ -41,6 +41,7 @@ const SERVICE_FOLDERS = [
   'calls',
   'changes',
   'moments',
+  'backup',
   'links',
   'events',
   'sagas',

@@ -11,7 +11,7 @@ import type { NodeId } from '../base/id.ts';
 import { markTime, momentOfEntry, momentOfState } from '../base/moment.ts';
 import { DIGEST_EVERY } from '../protocols/raft/digests.ts';
 import type { Snapshot, SnapshotMark } from '../protocols/raft/messages.ts';
-import type { Entry, Notice, StateMachine } from '../protocols/state-machine.ts';
+import { type Entry, type Notice, slicesOf, type StateMachine } from '../protocols/state-machine.ts';
 import { type AuditLine, COVERED, markOf, RESUMED } from '../wire/staff/audit-log.ts';
 import type { TappedQuery } from '../wire/status/tap.ts';
 import {
@@ -101,6 +101,12 @@ export interface AppliedStateOptions {
 /** The entry is applied now; only a command has notices and a reply. */
 type Applied = (entry: Entry, notices: readonly Notice[], reply: Uint8Array | undefined) => void;
 
+/** Learns of each entry that a state gets, and of each state that replaces it. */
+export interface StateListener {
+  passed(entry: Entry): void;
+  replaced(mark: SnapshotMark): void;
+}
+
 export class AppliedState {
   readonly #o: AppliedStateOptions;
   readonly #log: StateLog;
@@ -133,6 +139,7 @@ export class AppliedState {
   #isSaving = false;
   #isInstalling = false;
   #isHashing = false;
+  #isCopying = false;
   /** How large the state was when it was last walked. */
   #stateBytes = 0;
   /** Somebody waits for a state: that of the next walk, or of the one under way. */
@@ -142,6 +149,7 @@ export class AppliedState {
   stateHash = 0;
   /** See `Group.onAdvance`. */
   onAdvance: (() => void) | undefined = undefined;
+  listener: StateListener | undefined = undefined;
 
   /** Throws `ForeignDataError` for a state that this program can't read. */
   constructor(options: AppliedStateOptions, restored: Snapshot | undefined) {
@@ -174,6 +182,17 @@ export class AppliedState {
   /** The highest marker that was applied, or 0. */
   get moment(): number {
     return this.#moment;
+  }
+
+  /** Describes the state as it is now. */
+  get mark(): SnapshotMark {
+    return {
+      index: this.#applied,
+      term: this.#appliedTerm,
+      ...markTime(this.#appliedTimeMs, this.#moment),
+      membership: this.#log.membershipAt(this.#applied),
+      digest: this.#digest,
+    };
   }
 
   /** Whether a checkpoint is under way: of this state, or of one that the leader has sent. */
@@ -240,6 +259,19 @@ export class AppliedState {
     return true;
   }
 
+  /** Makes the bytes of a checkpoint at `mark` bit by bit, without saving them. Returns false if it can't begin now. */
+  copyInPieces(done: (parts: readonly Uint8Array[]) => void): boolean {
+    if (this.#isWalked || this.#isInstalling) return false;
+    const head = this.#log.checkpointHead?.at(this.#applied);
+    const copied = (parts: readonly Uint8Array[]): void => {
+      this.#isCopying = false;
+      done(head === undefined ? parts : [head, ...parts]);
+    };
+    this.#isCopying = true;
+    this.#o.guarded(() => inPieces(slicesOf(this.#o.machine), this.#walkTo(this.mark), copied));
+    return true;
+  }
+
   /** Applies some of what may be. Returns whether there was anything. */
   apply(notify: Applied): boolean {
     if (this.#applied >= this.#log.commit) return false;
@@ -268,6 +300,7 @@ export class AppliedState {
     this.#appliedTerm = term;
     this.#appliedTimeMs = timeMs;
     this.#bytesSince += data.length + ENTRY_OVERHEAD_BYTES;
+    this.listener?.passed(entry);
   }
 
   /** A state from the leader, as the parts of its checkpoint: durable first, then ours. Nothing is applied before it is. */
@@ -320,13 +353,7 @@ export class AppliedState {
   takeCheckpoint(): boolean {
     if (this.#isWalked || this.#isInstalling || this.#applied === 0) return false;
     const { clock, journal, limits, number } = this.#o;
-    const mark: SnapshotMark = {
-      index: this.#applied,
-      term: this.#appliedTerm,
-      ...markTime(this.#appliedTimeMs, this.#moment),
-      membership: this.#log.membershipAt(this.#applied),
-      digest: this.#digest,
-    };
+    const { mark } = this;
     // The journal keeps what the checkpoint before needs: if the newest turns out damaged, that one
     // and the entries after it still give the same state.
     const before = this.#checkpoint;
@@ -376,7 +403,7 @@ export class AppliedState {
 
   /** A state bears one walk over it at a time. */
   get #isWalked(): boolean {
-    return this.#isSaving || this.#isHashing;
+    return this.#isSaving || this.#isHashing || this.#isCopying;
   }
 
   #applyOne(entry: Entry, notify: Applied): void {
@@ -418,6 +445,7 @@ export class AppliedState {
     this.#digest = mark.digest;
     this.#bytesSince = 0;
     this.#isKnownAt(mark, state);
+    this.listener?.replaced(mark);
     this.#o.auditLog?.(markOf(RESUMED, mark.index, mark.timeMs));
   }
 

@@ -18,6 +18,7 @@ import type { Notice, StateMachine } from '../protocols/state-machine.ts';
 import { encodePeerMessage } from '../wire/peers/peer.ts';
 import { AfterFlush, type Journal } from './journal.ts';
 import { type AppliedStateOptions, GROUP_LIMITS, type StateLimits } from './applied-state.ts';
+import type { LogBackup } from './backed-log.ts';
 import { type Checkpoints, startingPoint } from './checkpoints.ts';
 import type { OperatedGroup, RuledLog } from './group.ts';
 import { type NodeMoment, reachMarkers } from './log-markers.ts';
@@ -41,6 +42,7 @@ export interface GroupLoopOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly backup?: LogBackup | undefined;
   readonly journal: Journal;
   readonly checkpoints: Checkpoints;
   /** What the journal found, by group number. */
@@ -151,6 +153,7 @@ export class GroupLoop {
       start.snapshot,
     );
     this.#groups.set(group.number, added);
+    this.#options.backup?.add(added.backedLog(), recovered.get(group.number)?.entries);
     if (this.#loop.isOn) this.#wake(added);
     return added;
   }
@@ -163,6 +166,7 @@ export class GroupLoop {
   remove(group: RaftGroup): Promise<void> {
     this.#groups.delete(group.number);
     this.#dirty = this.#dirty.filter((each) => each !== group);
+    this.#options.backup?.remove(group.number);
     group.closed();
     return new Promise((resolve) => this.#options.journal.flush(resolve));
   }
@@ -170,6 +174,7 @@ export class GroupLoop {
   /** One that was removed goes on, as after a pause. */
   putBack(group: RaftGroup): void {
     this.#groups.set(group.number, group);
+    this.#options.backup?.add(group.backedLog());
     group.node.stalled(this.#options.clock.monotonicMs());
     this.#wake(group);
   }

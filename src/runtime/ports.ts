@@ -112,10 +112,11 @@ export interface Events {
 /**
  * The result of a request to an external service. `unavailable` means that nothing was done, as far as is known.
  * `uncertain` means that it may have been done. `why` explains it to operators, and never contains a password.
+ * `isDamaged` means that the service works, but the stored bytes are wrong.
  */
 export type EngineAnswer<Value> =
   | { readonly kind: 'done'; readonly value: Value }
-  | { readonly kind: 'unavailable' | 'uncertain'; readonly why: string };
+  | { readonly kind: 'unavailable' | 'uncertain'; readonly why: string; readonly isDamaged?: true };
 
 /** Lines out of the audit log of one log, none missing between `after` and `upTo` unless it says so. */
 export interface ArchiveBatch {

@@ -19,6 +19,7 @@ import type { GroupStatus, MemberStatus } from '../wire/status/status.ts';
 import { Admission, type AdmissionLimits } from './admission.ts';
 import { AppliedState, type AppliedStateOptions, TIME_ENTRY } from './applied-state.ts';
 import { ApplyBursts } from './apply-bursts.ts';
+import type { BackedLog } from './backed-log.ts';
 import { ConfirmedReads } from './confirmed-reads.ts';
 import type { Inspection, OperatedGroup, ReadPlace, RuledLog } from './group.ts';
 import { LogMarkers } from './log-markers.ts';
@@ -91,6 +92,21 @@ export class RaftGroup implements OperatedGroup, RuledLog {
 
   get applied(): number {
     return this.#state.applied;
+  }
+
+  backedLog(): BackedLog {
+    return {
+      number: this.number,
+      name: this.name,
+      state: this.#state,
+      machine: this.#options.machine,
+      leads: () => this.isLeader && this.#state.term === this.node.term,
+      committed: () => this.applied,
+      appendMarker: () => {
+        this.#markers?.appendIfDue(this.node.term);
+        this.#options.wake(this);
+      },
+    };
   }
 
   get isLeader(): boolean {

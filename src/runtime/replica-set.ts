@@ -21,6 +21,7 @@ import { Admission, type AdmissionLimits } from './admission.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, type AppliedStateOptions, COPY_LIMITS, type StateLimits, TIME_ENTRY } from './applied-state.ts';
 import { ApplyBursts } from './apply-bursts.ts';
+import type { BackedLog, LogBackup } from './backed-log.ts';
 import {
   closeStorage,
   type CopyStorage,
@@ -66,6 +67,7 @@ export interface ReplicaSetOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly backup?: LogBackup | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
   readonly life: number;
@@ -184,6 +186,22 @@ export class ReplicaSet implements Group, RuledLog {
       done: (written) => this.#durable(written),
       guarded,
     });
+    options.backup?.add(this.#backedLog(), storage.recovered.get(this.number)?.entries);
+  }
+
+  #backedLog(): BackedLog {
+    return {
+      number: this.number,
+      name: this.name,
+      state: this.#state,
+      machine: this.#options.machine,
+      leads: () => this.#copy.isPrimary && this.#state.term === this.#copy.promised,
+      committed: () => this.#copy.reached('quorum'),
+      appendMarker: () => {
+        this.#markers?.appendIfDue(this.#copy.promised);
+        this.#loop.wake();
+      },
+    };
   }
 
   /** Hears and says nothing before the disk has confirmed what was found on it. */
@@ -197,6 +215,7 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Stops for good while the node goes on. Callers that wait get an answer, and `closed` follows the last write. */
   close(closed: () => void): void {
+    this.#options.backup?.remove(this.number);
     this.stop();
     this.#deposed();
     this.#rulesBarrier.refuseAll();

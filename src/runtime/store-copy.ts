@@ -19,6 +19,7 @@ import { encodePeerMessage, type GroupAnswer } from '../wire/peers/peer.ts';
 import type { StoreStatus } from '../wire/status/status.ts';
 import { AfterFlush } from './journal.ts';
 import { AppliedState, COPY_LIMITS, type StateLimits } from './applied-state.ts';
+import type { BackedLog, LogBackup } from './backed-log.ts';
 import { closeStorage, type CopyStorage } from './copy-journal.ts';
 import type { Group, Inspection, ReadPlace } from './group.ts';
 import { startingPoint } from './checkpoints.ts';
@@ -89,6 +90,7 @@ export interface StoreCopyOptions {
   readonly clock: Clock;
   readonly peers: Peers;
   readonly moment?: NodeMoment | undefined;
+  readonly backup?: LogBackup | undefined;
   readonly logger: Logger;
   /** Drawn anew for each start of the process; above 0. */
   readonly life: number;
@@ -146,6 +148,8 @@ export class StoreCopy implements Group {
     refusing: (from, work) => this.#refusing(from, work),
   });
   #isStaged = false;
+  /** The index of the last marker that this process has brought to the disk. */
+  #durableMarker = 0;
   #startedMs = 0;
   /** It knows under which replica it changes states. */
   #isOpen = false;
@@ -173,6 +177,7 @@ export class StoreCopy implements Group {
       { ...options, ...storage, machine: states, log: this.#log, limits, guarded, wake },
       snapshot,
     );
+    options.backup?.add(this.#backedLog(), storage.recovered.get(options.number)?.entries);
     this.#log.push(recovered.entries);
     while (
       understood(`the log of ${this.name} behind entry ${this.#state.applied}`, () => this.#state.apply(() => {}))
@@ -187,6 +192,21 @@ export class StoreCopy implements Group {
     if ((recovered.healUntil ?? 0) === 0) return;
     storage.journal.stage(options.number, { entries: [], healUntil: 0 });
     this.#stage(states.did({ kind: 'level', isLevel: false }));
+  }
+
+  #backedLog(): BackedLog {
+    return {
+      number: this.#o.number,
+      name: this.name,
+      state: this.#state,
+      machine: this.#o.states,
+      leads: () => this.#isOpen && this.#o.states.isLevel,
+      committed: () => this.#durableMarker,
+      appendMarker: () => {
+        this.#markers?.appendIfDue(TERM);
+        this.#loop.wake();
+      },
+    };
   }
 
   /** Levels count `copies` from now on. The `learners` get all changes too. */
@@ -208,6 +228,7 @@ export class StoreCopy implements Group {
 
   /** Stops for good while the node goes on. Callers that wait get an answer, and `closed` follows the last write. */
   close(closed: () => void): void {
+    this.#o.backup?.remove(this.#o.number);
     this.stop();
     for (const { answer } of Object.values(this.#waiting).flat()) answer({ kind: 'uncertain' });
     for (const ticket of this.#reading.keys()) this.#answerRead(ticket, false);
@@ -433,6 +454,7 @@ export class StoreCopy implements Group {
     this.#o.storage.journal.stage(this.#o.number, { entries: [entry], ...(entry.index === 1 ? { hardState } : {}) });
     this.#log.passed(entry);
     this.#state.passed(entry);
+    if (kind === 'noop') this.#steps.push(() => void (this.#durableMarker = entry.index));
     this.#isStaged = true;
     return true;
   }

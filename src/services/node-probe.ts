@@ -9,6 +9,7 @@ import type { OperatedGroup } from '../runtime/group.ts';
 import type { Clock, Peers } from '../runtime/ports.ts';
 import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { Fault } from '../world/entry-work.ts';
+import type { ShippingLimits } from './backup/shipment.ts';
 import type { Route, RouteAnswer } from './calls/route.ts';
 import type { Gateway } from './gateway/gateway.ts';
 import type { Appointments } from './placement/appointments.ts';
@@ -28,6 +29,8 @@ export interface NodeProbe {
   received?(from: NodeId, message: PeerMessage): void;
   /** Gets each exception of a feature. The node's log has only some of them, and only as text. */
   readonly threw?: (fault: Fault) => void;
+  /** Makes the backup's bases frequent, or its backlog small. */
+  readonly backup?: Partial<ShippingLimits> | undefined;
   readonly global?: GlobalProbe;
   readonly region?: RegionProbe;
 }

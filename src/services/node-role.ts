@@ -5,6 +5,7 @@ import type { NodeId } from '../base/id.ts';
 import type { LimitQuery } from '../base/query-runner.ts';
 import type { ReachedLimit } from '../base/reached-limits.ts';
 import type { Recovered } from '../protocols/raft/messages.ts';
+import type { LogBackup } from '../runtime/backed-log.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
 import type { CopyStorage } from '../runtime/copy-journal.ts';
 import type { Journal } from '../runtime/journal.ts';
@@ -12,6 +13,7 @@ import type { NodeMoment } from '../runtime/log-markers.ts';
 import type { Troubles } from '../runtime/troubles.ts';
 import type {
   AuditHistory,
+  Bucket,
   Cache,
   Clock,
   CommandLog,
@@ -140,6 +142,10 @@ export interface NodePorts {
   openOutcomes?(): Disk;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
   openLog?(group: string): CommandLog;
+  /** Opens the bucket of a continuous backup. Without it, the node ships nothing. */
+  readonly openBucket?: ((address: string) => Bucket) | undefined;
+  /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */
+  readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
   /** The cache that gateways share. Without it, each gateway keeps its own. */
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
@@ -210,6 +216,8 @@ export interface NodeSetting extends GivenSetting {
   readonly links?: Pick<NodeLinks, 'requests' | 'pushes' | 'subscriptions' | 'search'> | undefined;
   /** The node's logs append it as markers. It's absent only in tests of single parts. */
   readonly moment?: NodeMoment | undefined;
+  /** Ships the node's logs. It's absent if the node can't open a bucket. */
+  readonly backup?: LogBackup | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */

@@ -8,6 +8,7 @@ import type { PlayerListener } from '../runtime/ports.ts';
 import { Troubles } from '../runtime/troubles.ts';
 import type { ArchivedStatus, NodeAudit, NodeStatus } from '../wire/status/status.ts';
 import { findingsIn } from '../world/findings/findings.ts';
+import { NodeBackup, type NodeBackupOptions } from './backup/node-backup.ts';
 import { CommonClock } from './common-clock.ts';
 import { openGlobalNode } from './global-node.ts';
 import { Reconciler } from './changes/reconciler.ts';
@@ -37,6 +38,7 @@ import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
 import { featuresNow } from './topology/log-rules.ts';
 import { worldGroupOf } from './topology/sites.ts';
+import { runsStore } from './topology/store-plan.ts';
 import { ageOf, findNode, lostIn, nodeName, nodePlan, type Topology } from './topology/topology.ts';
 import { validateTopology } from './topology/topology-rules.ts';
 import { watchEngine } from './watch-engine.ts';
@@ -155,7 +157,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
   const limits = take && new LimitReports({ ...ports, troubles, take });
   listenToPeers(parts, role, probe);
   common.start();
-  parts.moment.adopt();
+  for (const part of [parts.moment, parts.backup]) part?.adopt();
   role.start();
   topologyLog.start();
   reconciler.add(new DrainFinisher(setting, role));
@@ -179,7 +181,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
     describedCalls: () =>
       role.players === undefined ? undefined : describedWorld({ topology: known.now, ...codeNow(given) }),
     handOver: () => role.handOver(),
-    worldEnds: () => role.worldEnds?.(),
+    worldEnds: () => endWorld(parts, role),
     adopt: (later) => adoptGiven(parts, role, later),
     topology: () => known.now,
     changeTopology,
@@ -188,11 +190,17 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
     async stop() {
       for (const part of [reconciler, history, topologyLog, lateness, archive, audit, playerRoom, preparations, common])
         part?.stop();
-      await role.stop();
+      await (parts.backup?.stop(() => role.stop()) ?? role.stop());
       for (const part of [outcomeChecks, limits, links, parts.moment, setting.releases]) part?.stop();
       await ports.peers.close();
     },
   };
+}
+
+function endWorld({ backup }: SharedParts, role: NodeRole): void {
+  // All nodes still run now, so every log can commit its last marker.
+  backup?.beginLastMoment();
+  role.worldEnds?.();
 }
 
 function openRole(setting: NodeSetting, probe: NodeProbe): NodeRole {
@@ -210,7 +218,7 @@ function adoptGiven(parts: SharedParts, role: NodeRole, later: unknown): Topolog
 
 /** Gives a later topology to every part of the node, in one step of the event loop. */
 function adoptIn(
-  { setting, known, outcomeChecks, topologyLog, links, moment }: SharedParts,
+  { setting, known, outcomeChecks, topologyLog, links, moment, backup }: SharedParts,
   role: NodeRole,
   later: unknown,
 ): Topology | undefined {
@@ -225,6 +233,7 @@ function adoptIn(
   ports.adopted?.(known.now);
   links.adopt();
   moment.adopt();
+  backup?.adopt();
   role.adopt();
   releases?.adopt();
   topologyLog.adopted();
@@ -246,6 +255,7 @@ interface SharedParts {
   readonly known: KnownTopology;
   readonly common: CommonClock;
   readonly moment: MomentClock;
+  readonly backup: NodeBackup | undefined;
   readonly preparations: Preparations;
   readonly outcomeChecks: OutcomeChecks;
   readonly playerRoom: PlayerRoom;
@@ -255,7 +265,7 @@ interface SharedParts {
 function sharedParts(
   given: GivenSetting,
   version: string,
-  { trustsOwnClock, keepsTopologyFile, threw }: NodeProbe,
+  { trustsOwnClock, keepsTopologyFile, threw, backup: limits }: NodeProbe,
   later: LaterParts,
 ): SharedParts {
   const { node } = given;
@@ -293,21 +303,20 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const parts = {
-    topologyLog,
-    reconciler,
-    links,
-    moment,
-    ports,
-    troubles,
-    releases,
-    preparations,
-    outcomeChecks,
-    playerRoom,
-    threw,
-  };
-  const setting = settingOf({ ...given, ...parts }, known);
-  return { setting, known, common, moment, preparations, outcomeChecks, playerRoom, topologyLog, reconciler, links };
+  const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits }, known);
+  const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
+  const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw }, known);
+  return { ...parts, setting, known, common };
+}
+
+function backupFor(
+  given: GivenSetting,
+  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits'>,
+  known: KnownTopology,
+): NodeBackup | undefined {
+  const { openBucket } = given.ports;
+  const world = { self: given.node, topology: () => known.now, hasStore: runsStore(given) };
+  return openBucket && new NodeBackup({ ...given.ports, ...parts, ...world, openBucket });
 }
 
 /** What players call now, and what is known of its code. */
@@ -321,7 +330,7 @@ function codeNow(given: GivenSetting): Omit<DescribedWorld, 'topology'> {
 }
 
 function statusOf(
-  { setting, known: { now }, links }: SharedParts,
+  { setting, known: { now }, links, backup }: SharedParts,
   role: NodeRole,
   o: {
     readonly lateness: { read(): number };
@@ -364,6 +373,7 @@ function statusOf(
     copies: role.copies(),
     store: role.store?.(),
     archive: o.archive?.status(),
+    backup: backup?.status(),
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),

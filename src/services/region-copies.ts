@@ -332,6 +332,7 @@ export class RegionCopies {
       self,
       copies,
       moment: setting.moment,
+backup: setting.backup,
       machine: this.#tuning.watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(this.#tuning.limits && { limits: this.#tuning.limits }),

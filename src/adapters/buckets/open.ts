@@ -42,7 +42,7 @@ export function openBucket(address: string, { callMsMax = CALL_MS_MAX }: { reado
       return { kind: 'done', value: await Promise.race([ended, work(signal)]) };
     } catch (cause) {
       if (signal.aborted) return { kind: failure, why: String(signal.reason) };
-      if (cause instanceof DamagedObject) return { kind: failure, why: cause.message };
+      if (cause instanceof DamagedObject) return { kind: failure, why: cause.message, isDamaged: true };
       return { kind: failure, why: cause instanceof Error ? store.explain(cause) : String(cause) };
     } finally {
       clearTimeout(timer);

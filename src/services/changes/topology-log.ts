@@ -45,8 +45,8 @@ const NOT_UPGRADED =
   "The topology can't change until all nodes have run this release together. `bluemarble status` names the others.";
 const TOO_LARGE = 'This change is too large for one step. Make it in smaller steps.';
 const NOT_RECORDED = "The log rejects the edits of this node's topology file. Make the change with a command.";
-const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
-const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
+export const WRITE = { name: `${TOPOLOGY_FEATURE}.write`, shape: writeTopology };
+export const SINCE = { name: `${TOPOLOGY_FEATURE}.since`, shape: topologySince };
 
 /**
  * Returns the next topology, or a sentence that says why there is none. It may run several times, also after its own

@@ -47,7 +47,7 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
   const placeOf = (node: Fields): number => places.get(node['name']) ?? places.size;
   const nodes = itemsOf('nodes').toSorted((a, b) => placeOf(a) - placeOf(b));
   // The part lacks these fields once the store has arrived, or the backup has stopped.
-  const { storeWanted: _wanted, storeChange: _change, backup: _backup, ...lasting } = now;
+  const { storeWanted: _wanted, storeChange: _change, backup: _backup, timeline: _timeline, ...lasting } = now;
   // Releases before 0.3.0 can't read this list, even if it's empty.
   const revoked = itemsOf('revoked');
   return parseTopology({
@@ -64,9 +64,9 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange, revoked = [], salts, besideData, backup } = topology;
+  const { store, storeWanted, storeChange, revoked = [], salts, besideData, timeline, backup } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, backup }],
+    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, timeline, backup }],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...(topology.network === undefined ? [] : [[NETWORK, { network: topology.network }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),

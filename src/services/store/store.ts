@@ -34,7 +34,7 @@ import { Dispatcher } from '../dispatcher.ts';
 import { StoreChanges } from './store-changes.ts';
 import { StoreOutbox } from './store-outbox.ts';
 import {
-  hasStore,
+  runsStore,
   servingCopies,
   STORE_NAME,
   storeCopies,
@@ -291,9 +291,7 @@ function answerHere(
 /** `undefined` where the world has no such feature, or the node no place for them. */
 function openCopy(setting: NodeSetting, o: CopyOptions, opening: Opening): StoreCopy | undefined {
   const { ports } = setting;
-  // A running world may get its first one.
-  const mayBeAsked = setting.studio?.live !== undefined || hasStore(setting.features);
-  if (!mayBeAsked || ports.openStore === undefined) return undefined;
+  if (!runsStore(setting) || ports.openStore === undefined) return undefined;
   const setAside = ports.setStoreAside?.bind(ports);
   return openWhole({ logger: ports.logger, name: STORE_NAME, setAside }, () => openFolder(setting, o, opening));
 }
@@ -329,6 +327,7 @@ function openFolder(
     number: STORE,
     name: STORE_NAME,
     moment: setting.moment,
+backup: setting.backup,
     copies: storeCopies(topology),
     self,
     states,

@@ -25,11 +25,11 @@ export function isSameBackup(one: BackupPlan | undefined, other: BackupPlan | un
   return one?.to === other?.to && one?.keepMs === other?.keepMs;
 }
 
-/** Returns the topology with this setting. `undefined` switches the backup off. */
-export function withBackup<World extends { readonly backup?: BackupPlan }>(
+/** Returns the topology with this setting. `undefined` switches the backup off, and ends its timeline. */
+export function withBackup<World extends { readonly backup?: BackupPlan; readonly timeline?: unknown }>(
   topology: World,
   backup: BackupPlan | undefined,
 ): World {
-  const { backup: _, ...rest } = topology;
-  return { ...rest, ...(backup && { backup }) } as World;
+  const { backup: _backup, timeline: _timeline, ...rest } = topology;
+  return (backup === undefined ? rest : { ...topology, backup }) as World;
 }

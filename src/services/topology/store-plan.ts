@@ -30,6 +30,14 @@ export function hasStore(features: readonly Feature[]): boolean {
   return features.some(isConvergent) || setupOf(features) !== undefined;
 }
 
+/** Returns whether nodes open the store. A world that takes new code while it runs may get its first such feature. */
+export function runsStore(code: {
+  readonly features: readonly Feature[];
+  readonly studio?: { readonly live?: unknown } | undefined;
+}): boolean {
+  return code.studio?.live !== undefined || hasStore(code.features);
+}
+
 type StorePlan = Pick<Topology, 'regions' | 'store' | 'storeWanted' | 'storeChange'>;
 
 /** Returns the nodes that run a copy of the store: its copies, and those that it's changing to. */

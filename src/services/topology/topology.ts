@@ -215,6 +215,8 @@ export interface Topology {
   readonly engines?: Engines;
   /** The bucket and the retention of the continuous backup. It's absent while the backup is off. */
   readonly backup?: BackupPlan;
+  /** The timeline that the backup writes, for as long as the world has the rewind with this ID. Only nodes write it. */
+  readonly timeline?: { readonly id: string; readonly rewind: string | null };
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
   /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */

@@ -2,6 +2,7 @@
 //
 // Nodes fill it, the CLI and the live screen read it, `services/metrics` writes it for Prometheus. All
 // times in milliseconds, all counts since the process started unless said otherwise.
+import type { BackupStatus } from './backup-status.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { NodeStanding, PlacedRegion } from '../topology/placement.ts';
 import type { Finding } from './findings.ts';
@@ -355,6 +356,8 @@ export interface NodeStatus {
   readonly store?: StoreStatus | undefined;
   /** How far the archive has come in each log that this node leads. It's absent if the world has no archive. */
   readonly archive?: readonly ArchivedStatus[] | undefined;
+  /** The node's part in the continuous backup. It's absent while the backup is off. */
+  readonly backup?: BackupStatus | undefined;
   /** How many players' calls at this node's gateway ended in each outcome. */
   readonly outcomes: OutcomeCounts;
   /** Whether the node reaches a majority of the global nodes. If not, it refuses calls that need one. */

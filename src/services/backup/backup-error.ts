@@ -1,0 +1,33 @@
+// Reports why a backup can't be read or written.
+import type { EngineAnswer } from '../../runtime/ports.ts';
+
+/** `away`: the bucket fails. `damaged`: an object is missing or wrong. `absent`: the backup lacks that time or entry. */
+export type BackupFault = 'away' | 'damaged' | 'absent';
+
+/** Its message has whole sentences for an operator. */
+export class BackupError extends Error {
+  override readonly name = 'BackupError';
+  readonly kind: BackupFault;
+
+  constructor(kind: BackupFault, message: string) {
+    super(message);
+    this.kind = kind;
+  }
+}
+
+/** Returns the value of a bucket's answer, or throws `BackupError`. */
+export function valueOf<Value>(answer: EngineAnswer<Value>): Value {
+  if (answer.kind === 'done') return answer.value;
+  const { why, isDamaged } = answer;
+  throw new BackupError(isDamaged === true ? 'damaged' : 'away', `${why.charAt(0).toUpperCase()}${why.slice(1)}.`);
+}
+
+export function isDamage(cause: unknown): cause is BackupError {
+  return cause instanceof BackupError && cause.kind === 'damaged';
+}
+
+/** Passes on every exception but damage. */
+export function ignoreDamage(cause: unknown): undefined {
+  if (!isDamage(cause)) throw cause;
+  return undefined;
+}

@@ -1,0 +1,158 @@
+// Works out which moments a timeline can restore, from its nodes' indexes alone.
+//
+// The reader and retention both start here. A stretch serves the moments after its first base. It also serves earlier
+// ones if it continues another stretch, or begins with its log's first entry.
+import { type NodeId, nodeId } from '../../base/id.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { STORE } from '../../wire/calls/levels.ts';
+import { isDamage, valueOf } from './backup-error.ts';
+import {
+  findObject,
+  type Horizon,
+  horizon,
+  horizonKey,
+  INDEX_FOLDER,
+  type NodeIndex,
+  type Shelf,
+  type Stretch,
+} from './format.ts';
+import { fetchRange, keptOf, loadIndex } from './node-index.ts';
+import { firstMomentOf } from './timeline.ts';
+
+/** A span includes both of its moments. */
+export interface MomentSpan {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface LinkedStretch extends Stretch {
+  readonly shelf: Shelf;
+  /** Retention has removed the shelf's bundles before this one. */
+  readonly firstKept: number;
+  /** This stretch continues that one without a gap. */
+  readonly former: LinkedStretch | undefined;
+  /** The stretch begins with its log's first entry, so it needs no base. */
+  readonly isFromStart: boolean;
+  /** The stretch serves the moments from this one to that of its last entry. It's infinite if it serves none. */
+  readonly from: number;
+}
+
+export interface Catalog {
+  readonly bucket: Bucket;
+  readonly id: string;
+  readonly world: string;
+  readonly keepMs: number;
+  readonly horizon: Horizon | undefined;
+  readonly shelves: readonly { readonly shelf: Shelf; readonly index: NodeIndex; readonly indexed: number }[];
+  /** Lists each log's stretches by `logKey`. The one that ends first comes first. */
+  readonly logs: ReadonlyMap<string, readonly LinkedStretch[]>;
+  readonly spans: readonly MomentSpan[];
+  readonly faults: readonly string[];
+}
+
+/** Each copy of the store counts as a log of its own. */
+export function logKey(log: number, node?: NodeId): string {
+  return log === STORE ? `${log} ${node}` : String(log);
+}
+
+/** Returns the catalogs of all timelines, the oldest first. Throws `BackupError`. */
+export async function readCatalogs(bucket: Bucket): Promise<readonly Catalog[]> {
+  const shelves = valueOf(await bucket.list(INDEX_FOLDER)).flatMap(({ key }) => {
+    const [, timeline, node] = /^(\d+-[\da-f]+)\/([1-9]\d{0,4})$/.exec(key.slice(INDEX_FOLDER.length)) ?? [];
+    return timeline === undefined ? [] : [{ bucket, timeline, node: nodeId(Number(node)) }];
+  });
+  const catalogs: Catalog[] = [];
+  for (const [id, own] of Map.groupBy(shelves, ({ timeline }) => timeline)) {
+    catalogs.push(await readCatalog(bucket, id, own));
+  }
+  return catalogs;
+}
+
+async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): Promise<Catalog> {
+  const faults: string[] = [];
+  const noteDamage = (cause: unknown): undefined => {
+    if (!isDamage(cause)) throw cause;
+    faults.push(cause.message);
+  };
+  const kept = await findObject(bucket, horizonKey(id), horizon).catch(noteDamage);
+  const load = async (shelf: Shelf | undefined): Promise<Catalog['shelves']> => {
+    const { index, indexed = 0, fault } = (shelf && (await loadIndex(shelf, keptOf(kept, shelf).first).catch(noteDamage))) ?? {};
+    if (fault !== undefined) faults.push(fault);
+    return shelf && index ? [{ shelf, index, indexed }] : [];
+  };
+  const shelves: Catalog['shelves'][number][] = [];
+  for await (const loaded of fetchRange(0, all.length, (at) => load(all[at]))) shelves.push(...loaded);
+  const stretches = shelves.flatMap(({ shelf, index }) => {
+    const firstKept = keptOf(kept, shelf).first;
+    return index.stretches
+      .filter(({ base, firstBundle }) => (base?.bundle ?? firstBundle) >= firstKept)
+      .map((stretch) => ({ ...stretch, shelf, firstKept }));
+  });
+  const byLog = Map.groupBy(stretches, ({ log, shelf }) => logKey(log, shelf.node));
+  const logs = new Map([...byLog].map(([key, own]) => [key, linked(own)]));
+  const spans = spansOf(logs, Math.max(firstMomentOf(id), kept?.from ?? 0));
+  const { world = '', keepMs = 0 } = shelves.toSorted((a, b) => b.index.writtenMs - a.index.writtenMs)[0]?.index ?? {};
+  return { bucket, id, world, keepMs, horizon: kept, shelves, logs, spans, faults };
+}
+
+function linked(stretches: readonly Omit<LinkedStretch, 'former' | 'isFromStart' | 'from'>[]): LinkedStretch[] {
+  const done: LinkedStretch[] = [];
+  for (const stretch of stretches.toSorted((a, b) => a.last.timeMs - b.last.timeMs || a.last.index - b.last.index)) {
+    const { log, after, firstBase } = stretch;
+    // An emptied disk starts a log again, and says nothing about the time before. A new copy of the store is blank.
+    const isFromStart =
+      log !== STORE && after.index === 0 && stretches.every((other) => other.after.timeMs >= after.timeMs);
+    const former = done.findLast((other) => other.from < Infinity && continues(stretch, other));
+    const from = isFromStart ? 0 : 1 + Math.min(firstBase?.moment ?? Infinity, former?.last.moment ?? Infinity);
+    done.push({ ...stretch, former, isFromStart, from });
+  }
+  return done;
+}
+
+/** A term and an index identify an entry. The time tells the histories of a restored region or a new copy apart. */
+function continues(stretch: Stretch, { last }: Stretch): boolean {
+  if (last.index > stretch.last.index || last.timeMs < stretch.after.timeMs) return false;
+  return termAt(stretch, last.index) === last.term;
+}
+
+/** Returns `undefined` for an entry before the stretch. */
+export function termAt({ terms }: Stretch, index: number): number | undefined {
+  return terms.findLast(({ first }) => first <= index)?.term;
+}
+
+export function majorityOf(copies: readonly NodeId[]): number {
+  return copies.length === 0 ? 0 : Math.floor(copies.length / 2) + 1;
+}
+
+function spansOf(logs: Catalog['logs'], first: number): readonly MomentSpan[] {
+  const spanOf = ({ from, last }: LinkedStretch): MomentSpan => ({ from: Math.max(first, from), to: last.moment });
+  const served = new Map([...logs].map(([key, own]) => [key, coveredBy(1, own.map(spanOf))]));
+  const servedOf = (log: number, node?: NodeId): readonly MomentSpan[] => served.get(logKey(log, node)) ?? [];
+  const whole = [...logs.values()].flat().flatMap((stretch) =>
+    stretch.layouts.flatMap(({ from, logs: needed, store }, at) => {
+      const lasts = { from, to: (stretch.layouts[at + 1]?.from ?? stretch.last.moment + 1) - 1 };
+      const copies = store.flatMap((node) => servedOf(STORE, node));
+      const conditions = [[lasts], [spanOf(stretch)], ...needed.map((log) => servedOf(log))];
+      if (store.length > 0) conditions.push(coveredBy(majorityOf(store), copies));
+      return coveredBy(conditions.length, conditions.flat());
+    }),
+  );
+  return coveredBy(1, whole);
+}
+
+/** Returns the moments that lie in at least `count` of these spans. */
+function coveredBy(count: number, spans: readonly MomentSpan[]): readonly MomentSpan[] {
+  const steps = new Map<number, number>();
+  for (const { from, to } of spans) {
+    if (from > to) continue;
+    steps.set(from, (steps.get(from) ?? 0) + 1).set(to + 1, (steps.get(to + 1) ?? 0) - 1);
+  }
+  const covered: MomentSpan[] = [];
+  let [depth, from] = [0, 0];
+  for (const [moment, step] of [...steps].toSorted(([a], [b]) => a - b)) {
+    if (depth < count) from = moment;
+    else if (depth + step < count) covered.push({ from, to: moment - 1 });
+    depth += step;
+  }
+  return covered;
+}

@@ -1,0 +1,161 @@
+// Defines the keys and the bytes of a continuous backup's objects. `docs/internals/backup.md` explains them.
+//
+// Each object repeats its own key, so a reader notices one that was renamed or copied.
+import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { InvalidInputError } from '../../base/errors.ts';
+import type { NodeId } from '../../base/id.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { type Infer, integer, list, nullable, object, octets, type Schema, text } from '../../wire/schema.ts';
+import { BackupError, valueOf } from './backup-error.ts';
+
+const FORMAT = 1;
+/** The size of an object limits its lists and texts long before this does. */
+const LENGTH_MAX: number = 2 ** 27;
+/** A folder has this many bundles, since a bucket on a disk lists whole folders. */
+export const FOLDER_BUNDLES = 1_000;
+export const INDEX_FOLDER = 'index/';
+const LOGS_FOLDER = 'logs/';
+
+const count = integer(0, Number.MAX_SAFE_INTEGER);
+const node = integer(1, 65_535) as Schema<NodeId>;
+const name = text(1, 256);
+export const bytes: Schema<Uint8Array> = octets(LENGTH_MAX);
+
+/** A position names an entry. `moment` is the highest marker up to it. */
+const position = object({ index: count, term: count, timeMs: count, moment: count });
+export type Position = Infer<typeof position>;
+
+/** A cut needs all of these logs, and a majority of these copies of the store. */
+const needs = { logs: list(count, LENGTH_MAX), store: list(node, LENGTH_MAX) };
+/** A layout describes the world at a marker of the group `world`. `topology` is JSON. */
+const layout = object({ topology: text(1, LENGTH_MAX), ...needs });
+export type Layout = Infer<typeof layout>;
+
+/** A chunk has consecutive entries of one term. Only its last entry may be a marker. */
+const chunk = object({ after: position, last: position, entries: bytes, layout: nullable(layout) });
+export type Chunk = Infer<typeof chunk>;
+
+/** A base is a whole state. The entries after it are in `bundle` and later ones. */
+const base = object({ index: count, moment: count, bundle: count, serial: count, parts: count });
+export type Base = Infer<typeof base>;
+
+/** `firstBundle` and `serial` identify a stretch at its node. `base` is its newest one. */
+const stretchHead = { firstBundle: count, serial: count, log: count, name, base: nullable(base) };
+const run = object({ ...stretchHead, chunks: list(chunk, LENGTH_MAX) });
+export type Run = Infer<typeof run>;
+
+/** A bundle has a run for each unfinished stretch of its node. `bytes` counts all that the node has stored before. */
+export const bundle = object({ bytes: count, runs: list(run, LENGTH_MAX) });
+export type Bundle = Infer<typeof bundle>;
+
+/** A stretch is a part of one log that one node has shipped without a break. */
+const stretch = object({
+  ...stretchHead,
+  lastBundle: count,
+  after: position,
+  last: position,
+  firstBase: nullable(base),
+  terms: list(object({ term: count, first: count }), LENGTH_MAX),
+  layouts: list(object({ from: count, ...needs }), LENGTH_MAX),
+});
+export type Stretch = Infer<typeof stretch>;
+
+/** An index sums up a node's bundles before the number `next`. */
+export const nodeIndex = object({
+  world: name,
+  keepMs: count,
+  writtenMs: count,
+  next: count,
+  bytes: count,
+  stretches: list(stretch, LENGTH_MAX),
+});
+export type NodeIndex = Infer<typeof nodeIndex>;
+
+/** Retention keeps the moments from `from` on, and each node's bundles from `first` on. It has removed `bytes`. */
+export const horizon = object({ from: count, nodes: list(object({ node, first: count, bytes: count }), LENGTH_MAX) });
+export type Horizon = Infer<typeof horizon>;
+
+/** A shelf is one node's part of a timeline. Only that node writes to it. */
+export interface Shelf {
+  readonly bucket: Bucket;
+  readonly timeline: string;
+  readonly node: NodeId;
+}
+
+export function indexKey({ timeline, node }: Shelf): string {
+  return `${INDEX_FOLDER}${timeline}/${node}`;
+}
+
+export function horizonKey(timeline: string): string {
+  return `${INDEX_FOLDER}${timeline}/horizon`;
+}
+
+export function timelineFolders(timeline: string): readonly string[] {
+  return [`${LOGS_FOLDER}${timeline}/`, `${INDEX_FOLDER}${timeline}/`];
+}
+
+export function shelfFolder({ timeline, node }: Shelf): string {
+  return `${LOGS_FOLDER}${timeline}/${node}/`;
+}
+
+/** The keys of a bundle, and of the bases that begin at it, start with this. */
+export function keyStart(shelf: Shelf, number: number): string {
+  const folder = String(Math.floor(number / FOLDER_BUNDLES)).padStart(9, '0');
+  return `${shelfFolder(shelf)}${folder}/${String(number % FOLDER_BUNDLES).padStart(3, '0')}`;
+}
+
+export function bundleKey(shelf: Shelf, number: number): string {
+  return `${keyStart(shelf, number)}.bundle`;
+}
+
+/** Returns `undefined` for the key of anything but a bundle. */
+export function bundleNumber(key: string): number | undefined {
+  const found = /\/(\d{9})\/(\d{3})\.bundle$/.exec(key);
+  return found === null ? undefined : Number(found[1]) * FOLDER_BUNDLES + Number(found[2]);
+}
+
+export function baseKey(shelf: Shelf, of: Pick<Base, 'bundle' | 'serial'>, part: number): string {
+  return `${keyStart(shelf, of.bundle)}.base-${of.serial}-${part}`;
+}
+
+export function encodeObject<Value>(key: string, schema: Schema<Value>, value: Value): Uint8Array {
+  const writer = new ByteWriter(4_096).u8(FORMAT).text(key);
+  schema.encode(writer, value);
+  return writer.finish();
+}
+
+/** Returns `undefined` if the bucket has no such object. Throws `BackupError`. */
+export async function findObject<Value>(
+  bucket: Bucket,
+  key: string,
+  schema: Schema<Value>,
+): Promise<Value | undefined> {
+  const found = valueOf(await bucket.get(key));
+  if (found === undefined) return undefined;
+  return decoded(key, () => {
+    const reader = new ByteReader(found);
+    const format = reader.u8();
+    if (format !== FORMAT) throw new InvalidInputError(`it has format ${format}, and this release reads ${FORMAT}`);
+    if (reader.text() !== key) throw new InvalidInputError('it was written under another name');
+    const value = schema.decode(reader);
+    reader.end();
+    return value;
+  });
+}
+
+/** Throws `BackupError`, also for a missing object. */
+export async function readObject<Value>(bucket: Bucket, key: string, schema: Schema<Value>): Promise<Value> {
+  const found = await findObject(bucket, key, schema);
+  if (found === undefined) throw new BackupError('damaged', `The object ${key} is missing.`);
+  return found;
+}
+
+/** Turns wrong bytes in an object into a `BackupError`. */
+export function decoded<Value>(key: string, read: () => Value): Value {
+  try {
+    return read();
+  } catch (cause) {
+    if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError)) throw cause;
+    throw new BackupError('damaged', `The object ${key} is damaged (${cause.message}).`);
+  }
+}

@@ -1,0 +1,228 @@
+// Runs a node's part of the continuous backup, for as long as the topology asks for one.
+//
+// `node.ts` has one, and each copy of a log adds itself. While the backup is off, it has no timer and sees no entry.
+// The node that leads the group `world` also names the timeline, and removes old objects.
+import type { NodeId } from '../../base/id.ts';
+import { MOMENT_EVERY_MS, momentAt } from '../../base/moment.ts';
+import { nextTickMs } from '../../base/ticks.ts';
+import type { Entry } from '../../protocols/state-machine.ts';
+import type { BackedLog, LogBackup } from '../../runtime/backed-log.ts';
+import { pauseFor } from '../../runtime/in-pieces.ts';
+import type { NodeMoment } from '../../runtime/log-markers.ts';
+import type { Bucket, Clock, Entropy, Logger } from '../../runtime/ports.ts';
+import type { Troubles } from '../../runtime/troubles.ts';
+import type { BackupStatus, ShippedLog } from '../../wire/status/backup-status.ts';
+import type { TopologyLog } from '../changes/topology-log.ts';
+import type { BackupPlan } from '../topology/backup-plan.ts';
+import { worldGroupOf } from '../topology/sites.ts';
+import { BucketJob } from './bucket-job.ts';
+import type { Shelf } from './format.ts';
+import { Layouts, type LayoutSource } from './layouts.ts';
+import { LogTail } from './log-tail.ts';
+import { sweep } from './retention.ts';
+import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
+import { timelineOf, withTimeline } from './timeline.ts';
+
+const SWEEP_EVERY_MS = 600_000;
+/** A node that restarts often must still sweep. */
+const FIRST_SWEEP_MS = 15_000;
+/** A stopping node waits this long for its last markers, and then for the bucket. Its process has 3 s in all. */
+const LAST_MARKERS_MS_MAX = 500;
+const LAST_UPLOAD_MS_MAX = 1_500;
+const STOPPING_POLL_MS = 10;
+
+export interface NodeBackupOptions extends LayoutSource {
+  readonly self: NodeId;
+  readonly clock: Clock;
+  readonly entropy: Entropy;
+  readonly logger: Logger;
+  readonly moment: NodeMoment;
+  readonly troubles: Pick<Troubles, 'report' | 'end'>;
+  readonly topologyLog: Pick<TopologyLog, 'change'>;
+  readonly limits?: Partial<ShippingLimits> | undefined;
+  openBucket(address: string): Bucket;
+  readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
+}
+
+interface Target {
+  readonly address: string;
+  readonly shelf: Shelf;
+  readonly shipment: Shipment;
+  readonly sweeping: BucketJob;
+  sweptMs: number | undefined;
+  readonly openedMs: number;
+}
+
+export class NodeBackup implements LogBackup {
+  readonly #o: NodeBackupOptions;
+  readonly #logs = new Map<number, BackedLog>();
+  readonly #tails = new Map<number, LogTail>();
+  readonly #opening = new BucketJob();
+  #target: Target | undefined;
+  #cancelTick: (() => void) | undefined;
+  #shippedBytes = 0;
+  #gaps = 0;
+  #isStopped = false;
+
+  constructor(options: NodeBackupOptions) {
+    this.#o = options;
+  }
+
+  add(log: BackedLog, journaled?: readonly Entry[]): void {
+    this.remove(log.number);
+    this.#logs.set(log.number, log);
+    if (this.#o.topology().backup !== undefined) this.#follow(log, journaled);
+  }
+
+  remove(log: number): void {
+    const tail = this.#tails.get(log);
+    if (tail !== undefined) this.#unfollow(tail);
+    this.#logs.delete(log);
+  }
+
+  /** Call it at the start, and with each later topology. */
+  adopt(): void {
+    if (this.#isStopped) return;
+    const topology = this.#o.topology();
+    const { address, shelf } = this.#target ?? {};
+    if (address !== topology.backup?.to || shelf?.timeline !== timelineOf(topology)) this.#closeTarget();
+    if (topology.backup === undefined) {
+      for (const tail of this.#tails.values()) this.#unfollow(tail);
+      this.#cancelTick?.();
+      return this.#report();
+    }
+    for (const log of this.#logs.values()) if (!this.#tails.has(log.number)) this.#follow(log);
+    if (this.#target === undefined) this.#tickAt(this.#o.clock.monotonicMs());
+  }
+
+  /** Returns `undefined` while the backup is off. */
+  status(): BackupStatus | undefined {
+    const topology = this.#o.topology();
+    if (topology.backup === undefined) return undefined;
+    const shipment = this.#target?.shipment;
+    const shipped = (tail: LogTail): ShippedLog =>
+      shipment?.shipped(tail) ?? { log: tail.log.name, moment: 0, hasBase: false };
+    return {
+      timeline: timelineOf(topology),
+      logs: [...this.#tails.values()].filter(({ log }) => log.leads()).map(shipped),
+      trouble: (shipment ?? this.#opening).trouble,
+      backlogBytes: shipment?.backlogBytes ?? 0,
+      shippedBytes: this.#shippedBytes,
+      gaps: this.#gaps,
+    };
+  }
+
+  /** Begins a moment between two ticks, so that the last cut has all play so far. All nodes choose the same one. */
+  beginLastMoment(): void {
+    if (this.#target === undefined) return;
+    this.#o.moment.reach(momentAt(this.#o.clock.wallMs()) + 1);
+    for (const log of this.#logs.values()) if (log.leads()) log.appendMarker();
+  }
+
+  /** Ships the rest within two seconds. It calls `stopLogs` as soon as it needs the logs no more. */
+  async stop(stopLogs: () => Promise<void>): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelTick?.();
+    const shipment = this.#target?.shipment;
+    if (shipment === undefined) return stopLogs();
+    this.beginLastMoment();
+    const [tails, last] = [[...this.#tails.values()], this.#o.moment.now];
+    // Other leaders need this node's copies for their own last markers.
+    await this.#waitUntil(() => tails.every((tail) => tail.hasReached(last)), LAST_MARKERS_MS_MAX);
+    for (const tail of this.#tails.values()) this.#unfollow(tail);
+    shipment.tick([]);
+    await Promise.all([stopLogs(), this.#waitUntil(() => !shipment.isSending, LAST_UPLOAD_MS_MAX)]);
+    this.#closeTarget();
+  }
+
+  async #waitUntil(isDone: () => boolean, msMax: number): Promise<void> {
+    const { clock } = this.#o;
+    const untilMs = clock.monotonicMs() + msMax;
+    while (!isDone() && clock.monotonicMs() < untilMs) await pauseFor(clock, STOPPING_POLL_MS);
+  }
+
+  #follow(log: BackedLog, journaled?: readonly Entry[]): void {
+    const tail = new LogTail(log, log === this.#worldLog ? new Layouts(log, this.#o) : undefined, journaled);
+    log.state.listener = tail;
+    this.#tails.set(log.number, tail);
+  }
+
+  #unfollow(tail: LogTail): void {
+    this.#target?.shipment.finish(tail);
+    tail.log.state.listener = undefined;
+    this.#tails.delete(tail.log.number);
+  }
+
+  get #worldLog(): BackedLog | undefined {
+    return this.#logs.get(worldGroupOf(this.#o.topology())?.number ?? 0);
+  }
+
+  #tickAt(atMs: number): void {
+    this.#cancelTick?.();
+    this.#cancelTick = this.#o.clock.wakeAt(atMs, () => this.#tick());
+  }
+
+  #tick(): void {
+    const { backup } = this.#o.topology();
+    if (backup === undefined) return;
+    this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
+    if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
+    this.#target?.shipment.tick(this.#tails.values());
+    if (this.#target !== undefined) this.#sweepIfDue(this.#target, backup);
+    this.#report();
+  }
+
+  async #open({ to: address, keepMs }: BackupPlan): Promise<void> {
+    const { self: node, clock, logger, keepHistory, topology } = this.#o;
+    const timeline = timelineOf(topology());
+    if (timeline === undefined) return this.#nameTimeline();
+    const shelf = { bucket: this.#o.openBucket(address), timeline, node };
+    const shipment = new Shipment({
+      shelf,
+      clock,
+      keepHistory,
+      limits: { ...SHIPPING_LIMITS, ...this.#o.limits },
+      facts: () => ({ world: topology().world, keepMs: topology().backup?.keepMs ?? keepMs, writtenMs: clock.wallMs() }),
+      stored: (bytes) => void (this.#shippedBytes += bytes),
+      dropped: () => {
+        this.#gaps += 1;
+        logger.log('warn', 'backup-gap', { timeline });
+      },
+    });
+    this.#target = { address, shelf, shipment, sweeping: new BucketJob(), sweptMs: undefined, openedMs: clock.monotonicMs() };
+  }
+
+  async #nameTimeline(): Promise<void> {
+    if (this.#worldLog?.leads() !== true) return;
+    const { clock, entropy, moment, topologyLog } = this.#o;
+    const last = Math.max(moment.now, momentAt(clock.wallMs()));
+    const result = await topologyLog.change((now) => withTimeline(now, last, entropy));
+    if (result.kind === 'refused') throw new Error(result.sentence);
+  }
+
+  #closeTarget(): void {
+    this.#target?.shipment.stop();
+    void this.#target?.shelf.bucket.close();
+    this.#target = undefined;
+  }
+
+  #sweepIfDue(target: Target, { keepMs }: BackupPlan): void {
+    const { clock, topology } = this.#o;
+    const { shelf, sweeping, sweptMs, openedMs } = target;
+    if (this.#worldLog?.leads() !== true) return void (sweeping.trouble = undefined);
+    const isUrgent = sweptMs === undefined || sweeping.trouble !== undefined;
+    const pauseMs = isUrgent ? FIRST_SWEEP_MS : Math.min(SWEEP_EVERY_MS, keepMs / 4);
+    if (clock.monotonicMs() < (sweptMs ?? openedMs) + pauseMs) return;
+    target.sweptMs = clock.monotonicMs();
+    const { retired = [] } = topology();
+    sweeping.run(() => sweep(shelf.bucket, { timeline: shelf.timeline, keepMs, nowMs: clock.wallMs(), retired }));
+  }
+
+  #report(): void {
+    const { troubles } = this.#o;
+    const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
+    if (unshipped !== undefined) troubles.report('backup', `the backup is behind. ${unshipped} Players aren't affected`);
+    else if (unswept !== undefined) troubles.report('backup', `old backups can't be removed. ${unswept} The bucket grows`);
+    else troubles.end('backup');
+  }
+}

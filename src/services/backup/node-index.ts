@@ -1,0 +1,115 @@
+// Sums up a node's bundles in its index, so that a reader needn't fetch them all.
+//
+// The node adds each bundle that it has stored. A reader adds those that came after the stored index, in the same way.
+import { isDamage, valueOf } from './backup-error.ts';
+import {
+  type Bundle,
+  bundle,
+  bundleKey,
+  bundleNumber,
+  type Chunk,
+  findObject,
+  type Horizon,
+  indexKey,
+  keyStart,
+  type NodeIndex,
+  nodeIndex,
+  readObject,
+  type Run,
+  type Shelf,
+  shelfFolder,
+  type Stretch,
+} from './format.ts';
+
+/** A reader has at most this many requests under way for one node. */
+const AT_ONCE = 16;
+
+export interface LoadedIndex {
+  readonly index: NodeIndex | undefined;
+  /** No stored bundle has this number or a higher one. */
+  readonly end: number;
+  /** The stored index has the bundles before this one. */
+  readonly indexed: number;
+  /** The index ends early, at the damaged bundle that this sentence names. */
+  readonly fault: string | undefined;
+}
+
+/** Reads a node's index, and adds its newer bundles. Throws `BackupError`. */
+export async function loadIndex(shelf: Shelf, firstKept: number): Promise<LoadedIndex> {
+  const { bucket } = shelf;
+  let index = await findObject(bucket, indexKey(shelf), nodeIndex);
+  const next = Math.max(index?.next ?? 0, firstKept);
+  const newer = valueOf(await bucket.list(shelfFolder(shelf), { after: keyStart(shelf, next) }));
+  const end = newer.reduce((most, { key }) => Math.max(most, (bundleNumber(key) ?? -1) + 1), next);
+  if (index === undefined) return { index, end, indexed: next, fault: undefined };
+  // Retention passes a stored index only to remove all of a silent node's bundles.
+  if (next > index.next) index = { ...index, next, stretches: [] };
+  try {
+    for await (const each of fetchRange(next, end, (number) => readBundle(shelf, number))) {
+      index = withBundle(index, each);
+    }
+    return { index, end, indexed: next, fault: undefined };
+  } catch (cause) {
+    if (!isDamage(cause)) throw cause;
+    return { index, end, indexed: next, fault: cause.message };
+  }
+}
+
+export function readBundle(shelf: Shelf, number: number): Promise<Bundle> {
+  return readObject(shelf.bucket, bundleKey(shelf, number), bundle);
+}
+
+/** Yields the values from `first` to just before `end`. It fetches ahead, but a failure counts only in its turn. */
+export async function* fetchRange<Value>(
+  first: number,
+  end: number,
+  fetch: (number: number) => Promise<Value>,
+): AsyncGenerator<Value> {
+  for (let from = first; from < end; from += AT_ONCE) {
+    const fetches = Array.from({ length: Math.min(AT_ONCE, end - from) }, (_, at) => fetch(from + at));
+    for (const result of await Promise.allSettled(fetches)) {
+      if (result.status === 'rejected') throw result.reason;
+      yield result.value;
+    }
+  }
+}
+
+/** Adds the bundle with the number `index.next`. */
+export function withBundle(index: NodeIndex, { bytes, runs }: Bundle): NodeIndex {
+  const stretches = [...index.stretches];
+  for (const run of runs) {
+    const at = stretches.findLastIndex((each) => isSameStretch(each, run));
+    const known = stretches[at] ?? (run.firstBundle === index.next ? begunBy(run) : undefined);
+    if (known === undefined) continue;
+    const bases = { base: run.base, firstBase: known.firstBase ?? run.base };
+    stretches[at < 0 ? stretches.length : at] = { ...run.chunks.reduce(withChunk, known), ...bases, lastBundle: index.next };
+  }
+  return { ...index, next: index.next + 1, bytes, stretches };
+}
+
+export function isSameStretch(one: Pick<Run, 'firstBundle' | 'serial'>, other: Run): boolean {
+  return one.firstBundle === other.firstBundle && one.serial === other.serial;
+}
+
+/** Returns a node's first bundle that retention has kept, and the bytes before it. */
+export function keptOf(horizon: Horizon | undefined, { node }: Shelf): Horizon['nodes'][number] {
+  return horizon?.nodes.find((each) => each.node === node) ?? { node, first: 0, bytes: 0 };
+}
+
+function begunBy({ chunks: [first], ...head }: Run): Stretch | undefined {
+  if (first === undefined) return undefined;
+  const { after } = first;
+  const terms = [{ term: after.term, first: after.index }];
+  return { ...head, lastBundle: head.firstBundle, after, last: after, firstBase: null, terms, layouts: [] };
+}
+
+function withChunk(stretch: Stretch, { after, last, layout }: Chunk): Stretch {
+  let { terms, layouts } = stretch;
+  if (last.term !== after.term) terms = [...terms, { term: last.term, first: after.index + 1 }];
+  if (layout !== null) {
+    const [{ logs, store }, known] = [layout, layouts.at(-1)];
+    const isKnown = known?.logs.join() === logs.join() && known.store.join() === store.join();
+    if (!isKnown) layouts = [...layouts, { from: after.moment + 1, logs, store }];
+  }
+  return { ...stretch, last, terms, layouts };
+}

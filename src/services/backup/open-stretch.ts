@@ -1,0 +1,98 @@
+// Holds the chunks of one log that wait for a bundle, and decides when that log needs a new base.
+//
+// `shipment.ts` opens one when a copy begins to lead. A bundle names a base only once it also has the base's last entry.
+// That proves the base committed, although a primary's state is ahead of its commits.
+import type { ShippedLog } from '../../wire/status/backup-status.ts';
+import type { Base, Chunk, Layout, Run } from './format.ts';
+import { weightOf } from './log-reader.ts';
+import type { LogTail } from './log-tail.ts';
+
+/** Counts a node's time, and the bytes of all its logs' entries. A restore fetches them all, since they share bundles. */
+export interface Progress {
+  readonly ms: number;
+  readonly bytes: number;
+}
+
+export class OpenStretch {
+  readonly tail: LogTail;
+  /** It's `false` once the copy no longer leads. The chunks that wait are still shipped. */
+  isOpen = true;
+  backlogBytes = 0;
+  shipped: ShippedLog;
+  readonly #serial: number;
+  readonly #chunks: (Chunk & { readonly addedMs: number })[] = [];
+  #firstBundle: number | undefined;
+  #bundled = { index: 0, moment: 0 };
+  #layout: Layout | undefined;
+  /** A reader may start at the base with this index, so the next marker repeats the layout. */
+  #repeatAfter = Infinity;
+  #base: Base | null = null;
+  #unnamed: Base | undefined;
+  #lastBase: { readonly at: Progress; stateBytes: number } | undefined;
+  #isBaseUnderWay = false;
+
+  constructor(tail: LogTail, serial: number) {
+    this.tail = tail;
+    this.#serial = serial;
+    this.shipped = { log: tail.log.name, moment: 0, hasBase: false };
+  }
+
+  /** The oldest chunk has waited since this time. It's infinite if none waits. */
+  get oldestMs(): number {
+    return this.#chunks[0]?.addedMs ?? Infinity;
+  }
+
+  add(chunk: Chunk, addedMs: number): void {
+    const { layout, last } = chunk;
+    const isRepeated = layout !== null && last.index > this.#repeatAfter;
+    if (isRepeated) this.#repeatAfter = Infinity;
+    this.#chunks.push({ ...chunk, addedMs, layout: layout === this.#layout && !isRepeated ? null : layout });
+    this.#layout = layout ?? this.#layout;
+    this.backlogBytes += weightOf(chunk);
+  }
+
+  /** Takes about `bytesMax` of the chunks for the bundle with this number. */
+  takeRun(bundle: number, bytesMax: number): Run {
+    let bytes = 0;
+    const full = this.#chunks.findIndex((chunk) => (bytes += weightOf(chunk)) >= bytesMax);
+    const chunks = this.#chunks.splice(0, full < 0 ? this.#chunks.length : full + 1);
+    this.backlogBytes -= bytes;
+    this.#bundled = chunks.at(-1)?.last ?? this.#bundled;
+    if (this.#unnamed !== undefined && this.#unnamed.index <= this.#bundled.index) {
+      [this.#base, this.#unnamed, this.#isBaseUnderWay] = [this.#unnamed, undefined, false];
+    }
+    this.#firstBundle ??= bundle;
+    const { number: log, name } = this.tail.log;
+    return { firstBundle: this.#firstBundle, serial: this.#serial, log, name, base: this.#base, chunks };
+  }
+
+  /** The bucket has all runs that were taken. */
+  stored(): void {
+    this.shipped = { ...this.shipped, moment: this.#bundled.moment, hasBase: this.#base !== null };
+  }
+
+  /** Each stretch begins with a base, so that it never depends on another for long. */
+  isBaseDue(now: Progress, every: Progress): boolean {
+    // A state without a marker would seem to fit all past moments. A restored region has such a state.
+    if (!this.isOpen || this.#isBaseUnderWay || this.tail.log.state.moment === 0) return false;
+    if (this.#lastBase === undefined) return true;
+    const { at, stateBytes } = this.#lastBase;
+    return now.ms - at.ms >= every.ms || now.bytes - at.bytes >= Math.max(every.bytes, 2 * stateBytes);
+  }
+
+  /** Returns the time at which the last base began. */
+  get baseMs(): number {
+    return this.#lastBase?.at.ms ?? -1;
+  }
+
+  baseBegun(at: Progress): void {
+    this.#isBaseUnderWay = true;
+    this.#lastBase = { at, stateBytes: 0 };
+    this.#repeatAfter = this.tail.log.state.mark.index;
+  }
+
+  baseStored(base: Base, stateBytes: number): void {
+    this.#unnamed = base;
+    if (this.#lastBase !== undefined) this.#lastBase.stateBytes = stateBytes;
+  }
+}

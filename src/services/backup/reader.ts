@@ -1,0 +1,176 @@
+// Reads a continuous backup: its timelines, the whole world at a moment, or one log before an entry.
+//
+// It needs only the bucket, and writes nothing. Every function throws `BackupError`, and never falls back to an
+// older moment by itself.
+import type { NodeId } from '../../base/id.ts';
+import { momentOfEntry, timeOfMoment } from '../../base/moment.ts';
+import type { Entry } from '../../protocols/state-machine.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import type { StoredState } from '../../runtime/stored-log.ts';
+import { STORE } from '../../wire/calls/levels.ts';
+import { parseTopology, type Topology } from '../topology/topology.ts';
+import { BackupError, isDamage } from './backup-error.ts';
+import { type Catalog, type LinkedStretch, logKey, majorityOf, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
+import { decoded } from './format.ts';
+import { LogReader, type ReadLog } from './log-reader.ts';
+import { keptOf } from './node-index.ts';
+
+const LIST_HELP = '`bluemarble backup --list` shows the times that can be restored.';
+
+/** A timeline is one history of a world. */
+export interface Timeline {
+  readonly id: string;
+  readonly world: string;
+  readonly keepMs: number;
+  /** The size of its entries and bases, before compression. */
+  readonly bytes: number;
+  /** These moments can be restored. Gaps lie between the spans. */
+  readonly spans: readonly MomentSpan[];
+  /** Each sentence names a damaged object that may hide further moments. */
+  readonly faults: readonly string[];
+}
+
+/** The whole world at one moment. Its snapshots have the bytes of checkpoints. */
+export interface WorldCut {
+  readonly timeline: string;
+  readonly moment: number;
+  /** The topology's log gives its nodes and logs. The node that shipped it gives the rest, such as features. */
+  readonly topology: Topology;
+  /** Fetches a group, region or zone by its number. */
+  read(log: number): Promise<StoredState>;
+  /** Fetches at least a majority of the store's copies. The map is empty if the world has no store. */
+  readStore(): Promise<ReadonlyMap<NodeId, StoredState>>;
+}
+
+export interface WantedCut {
+  /** The default is the newest moment. */
+  readonly atMs?: number | undefined;
+  /** If several timelines have the time, this one wins. Otherwise the one that ends last does. */
+  readonly timeline?: string | undefined;
+}
+
+export interface WantedEntry extends Pick<WantedCut, 'timeline'> {
+  readonly log: string;
+  readonly index: number;
+  readonly term?: number | undefined;
+  /** Each copy of the store numbers its own entries, so this names the copy. */
+  readonly node?: number | undefined;
+}
+
+export interface FoundEntry {
+  readonly timeline: string;
+  /** The highest marker before the entry. */
+  readonly moment: number;
+  readonly before: StoredState;
+  readonly entry: Entry;
+}
+
+/** Returns the timelines, the oldest first. It fetches only indexes, and the last minute's bundles. */
+export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
+  return (await readCatalogs(bucket)).map(({ id, world, keepMs, spans, faults, shelves, horizon }) => {
+    const bytes = shelves.reduce((sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes), 0);
+    return { id, world, keepMs, bytes, spans, faults };
+  });
+}
+
+/** Finds the world at a time. Damage in a log shows only when that log is read. */
+export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}): Promise<WorldCut> {
+  const catalogs = ranked(await readCatalogs(bucket), timeline);
+  const moment = atMs === undefined ? newestMoment(catalogs) : Math.floor(atMs / timeOfMoment(1));
+  const catalog = catalogs.find(({ spans }) => spans.some(({ from, to }) => from <= moment && moment <= to));
+  if (catalog === undefined) throw absence(catalogs, moment);
+  const reader = new LogReader();
+  const serving = (key: string): LinkedStretch | undefined =>
+    catalog.logs.get(key)?.find(({ from, last }) => from <= moment && moment <= last.moment);
+  const read = async (stretch: LinkedStretch | undefined): Promise<ReadLog> => {
+    const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < moment));
+    const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= moment));
+    if (found?.next !== undefined) return found;
+    throw new BackupError('absent', `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`);
+  };
+  const { layout } = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
+  if (layout === undefined) throw new BackupError('damaged', `The backup lacks the topology of ${shown(moment)}.`);
+  return {
+    timeline: catalog.id,
+    moment,
+    topology: decoded('with the topology', () => parseTopology(JSON.parse(layout.topology))),
+    read: async (log) => (await read(serving(logKey(log)))).state,
+    async readStore() {
+      const stretches = layout.store.flatMap((node) => serving(logKey(STORE, node)) ?? []);
+      const copies = new Map<NodeId, StoredState>();
+      let spare = stretches.length - majorityOf(layout.store);
+      for (const stretch of stretches) {
+        try {
+          copies.set(stretch.shelf.node, (await read(stretch)).state);
+        } catch (cause) {
+          if (!isDamage(cause) || --spare < 0) throw cause;
+        }
+      }
+      return copies;
+    },
+  };
+}
+
+/** Finds a committed entry, and its log's state just before it. */
+export async function findEntry(bucket: Bucket, wanted: WantedEntry): Promise<FoundEntry> {
+  const { log, index, term, node, timeline } = wanted;
+  const reader = new LogReader();
+  for (const { id, logs, faults } of ranked(await readCatalogs(bucket), timeline)) {
+    for (const stretch of [...logs.values()].flat().toReversed()) {
+      if (stretch.name !== log || index <= stretch.after.index || index > stretch.last.index) continue;
+      if (stretch.log === STORE && stretch.shelf.node !== node) continue;
+      if (term !== undefined && termAt(stretch, index) !== term) continue;
+      const path = await reader.pathTo(stretch, (base) => base.index < index);
+      const found = path && (await reader.read(path, (entry) => entry.index === index));
+      if (found?.next) return { timeline: id, moment: found.moment, before: found.state, entry: found.next };
+    }
+    if (faults.length > 0) throw new BackupError('damaged', faults.join(' '));
+  }
+  const why = 'It may be outside the retention, in a gap, or only a few seconds old.';
+  throw new BackupError('absent', `The backup lacks entry ${index} of ${log}. ${why}`);
+}
+
+/**
+ * Returns a group's or region's newest state in a timeline, even beyond the last whole moment. It's `undefined` if the
+ * timeline has none. The timeline's `faults` may hide a newer one.
+ */
+export async function readNewest(bucket: Bucket, timeline: string, log: number): Promise<StoredState | undefined> {
+  const catalog = (await readCatalogs(bucket)).find(({ id }) => id === timeline);
+  const stretch = catalog?.logs.get(logKey(log))?.findLast(({ from }) => from < Infinity);
+  const reader = new LogReader();
+  const path = stretch && (await reader.pathTo(stretch, () => true));
+  return path && (await reader.read(path, () => false)).state;
+}
+
+function ranked(catalogs: readonly Catalog[], preferred: string | undefined): readonly Catalog[] {
+  const rankOf = ({ id, spans }: Catalog): number => (id === preferred ? Infinity : (spans.at(-1)?.to ?? 0));
+  return catalogs.toReversed().toSorted((a, b) => rankOf(b) - rankOf(a));
+}
+
+function newestMoment(catalogs: readonly Catalog[]): number {
+  const best = catalogs.find(({ spans }) => spans.length > 0);
+  const moment = best?.spans.at(-1)?.to;
+  if (best === undefined || moment === undefined) throw absence(catalogs, 0);
+  const faults = catalogs.flatMap(({ id, faults: own }) => (id >= best.id ? own : []));
+  if (faults.length === 0) return moment;
+  const help = `Newer moments may be lost. To accept that, add \`--at ${shown(moment)}\`.`;
+  throw new BackupError('damaged', `${faults.join(' ')} ${help}`);
+}
+
+function absence(catalogs: readonly Catalog[], moment: number): BackupError {
+  const faults = catalogs.flatMap((each) => each.faults);
+  const spans = catalogs.flatMap((each) => each.spans);
+  const before = spans.reduce((best, { to }) => (to < moment ? Math.max(best, to) : best), 0);
+  const after = spans.reduce((best, { from }) => (from > moment ? Math.min(best, from) : best), Infinity);
+  const refuse = (text: string): BackupError =>
+    new BackupError(faults.length > 0 ? 'damaged' : 'absent', [text, ...faults].join(' '));
+  if (spans.length === 0) return refuse('The bucket has no moment that can be restored. Check its address.');
+  if (before === 0) return refuse(`That time is outside the retention. The backup begins at ${shown(after)}.`);
+  if (after === Infinity) return refuse(`That time is too new. The backup ends at ${shown(before)}.`);
+  return refuse(`The backup has a gap at that time. The nearest times are ${shown(before)} and ${shown(after)}.`);
+}
+
+function shown(moment: number): string {
+  // oxlint-disable-next-line no-restricted-globals -- This formats a given time, and reads no clock.
+  return new Date(timeOfMoment(moment)).toISOString().replace('.000', '');
+}

@@ -1,0 +1,116 @@
+// Removes the objects that no kept moment needs.
+//
+// The leader of the group `world` sweeps for all nodes, also for those that have left. Each step is safe to repeat.
+// 1. The newest whole moment stays, however old it is. A world without one removes nothing.
+// 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
+import { momentAt, timeOfMoment } from '../../base/moment.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
+import { type Catalog, readCatalogs } from './catalog.ts';
+import { encodeObject, type Horizon, horizon, horizonKey, indexKey, keyStart, type Shelf, shelfFolder, timelineFolders } from './format.ts';
+import { LogReader } from './log-reader.ts';
+import { keptOf, readBundle } from './node-index.ts';
+
+/** A folder does one call at a time, so a longer one would hold up this node's bundles. */
+const REMOVED_AT_ONCE = 200;
+/** A timeline that has stored nothing for this long has no sweeper of its own. */
+const SILENT_MS = 3_600_000;
+
+export interface Sweep {
+  readonly timeline: string;
+  readonly keepMs: number;
+  readonly nowMs: number;
+  /** These nodes never write again, so their indexes may go too. */
+  readonly retired: readonly number[];
+}
+
+/** Throws `BackupError`. */
+export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, retired }: Sweep): Promise<void> {
+  const catalogs = await readCatalogs(bucket);
+  const own = catalogs.find(({ id }) => id === timeline);
+  const newest = own?.spans.at(-1)?.to;
+  if (own === undefined || newest === undefined) return;
+  const fromOf = (catalog: Catalog): number =>
+    Math.min(newest, momentAt(nowMs - Math.max(keepMs, catalog === own ? 0 : catalog.keepMs)));
+  await trim(own, fromOf(own), retired);
+  const isOver = (catalog: Catalog): boolean => endOf(catalog) < fromOf(catalog);
+  // A restore learns of erasures from the ends of all timelines. So an end stays while any older moment does.
+  const oldest = Math.min(...catalogs.flatMap((each) => (isOver(each) ? [] : (each.spans[0]?.from ?? []))));
+  for (const other of catalogs) {
+    if (other === own || other.world !== own.world) continue;
+    if (nowMs - timeOfMoment(endOf(other)) < Math.min(SILENT_MS, keepMs)) continue;
+    const last = other.spans.at(-1)?.to;
+    if (isOver(other) && endOf(other) < oldest) await removeTimeline(other);
+    else if (last !== undefined && other.faults.length === 0) await trim(other, Math.min(last, fromOf(other)), []);
+  }
+}
+
+/** Returns the last moment at which any node wrote to the timeline. */
+function endOf({ shelves }: Catalog): number {
+  const ends = shelves.map(({ index }) =>
+    index.stretches.reduce((most, { last }) => Math.max(most, last.moment), momentAt(index.writtenMs)),
+  );
+  return Math.max(0, ...ends);
+}
+
+async function trim(catalog: Catalog, wanted: number, retired: readonly number[]): Promise<void> {
+  const { bucket, id, shelves, faults } = catalog;
+  if (faults.length > 0) throw new BackupError('damaged', faults.join(' '));
+  const kept = await horizonAt(catalog, Math.max(wanted, catalog.horizon?.from ?? 0));
+  const bytes = encodeObject(horizonKey(id), horizon, kept);
+  // A full bucket may refuse the horizon until the removals have made room.
+  const announced = await bucket.put(horizonKey(id), bytes);
+  const emptied: string[] = [];
+  for (const { shelf, index } of shelves) {
+    const { first } = keptOf(kept, shelf);
+    const isGone = first >= index.next && retired.includes(shelf.node);
+    if (isGone) emptied.push(indexKey(shelf));
+    await removeAll(bucket, shelfFolder(shelf), isGone ? undefined : keyStart(shelf, first));
+  }
+  if (announced.kind !== 'done') valueOf(await bucket.put(horizonKey(id), bytes));
+  if (emptied.length > 0) valueOf(await bucket.remove(emptied));
+}
+
+async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
+  const reader = new LogReader();
+  const needed = new Map<Shelf, number>();
+  for (const last of [...catalog.logs.values()].flat()) {
+    if (last.last.moment < from) continue;
+    const path = last.from <= from ? await reader.pathTo(last, (base) => base.moment < from) : undefined;
+    for (const { stretch, bundle } of path?.steps ?? [{ stretch: last, bundle: last.firstBundle }]) {
+      needed.set(stretch.shelf, Math.min(bundle, needed.get(stretch.shelf) ?? bundle));
+    }
+  }
+  const nodes: Horizon['nodes'][number][] = [];
+  for (const { shelf, index, indexed } of catalog.shelves) {
+    const [before, oldest] = [keptOf(catalog.horizon, shelf), needed.get(shelf)];
+    // Readers need the bundles after the stored index, unless nothing of this node is left.
+    const first = oldest === undefined ? index.next : Math.min(oldest, indexed);
+    if (first <= before.first) {
+      nodes.push(before);
+      continue;
+    }
+    const { bytes } = first === index.next ? index : ((await readBundle(shelf, first).catch(ignoreDamage)) ?? before);
+    nodes.push({ node: shelf.node, first, bytes });
+  }
+  return { from, nodes };
+}
+
+/** The indexes go last, so that the next sweep finds the rest of an interrupted one. */
+async function removeTimeline(catalog: Catalog): Promise<void> {
+  const { bucket, id } = catalog;
+  const nothing = await horizonAt(catalog, endOf(catalog) + 1);
+  await bucket.put(horizonKey(id), encodeObject(horizonKey(id), horizon, nothing));
+  for (const folder of timelineFolders(id)) await removeAll(bucket, folder);
+}
+
+/** Removes a folder's objects, or only those whose keys come before `end`. */
+async function removeAll(bucket: Bucket, folder: string, end?: string): Promise<void> {
+  for (let after = ''; ; ) {
+    const page = valueOf(await bucket.list(folder, { after, countMax: REMOVED_AT_ONCE }));
+    const keys = page.map(({ key }) => key).filter((key) => end === undefined || key < end);
+    if (keys.length > 0) valueOf(await bucket.remove(keys));
+    if (keys.length < REMOVED_AT_ONCE) return;
+    after = keys.at(-1) ?? after;
+  }
+}

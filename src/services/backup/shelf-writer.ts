@@ -1,0 +1,104 @@
+// Writes one node's bundles, bases and index into a timeline.
+//
+// `shipment.ts` owns it. Each method throws `BackupError`, and may then be called again.
+// Invariants: bundles are stored in order. A key of a bundle or base never gets other bytes, because a failed call may
+// still arrive. So a new writer skips to the next folder, and records that in the index before anything else.
+import { ignoreDamage, valueOf } from './backup-error.ts';
+import {
+  type Base,
+  baseKey,
+  type Bundle,
+  bundle,
+  bundleKey,
+  bytes,
+  encodeObject,
+  findObject,
+  FOLDER_BUNDLES,
+  horizon,
+  horizonKey,
+  indexKey,
+  type NodeIndex,
+  nodeIndex,
+  type Run,
+  type Shelf,
+} from './format.ts';
+import { keptOf, loadIndex, withBundle } from './node-index.ts';
+
+/** A reader fetches at most this many bundles besides the index. */
+const INDEX_EVERY_BUNDLES = 30;
+
+export interface ShelfWriterOptions {
+  readonly shelf: Shelf;
+  facts(): Pick<NodeIndex, 'world' | 'keepMs' | 'writtenMs'>;
+  stored(bytes: number): void;
+}
+
+export class ShelfWriter {
+  readonly #o: ShelfWriterOptions;
+  #index: NodeIndex;
+  /** The stored index has the bundles before this one. */
+  #indexed = -Infinity;
+  #bytes: number;
+  #staged: { readonly bundle: Bundle; readonly bytes: Uint8Array } | undefined;
+
+  static async open(options: ShelfWriterOptions): Promise<ShelfWriter> {
+    const { shelf } = options;
+    const { index = { bytes: 0, stretches: [] }, end } = await loadIndex(shelf, await firstKept(shelf));
+    // The former writer may have been storing the bundle `end`, and a base for the next one.
+    const next = Math.ceil((end + 2) / FOLDER_BUNDLES) * FOLDER_BUNDLES;
+    const writer = new ShelfWriter(options, { ...index, ...options.facts(), next });
+    await writer.flush();
+    return writer;
+  }
+
+  private constructor(options: ShelfWriterOptions, index: NodeIndex) {
+    this.#o = options;
+    this.#index = index;
+    this.#bytes = index.bytes;
+  }
+
+  /** The next call of `stage` makes the bundle with this number. */
+  get next(): number {
+    return this.#index.next + (this.#staged === undefined ? 0 : 1);
+  }
+
+  /** Call it only after a `flush` has succeeded. */
+  stage(runs: readonly Run[]): void {
+    const staged = { bytes: this.#bytes, runs };
+    this.#staged = { bundle: staged, bytes: encodeObject(bundleKey(this.#o.shelf, this.next), bundle, staged) };
+  }
+
+  /** Stores the staged bundle, and the index if it is due. */
+  async flush(): Promise<void> {
+    const { shelf } = this.#o;
+    if (this.#staged !== undefined) {
+      await this.#put(bundleKey(shelf, this.#index.next), this.#staged.bytes);
+      this.#index = withBundle(this.#index, this.#staged.bundle);
+      this.#staged = undefined;
+    }
+    const facts = this.#o.facts();
+    if (this.#index.next - this.#indexed < INDEX_EVERY_BUNDLES && facts.keepMs === this.#index.keepMs) return;
+    const first = await firstKept(shelf);
+    const stretches = this.#index.stretches.filter(({ lastBundle }) => lastBundle >= first);
+    const index = { ...this.#index, ...facts, stretches };
+    valueOf(await shelf.bucket.put(indexKey(shelf), encodeObject(indexKey(shelf), nodeIndex, index)));
+    [this.#index, this.#indexed] = [index, index.next];
+  }
+
+  putPart(base: Pick<Base, 'bundle' | 'serial'>, number: number, part: Uint8Array): Promise<void> {
+    const key = baseKey(this.#o.shelf, base, number);
+    return this.#put(key, encodeObject(key, bytes, part));
+  }
+
+  async #put(key: string, object: Uint8Array): Promise<void> {
+    valueOf(await this.#o.shelf.bucket.put(key, object));
+    this.#bytes += object.length;
+    this.#o.stored(object.length);
+  }
+}
+
+/** A damaged horizon must not stop the backup. The sweeper reports it. */
+async function firstKept(shelf: Shelf): Promise<number> {
+  const kept = await findObject(shelf.bucket, horizonKey(shelf.timeline), horizon).catch(ignoreDamage);
+  return keptOf(kept, shelf).first;
+}

@@ -1,0 +1,172 @@
+// Ships the logs that a node leads into one timeline of one bucket.
+//
+// `node-backup.ts` ticks it. No log ever waits for it. If the backlog grows too large or too old, it drops everything.
+// It then begins again with new bases, as after a restart, and the backup has a gap.
+import type { Clock } from '../../runtime/ports.ts';
+import type { ShippedLog } from '../../wire/status/backup-status.ts';
+import { BaseUploads, type BaseUploadsOptions } from './base-uploads.ts';
+import { BucketJob } from './bucket-job.ts';
+import type { LogTail } from './log-tail.ts';
+import { OpenStretch, type Progress } from './open-stretch.ts';
+import { ShelfWriter, type ShelfWriterOptions } from './shelf-writer.ts';
+
+/** The logs of a bundle share this, and each may add one more chunk. */
+const BUNDLE_BYTES: number = 4 * 1024 * 1024;
+/** Entries that wait longer count as trouble. */
+const SLOW_MS = 10_000;
+
+export interface ShippingLimits {
+  /** A log gets a new base after this time, or after half of the retention. Erased data leaves with the old one. */
+  readonly baseEveryMs: number;
+  /** It also gets one once the node's entries weigh twice as much as its state, and at least this. */
+  readonly baseAfterBytes: number;
+  readonly backlogBytesMax: number;
+}
+
+export const SHIPPING_LIMITS: ShippingLimits = {
+  baseEveryMs: 3_600_000,
+  baseAfterBytes: 32 * 1024 * 1024,
+  backlogBytesMax: 64 * 1024 * 1024,
+};
+
+export interface ShipmentOptions extends ShelfWriterOptions, Pick<BaseUploadsOptions, 'keepHistory'> {
+  readonly clock: Clock;
+  readonly limits: ShippingLimits;
+  /** Some entries will never reach the bucket. */
+  dropped(): void;
+}
+
+export class Shipment {
+  readonly #o: ShipmentOptions;
+  readonly #bundleJob = new BucketJob();
+  readonly #baseJob = new BucketJob();
+  readonly #open = new Map<LogTail, OpenStretch>();
+  /** This also has the closed stretches whose chunks still wait. */
+  #stretches: OpenStretch[] = [];
+  #writing: { readonly writer: ShelfWriter; readonly bases: BaseUploads } | undefined;
+  #serial = 0;
+  #entryBytes = 0;
+  /** The bucket had everything that was collected before this time. It's `undefined` while nothing waits. */
+  #behindMs: number | undefined;
+  /** After a drop, nothing is collected until the bucket works again. */
+  #hasDropped = false;
+  #isStopped = false;
+
+  constructor(options: ShipmentOptions) {
+    this.#o = options;
+  }
+
+  get backlogBytes(): number {
+    return this.#stretches.reduce((sum, { backlogBytes }) => sum + backlogBytes, 0);
+  }
+
+  get isSending(): boolean {
+    return this.#bundleJob.isRunning;
+  }
+
+  get trouble(): string | undefined {
+    const isSlow = this.#hasDropped || this.#lagMs >= SLOW_MS;
+    return this.#bundleJob.trouble ?? this.#baseJob.trouble ?? (isSlow ? 'The bucket is too slow.' : undefined);
+  }
+
+  shipped(tail: LogTail): ShippedLog | undefined {
+    return this.#open.get(tail)?.shipped;
+  }
+
+  tick(tails: Iterable<LogTail>): void {
+    const { limits, facts } = this.#o;
+    // Retention may remove the base of an older backlog.
+    if (this.backlogBytes > limits.backlogBytesMax || this.#lagMs > facts().keepMs / 2) {
+      this.#forget();
+      this.#hasDropped = true;
+      this.#o.dropped();
+    }
+    for (const tail of tails) this.#collect(tail);
+    if (this.#behindMs !== undefined || this.#hasDropped) this.#bundleJob.run(() => this.#send());
+    this.#uploadBases();
+  }
+
+  /** Takes the last entries of a copy that closes. */
+  finish(tail: LogTail): void {
+    this.#collect(tail);
+    this.#close(tail);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#forget();
+  }
+
+  get #lagMs(): number {
+    return this.#behindMs === undefined ? 0 : this.#o.clock.monotonicMs() - this.#behindMs;
+  }
+
+  #forget(): void {
+    for (const tail of this.#open.keys()) this.#close(tail);
+    [this.#stretches, this.#writing, this.#behindMs] = [[], undefined, undefined];
+  }
+
+  #close(tail: LogTail): void {
+    const stretch = this.#open.get(tail);
+    if (stretch !== undefined) stretch.isOpen = false;
+    this.#open.delete(tail);
+    tail.release();
+  }
+
+  #collect(tail: LogTail): void {
+    if (this.#hasDropped || !tail.log.leads()) return this.#close(tail);
+    const chunks = tail.take();
+    if (chunks === undefined) {
+      this.#o.dropped();
+      return this.#close(tail);
+    }
+    if (chunks.length === 0) return;
+    const stretch = this.#open.get(tail) ?? new OpenStretch(tail, this.#serial++);
+    if (!this.#open.has(tail)) this.#stretches.push(stretch);
+    this.#open.set(tail, stretch);
+    const nowMs = this.#o.clock.monotonicMs();
+    for (const chunk of chunks) {
+      stretch.add(chunk, nowMs);
+      this.#entryBytes += chunk.entries.length;
+    }
+    this.#behindMs ??= nowMs;
+  }
+
+  async #send(): Promise<void> {
+    const writer = this.#writing?.writer ?? (await this.#openWriter());
+    for (;;) {
+      await writer.flush();
+      if (this.#writing?.writer !== writer) return;
+      this.#bundleJob.trouble = undefined;
+      const stretches = this.#stretches.filter(({ isOpen, backlogBytes }) => isOpen || backlogBytes > 0);
+      for (const stretch of stretches) stretch.stored();
+      const oldestMs = Math.min(...stretches.map((stretch) => stretch.oldestMs));
+      [this.#stretches, this.#behindMs] = [stretches, oldestMs === Infinity ? undefined : oldestMs];
+      if (oldestMs === Infinity) return;
+      writer.stage(stretches.map((stretch) => stretch.takeRun(writer.next, BUNDLE_BYTES / stretches.length)));
+    }
+  }
+
+  async #openWriter(): Promise<ShelfWriter> {
+    const writer = await ShelfWriter.open(this.#o);
+    if (this.#isStopped) return writer;
+    const { clock, keepHistory } = this.#o;
+    const progress = (): Progress => ({ ms: clock.monotonicMs(), bytes: this.#entryBytes });
+    const due = (): readonly OpenStretch[] => (this.#writing?.writer === writer ? this.#needingBases(progress()) : []);
+    const bases = new BaseUploads({ writer, due, progress, keepHistory, wake: () => this.#uploadBases() });
+    [this.#writing, this.#hasDropped] = [{ writer, bases }, false];
+    this.#uploadBases();
+    return writer;
+  }
+
+  #uploadBases(): void {
+    const bases = this.#writing?.bases;
+    if (bases !== undefined) this.#baseJob.run(() => bases.work());
+  }
+
+  #needingBases(now: Progress): readonly OpenStretch[] {
+    const { limits, facts } = this.#o;
+    const every = { ms: Math.min(limits.baseEveryMs, facts().keepMs / 2), bytes: limits.baseAfterBytes };
+    return this.#stretches.filter((stretch) => stretch.isBaseDue(now, every)).toSorted((a, b) => a.baseMs - b.baseMs);
+  }
+}

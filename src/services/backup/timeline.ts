@@ -1,0 +1,24 @@
+// Names the history that a world's backup belongs to.
+//
+// The leader of the group `world` writes a new name into the topology when the backup starts, and after each rewind.
+// Until then no node ships. The name is random, so even two restores of one backup never write to the same keys.
+import type { Entropy } from '../../runtime/ports.ts';
+import type { Topology } from '../topology/topology.ts';
+
+/** Returns the timeline that nodes with this topology write. It's `undefined` while they must write nothing. */
+export function timelineOf({ backup, timeline, rewind }: Topology): string | undefined {
+  return backup !== undefined && timeline?.rewind === (rewind?.id ?? null) ? timeline.id : undefined;
+}
+
+/** Gives the topology a timeline that begins after `moment`, if it needs one. */
+export function withTimeline(topology: Topology, moment: number, entropy: Entropy): Topology {
+  if (topology.backup === undefined || timelineOf(topology) !== undefined) return topology;
+  const random = Array.from(entropy.bytes(4), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const id = `${String(moment + 1).padStart(10, '0')}-${random}`;
+  return { ...topology, timeline: { id, rewind: topology.rewind?.id ?? null } };
+}
+
+/** A restored world's logs also have older markers, but those moments belong to the former timeline. */
+export function firstMomentOf(timeline: string): number {
+  return Number.parseInt(timeline, 10);
+}

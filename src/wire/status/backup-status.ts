@@ -1,0 +1,26 @@
+// Describes a node's part in the continuous backup, as `/v1/status` shows it.
+
+/** A node's part in the continuous backup. */
+export interface BackupStatus {
+  /** The timeline that the node writes. It's absent until the group `world` has named one. */
+  readonly timeline?: string | undefined;
+  /** The logs that this node ships: those that it leads, and its copy of the CRDT store. */
+  readonly logs: readonly ShippedLog[];
+  /** Says why the bucket takes nothing. It's absent while the bucket works. */
+  readonly trouble?: string | undefined;
+  /** The size of the entries that wait for the bucket. */
+  readonly backlogBytes: number;
+  /** The bytes that the node has stored since its start, before compression. */
+  readonly shippedBytes: number;
+  /** Counts how often the node has dropped entries since its start. The backup then has a gap. */
+  readonly gaps: number;
+}
+
+/** The progress of one log's backup. */
+export interface ShippedLog {
+  readonly log: string;
+  /** The newest moment that this node has stored, in Unix seconds. It's 0 before the first one. */
+  readonly moment: number;
+  /** It's `false` until this node has stored a whole state. Until then, a restore needs the former leader's. */
+  readonly hasBase: boolean;
+}
