@@ -222,7 +222,7 @@ function openGroupLoop(
   const { clock, peers, logger } = ports;
   return new GroupLoop({
     moment: setting.moment,
-backup: setting.backup,
+    backup: setting.backup,
     self,
     clock,
     peers,

@@ -307,7 +307,7 @@ export class RegionCopies {
   }
 
   #openFolder(setting: NodeSetting, plan: RegionPlan): ReplicaSet {
-    const { topology, node: self, ports } = setting;
+    const { topology, node: self, ports, moment, backup } = setting;
     const { clock, entropy, logger, peers } = ports;
     const { number, name, copies } = plan;
     const opening = this.#openings.get(number) ?? new Opening();
@@ -331,8 +331,7 @@ export class RegionCopies {
       name,
       self,
       copies,
-      moment: setting.moment,
-backup: setting.backup,
+      ...{ moment, backup },
       machine: this.#tuning.watched?.(plan, machine, versionedMachine.space) ?? machine,
       auditLog,
       ...(this.#tuning.limits && { limits: this.#tuning.limits }),

@@ -76,7 +76,11 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
   };
   const kept = await findObject(bucket, horizonKey(id), horizon).catch(noteDamage);
   const load = async (shelf: Shelf | undefined): Promise<Catalog['shelves']> => {
-    const { index, indexed = 0, fault } = (shelf && (await loadIndex(shelf, keptOf(kept, shelf).first).catch(noteDamage))) ?? {};
+    const {
+      index,
+      indexed = 0,
+      fault,
+    } = (shelf && (await loadIndex(shelf, keptOf(kept, shelf).first).catch(noteDamage))) ?? {};
     if (fault !== undefined) faults.push(fault);
     return shelf && index ? [{ shelf, index, indexed }] : [];
   };

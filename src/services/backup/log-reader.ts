@@ -99,7 +99,9 @@ export class LogReader {
       try {
         return (await this.#run(stretch, number)).base;
       } catch (cause) {
-        if (!isDamage(cause) || number - first >= SKIPPED_MAX) throw cause;
+        if (!isDamage(cause)) throw cause;
+        // A sweep may have removed these while a full bucket refused its horizon. The search goes on after them.
+        if (number - first >= SKIPPED_MAX) return null;
       }
     }
     return stretch.base;

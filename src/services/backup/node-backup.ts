@@ -182,14 +182,25 @@ export class NodeBackup implements LogBackup {
       clock,
       keepHistory,
       limits: { ...SHIPPING_LIMITS, ...this.#o.limits },
-      facts: () => ({ world: topology().world, keepMs: topology().backup?.keepMs ?? keepMs, writtenMs: clock.wallMs() }),
+      facts: () => ({
+        world: topology().world,
+        keepMs: topology().backup?.keepMs ?? keepMs,
+        writtenMs: clock.wallMs(),
+      }),
       stored: (bytes) => void (this.#shippedBytes += bytes),
       dropped: () => {
         this.#gaps += 1;
         logger.log('warn', 'backup-gap', { timeline });
       },
     });
-    this.#target = { address, shelf, shipment, sweeping: new BucketJob(), sweptMs: undefined, openedMs: clock.monotonicMs() };
+    this.#target = {
+      address,
+      shelf,
+      shipment,
+      sweeping: new BucketJob(),
+      sweptMs: undefined,
+      openedMs: clock.monotonicMs(),
+    };
   }
 
   async #nameTimeline(): Promise<void> {
@@ -221,8 +232,10 @@ export class NodeBackup implements LogBackup {
   #report(): void {
     const { troubles } = this.#o;
     const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
-    if (unshipped !== undefined) troubles.report('backup', `the backup is behind. ${unshipped} Players aren't affected`);
-    else if (unswept !== undefined) troubles.report('backup', `old backups can't be removed. ${unswept} The bucket grows`);
+    if (unshipped !== undefined)
+      troubles.report('backup', `the backup is behind. ${unshipped} Players aren't affected`);
+    else if (unswept !== undefined)
+      troubles.report('backup', `old backups can't be removed. ${unswept} The bucket grows`);
     else troubles.end('backup');
   }
 }

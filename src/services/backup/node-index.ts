@@ -82,7 +82,11 @@ export function withBundle(index: NodeIndex, { bytes, runs }: Bundle): NodeIndex
     const known = stretches[at] ?? (run.firstBundle === index.next ? begunBy(run) : undefined);
     if (known === undefined) continue;
     const bases = { base: run.base, firstBase: known.firstBase ?? run.base };
-    stretches[at < 0 ? stretches.length : at] = { ...run.chunks.reduce(withChunk, known), ...bases, lastBundle: index.next };
+    stretches[at < 0 ? stretches.length : at] = {
+      ...run.chunks.reduce(withChunk, known),
+      ...bases,
+      lastBundle: index.next,
+    };
   }
   return { ...index, next: index.next + 1, bytes, stretches };
 }

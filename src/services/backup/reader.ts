@@ -9,8 +9,16 @@ import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
-import { BackupError, isDamage } from './backup-error.ts';
-import { type Catalog, type LinkedStretch, logKey, majorityOf, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
+import { BackupError } from './backup-error.ts';
+import {
+  type Catalog,
+  type LinkedStretch,
+  logKey,
+  majorityOf,
+  type MomentSpan,
+  readCatalogs,
+  termAt,
+} from './catalog.ts';
 import { decoded } from './format.ts';
 import { LogReader, type ReadLog } from './log-reader.ts';
 import { keptOf } from './node-index.ts';
@@ -68,7 +76,10 @@ export interface FoundEntry {
 /** Returns the timelines, the oldest first. It fetches only indexes, and the last minute's bundles. */
 export async function listBackup(bucket: Bucket): Promise<readonly Timeline[]> {
   return (await readCatalogs(bucket)).map(({ id, world, keepMs, spans, faults, shelves, horizon }) => {
-    const bytes = shelves.reduce((sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes), 0);
+    const bytes = shelves.reduce(
+      (sum, { shelf, index }) => sum + Math.max(0, index.bytes - keptOf(horizon, shelf).bytes),
+      0,
+    );
     return { id, world, keepMs, bytes, spans, faults };
   });
 }
@@ -86,7 +97,10 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
     const path = stretch && (await reader.pathTo(stretch, (base) => base.moment < moment));
     const found = path && (await reader.read(path, (entry) => momentOfEntry(entry) >= moment));
     if (found?.next !== undefined) return found;
-    throw new BackupError('absent', `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`);
+    throw new BackupError(
+      'absent',
+      `The backup lacks ${stretch?.name ?? 'that log'} at ${shown(moment)}. ${LIST_HELP}`,
+    );
   };
   const { layout } = await read([...catalog.logs.keys()].map(serving).find((each) => each?.layouts[0] !== undefined));
   if (layout === undefined) throw new BackupError('damaged', `The backup lacks the topology of ${shown(moment)}.`);
@@ -103,7 +117,7 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
         try {
           copies.set(stretch.shelf.node, (await read(stretch)).state);
         } catch (cause) {
-          if (!isDamage(cause) || --spare < 0) throw cause;
+          if (!(cause instanceof BackupError) || cause.kind === 'away' || --spare < 0) throw cause;
         }
       }
       return copies;
@@ -116,15 +130,18 @@ export async function findEntry(bucket: Bucket, wanted: WantedEntry): Promise<Fo
   const { log, index, term, node, timeline } = wanted;
   const reader = new LogReader();
   for (const { id, logs, faults } of ranked(await readCatalogs(bucket), timeline)) {
-    for (const stretch of [...logs.values()].flat().toReversed()) {
-      if (stretch.name !== log || index <= stretch.after.index || index > stretch.last.index) continue;
-      if (stretch.log === STORE && stretch.shelf.node !== node) continue;
-      if (term !== undefined && termAt(stretch, index) !== term) continue;
+    const begun = [...logs.values()]
+      .flat()
+      .filter((each) => each.name === log && each.after.index < index && (each.log !== STORE || each.shelf.node === node));
+    for (const stretch of begun.toReversed()) {
+      if (index > stretch.last.index || (term !== undefined && termAt(stretch, index) !== term)) continue;
       const path = await reader.pathTo(stretch, (base) => base.index < index);
       const found = path && (await reader.read(path, (entry) => entry.index === index));
       if (found?.next) return { timeline: id, moment: found.moment, before: found.state, entry: found.next };
     }
     if (faults.length > 0) throw new BackupError('damaged', faults.join(' '));
+    // Another timeline would have a different entry under this number.
+    if (term === undefined && begun.length > 0) break;
   }
   const why = 'It may be outside the retention, in a gap, or only a few seconds old.';
   throw new BackupError('absent', `The backup lacks entry ${index} of ${log}. ${why}`);

@@ -7,7 +7,17 @@ import { momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { type Catalog, readCatalogs } from './catalog.ts';
-import { encodeObject, type Horizon, horizon, horizonKey, indexKey, keyStart, type Shelf, shelfFolder, timelineFolders } from './format.ts';
+import {
+  encodeObject,
+  type Horizon,
+  horizon,
+  horizonKey,
+  indexKey,
+  keyStart,
+  type Shelf,
+  shelfFolder,
+  timelineFolders,
+} from './format.ts';
 import { LogReader } from './log-reader.ts';
 import { keptOf, readBundle } from './node-index.ts';
 
@@ -61,8 +71,8 @@ async function trim(catalog: Catalog, wanted: number, retired: readonly number[]
   // A full bucket may refuse the horizon until the removals have made room.
   const announced = await bucket.put(horizonKey(id), bytes);
   const emptied: string[] = [];
-  for (const { shelf, index } of shelves) {
-    const { first } = keptOf(kept, shelf);
+  for (const { shelf, index, indexed } of shelves) {
+    const first = Math.min(keptOf(kept, shelf).first, announced.kind === 'done' ? Infinity : indexed);
     const isGone = first >= index.next && retired.includes(shelf.node);
     if (isGone) emptied.push(indexKey(shelf));
     await removeAll(bucket, shelfFolder(shelf), isGone ? undefined : keyStart(shelf, first));
@@ -106,7 +116,7 @@ async function removeTimeline(catalog: Catalog): Promise<void> {
 
 /** Removes a folder's objects, or only those whose keys come before `end`. */
 async function removeAll(bucket: Bucket, folder: string, end?: string): Promise<void> {
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const page = valueOf(await bucket.list(folder, { after, countMax: REMOVED_AT_ONCE }));
     const keys = page.map(({ key }) => key).filter((key) => end === undefined || key < end);
     if (keys.length > 0) valueOf(await bucket.remove(keys));

@@ -78,7 +78,8 @@ export class ShelfWriter {
     }
     const facts = this.#o.facts();
     if (this.#index.next - this.#indexed < INDEX_EVERY_BUNDLES && facts.keepMs === this.#index.keepMs) return;
-    const first = await firstKept(shelf);
+    // The stretches of the last bundle may still be open.
+    const first = Math.min(await firstKept(shelf), this.#index.next - 1);
     const stretches = this.#index.stretches.filter(({ lastBundle }) => lastBundle >= first);
     const index = { ...this.#index, ...facts, stretches };
     valueOf(await shelf.bucket.put(indexKey(shelf), encodeObject(indexKey(shelf), nodeIndex, index)));

@@ -327,7 +327,7 @@ function openFolder(
     number: STORE,
     name: STORE_NAME,
     moment: setting.moment,
-backup: setting.backup,
+    backup: setting.backup,
     copies: storeCopies(topology),
     self,
     states,

@@ -1,0 +1,204 @@
+// Runs the backup of three nodes over logs that the test appends to, without any protocol.
+import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
+import { nodeId } from '../../../src/base/id.ts';
+import { encodeMarker, momentAt, momentOfEntry, timeOfMoment } from '../../../src/base/moment.ts';
+import type { Entry, SnapshotMark } from '../../../src/protocols/raft/messages.ts';
+import type { BackedLog } from '../../../src/runtime/backed-log.ts';
+import { MARK_NONE } from '../../../src/runtime/journal-group.ts';
+import type { Bucket } from '../../../src/runtime/ports.ts';
+import type { StoredState } from '../../../src/runtime/stored-log.ts';
+import { Troubles } from '../../../src/runtime/troubles.ts';
+import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
+import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
+import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
+import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import { encodeReply } from '../../../src/wire/calls/command.ts';
+import { STORE } from '../../../src/wire/calls/levels.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+
+export const [ECONOMY, WORLD] = [2, 4];
+const NODES = [1, 2, 3];
+const NO_TOPOLOGY = encodeReply({ kind: 'rejected', order: 0, reason: 'unknown-call' });
+
+/** Its state is its last command. */
+export class TestLog {
+  entries: Entry[] = [];
+  term = 1;
+  leader = 1;
+  committed = Infinity;
+  mark: SnapshotMark = MARK_NONE;
+  readonly copies = new Map<number, BackedLog>();
+
+  append(kind: Entry['kind'], data: Uint8Array, timeMs: number): void {
+    const place = { index: this.mark.index + 1, term: this.term, timeMs };
+    const entry = { ...place, kind, data };
+    this.entries.push(entry);
+    this.mark = { ...this.mark, ...place, moment: Math.max(this.mark.moment ?? 0, momentOfEntry(entry)) };
+    for (const { state } of this.copies.values()) state.listener?.passed(entry);
+  }
+
+  elect(node: number): void {
+    [this.leader, this.term] = [node, this.term + 1];
+  }
+
+  /** All copies get another state, as after lost writes or a region's restore. */
+  replace(mark: SnapshotMark): void {
+    this.mark = mark;
+    this.entries = this.entries.filter(({ index }) => index <= mark.index);
+    for (const { state } of this.copies.values()) state.listener?.replaced(mark);
+  }
+
+  stateAt(last: number): Uint8Array {
+    return this.entries.findLast(({ index, kind }) => index <= last && kind === 'command')?.data ?? new Uint8Array();
+  }
+
+  /** Asserts that a state has exactly this log's entries before the moment. */
+  check({ snapshot, entries }: StoredState, moment: number): void {
+    const end = this.entries.find((entry) => momentOfEntry(entry) >= moment)?.index ?? 0;
+    const after = snapshot?.index ?? 0;
+    assert.equal(after + entries.length + 1, end);
+    if (snapshot !== undefined) assert.deepEqual(snapshot.state, this.stateAt(after));
+    assert.deepEqual(entries, this.entries.filter(({ index }) => index > after && index < end));
+  }
+}
+
+export class ShippingNodes {
+  readonly clock = new VirtualClock();
+  readonly bucket = new MemoryBucket();
+  readonly troubles = new Troubles(this.clock);
+  readonly economy = new TestLog();
+  readonly world = new TestLog();
+  readonly stores = new Map(NODES.map((node) => [node, Object.assign(new TestLog(), { leader: node })]));
+  readonly nodes = new Map<number, NodeBackup>();
+  /** Nodes store through this, so a test can make it hang or fail. */
+  put: Bucket['put'] = (key, bytes) => this.bucket.put(key, bytes);
+  topology: Topology;
+  readonly #limits: Partial<ShippingLimits>;
+
+  constructor({ keepMs = 86_400_000, ...limits }: Partial<ShippingLimits> & { readonly keepMs?: number } = {}) {
+    const seed = seedTopology({ world: 'shipped' });
+    const groups = seed.groups.filter(({ number }) => number === ECONOMY || number === WORLD);
+    this.topology = { ...seed, groups, regions: [], store: NODES.map(nodeId), backup: { to: '/bucket', keepMs } };
+    this.#limits = limits;
+    for (const node of NODES) this.start(node);
+  }
+
+  get moment(): number {
+    return momentAt(this.clock.wallMs());
+  }
+
+  adopt(topology: Topology): void {
+    this.topology = topology;
+    for (const node of this.nodes.values()) node.adopt();
+  }
+
+  /** Starts a node from a checkpoint of its last entries. Its former process ends without a word. */
+  start(node: number): void {
+    const { bucket, clock } = this;
+    const backup: NodeBackup = new NodeBackup({
+      self: nodeId(node),
+      clock: {
+        monotonicMs: () => clock.monotonicMs(),
+        wallMs: () => clock.wallMs(),
+        defer: (run) => clock.defer(run),
+        wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
+      },
+      entropy: { bytes: (count) => new Uint8Array(count) },
+      logger: { log() {} },
+      moment: { now: 0, reach() {} },
+      troubles: node === 1 ? this.troubles : new Troubles(clock),
+      limits: this.#limits,
+      hasStore: true,
+      topology: () => this.topology,
+      topologyLog: {
+        change: async (edit) => {
+          this.adopt(edit(this.topology) as Topology);
+          return { kind: 'done', topology: this.topology, isChanged: true };
+        },
+      },
+      openBucket: () => ({
+        put: (key, bytes) => this.put(key, bytes),
+        get: (key) => bucket.get(key),
+        list: (prefix, range) => bucket.list(prefix, range),
+        remove: (keys) => bucket.remove(keys),
+        close: () => bucket.close(),
+      }),
+    });
+    this.nodes.set(node, backup);
+    const store = this.stores.get(node) ?? assert.fail();
+    const logs = [[ECONOMY, 'economy', this.economy], [WORLD, 'world', this.world], [STORE, 'store', store]] as const;
+    for (const [number, name, log] of logs) {
+      const copy = { number, name, ...copyOf(log, node) };
+      log.copies.set(node, copy);
+      backup.add(copy, log.entries);
+    }
+    backup.adopt();
+  }
+
+  write(text: string, log: TestLog = this.economy): void {
+    log.append('command', new TextEncoder().encode(text), this.clock.wallMs());
+  }
+
+  /** Lets moments pass. In each, the economy gets a command, every log gets a marker, and the nodes ship. */
+  async pass(moments: number): Promise<void> {
+    for (let left = moments; left > 0; left--) {
+      this.write(`at ${this.moment}`);
+      for (const log of [this.economy, this.world, ...this.stores.values()]) {
+        log.append('noop', encodeMarker(this.moment + 2), this.clock.wallMs());
+      }
+      this.clock.advance(2_000);
+      await setImmediate();
+    }
+  }
+
+  async spans() {
+    return (await listBackup(this.bucket)).at(-1)?.spans ?? [];
+  }
+
+  async check(moment: number): Promise<void> {
+    const cut = await findCut(this.bucket, { atMs: timeOfMoment(moment) });
+    this.economy.check(await cut.read(ECONOMY), moment);
+    this.world.check(await cut.read(WORLD), moment);
+    const copies = await cut.readStore();
+    assert.ok(copies.size >= 2);
+    for (const [node, state] of copies) this.stores.get(node)?.check(state, moment);
+  }
+
+  /** Checks the ends of each span, and moments between them. Returns the number of spans. */
+  async checkSpans(every: number = 7): Promise<number> {
+    const spans = await this.spans();
+    for (const { from, to } of spans) {
+      for (let moment = from; moment < to; moment += every) await this.check(moment);
+      await this.check(to);
+    }
+    return spans.length;
+  }
+
+  has(text: string): boolean {
+    return [...this.bucket.objects.values()].some((bytes) => Buffer.from(bytes).includes(text));
+  }
+}
+
+function copyOf(log: TestLog, node: number): Omit<BackedLog, 'number' | 'name'> {
+  return {
+    state: {
+      listener: undefined,
+      get mark() {
+        return log.mark;
+      },
+      get moment() {
+        return log.mark.moment ?? 0;
+      },
+      copyInPieces(done) {
+        done([log.stateAt(log.mark.index)]);
+        return true;
+      },
+    },
+    machine: { query: () => NO_TOPOLOGY },
+    leads: () => log.leader === node,
+    committed: () => Math.min(log.committed, log.mark.index),
+    appendMarker() {},
+  };
+}
