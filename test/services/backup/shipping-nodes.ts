@@ -60,7 +60,10 @@ export class TestLog {
     const after = snapshot?.index ?? 0;
     assert.equal(after + entries.length + 1, end);
     if (snapshot !== undefined) assert.deepEqual(snapshot.state, this.stateAt(after));
-    assert.deepEqual(entries, this.entries.filter(({ index }) => index > after && index < end));
+    assert.deepEqual(
+      entries,
+      this.entries.filter(({ index }) => index > after && index < end),
+    );
   }
 }
 
@@ -128,7 +131,11 @@ export class ShippingNodes {
     });
     this.nodes.set(node, backup);
     const store = this.stores.get(node) ?? assert.fail();
-    const logs = [[ECONOMY, 'economy', this.economy], [WORLD, 'world', this.world], [STORE, 'store', store]] as const;
+    const logs = [
+      [ECONOMY, 'economy', this.economy],
+      [WORLD, 'world', this.world],
+      [STORE, 'store', store],
+    ] as const;
     for (const [number, name, log] of logs) {
       const copy = { number, name, ...copyOf(log, node) };
       log.copies.set(node, copy);
@@ -166,11 +173,12 @@ export class ShippingNodes {
     for (const [node, state] of copies) this.stores.get(node)?.check(state, moment);
   }
 
-  /** Checks the ends of each span, and moments between them. Returns the number of spans. */
-  async checkSpans(every: number = 7): Promise<number> {
+  /** Checks the ends of each span, and moments between them, from `first` on. Returns the number of spans. */
+  async checkSpans(every: number = 7, first: number = 0): Promise<number> {
     const spans = await this.spans();
     for (const { from, to } of spans) {
-      for (let moment = from; moment < to; moment += every) await this.check(moment);
+      if (to < first && to !== spans.at(-1)?.to) continue;
+      for (let moment = Math.max(first, from); moment < to; moment += every) await this.check(moment);
       await this.check(to);
     }
     return spans.length;

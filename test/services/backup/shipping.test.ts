@@ -81,7 +81,10 @@ test('writes that a primary loses are in no moment, even if a base had them', as
   await assertCurrent(nodes, 1);
 });
 
-for (const [name, index] of [['a restored region', 100], ['a log on emptied disks', 0]] as const) {
+for (const [name, index] of [
+  ['a restored region', 100],
+  ['a log on emptied disks', 0],
+] as const) {
   test(`${name} never continues its former history`, async () => {
     const nodes = await running();
     const [{ moment }, before] = [nodes, await (await findCut(nodes.bucket)).read(ECONOMY)];
@@ -155,7 +158,10 @@ test('erased text leaves a quiet log and a departed node after the retention', a
   assert.ok(nodes.has('a secret'));
   await nodes.pass(55);
   assert.ok(!nodes.has('a secret'));
-  assert.deepEqual([...nodes.bucket.objects.keys()].filter((key) => /\/3(\/|$)/.test(key)), []);
+  assert.deepEqual(
+    [...nodes.bucket.objects.keys()].filter((key) => /\/3(\/|$)/.test(key)),
+    [],
+  );
   await assertCurrent(nodes, 1);
   await nodes.check(nodes.moment - 60);
   await assert.rejects(nodes.check(moment), /outside the retention/);
@@ -211,7 +217,7 @@ test('ten times the history costs a listing nothing, and a restore only a longer
   assert.ok(old[1] <= young[1] + 15, `${old[1]} objects, after ${young[1]}`);
 });
 
-test('every listed moment is right after crashes, elections, failed uploads and sweeps', async () => {
+test('every kept moment is right after crashes, elections, failed uploads and sweeps', async () => {
   for (let seed = 1; seed <= Number(process.env['SHIPPING_SEEDS'] ?? 4); seed++) {
     const random = new Random(`shipping ${seed}`);
     const nodes = await running({ ...MINUTE, baseEveryMs: random.integer(4_000, 30_000) });
@@ -233,7 +239,8 @@ test('every listed moment is right after crashes, elections, failed uploads and 
       ];
       random.pick(faults)?.();
       await nodes.pass(random.integer(0, 12));
-      if (round % 5 === 4) await nodes.checkSpans(23);
+      // A sweep whose horizon was refused removes expired moments that are still listed.
+      if (round % 5 === 4) await nodes.checkSpans(23, nodes.moment - 60);
     }
     nodes.put = put;
     for (const node of [1, 2, 3]) if (!nodes.nodes.has(node)) nodes.start(node);
