@@ -122,9 +122,9 @@ export const inCopies: readonly PlantedFault[] = [
     changes: [
       {
         file: 'runtime/applied-state.ts',
-        from: `    const mark: SnapshotMark = {
+        from: `    return {
       index: this.#applied,`,
-        to: `    const mark: SnapshotMark = {
+        to: `    return {
       index: Math.max(1, this.#applied - (this.#log.checkpointHead === undefined ? 0 : 1)),`,
       },
     ],

@@ -206,9 +206,9 @@ export const inSnapshots: readonly PlantedFault[] = [
     changes: [
       {
         file: 'runtime/applied-state.ts',
-        from: `    const mark: SnapshotMark = {
+        from: `    return {
       index: this.#applied,`,
-        to: `    const mark: SnapshotMark = {
+        to: `    return {
       index: Math.max(1, this.#applied - 1),`,
       },
     ],
