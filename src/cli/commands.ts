@@ -63,7 +63,7 @@ export function makeProgram(script: string, first?: string): Command {
   }
   program.commandsGroup('Commands:');
   newCommand(program);
-  devCommand(program);
+  devCommand(program, script);
   upCommand(program, script);
   statusCommand(program);
   pageCommands(program);

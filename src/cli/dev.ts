@@ -3,17 +3,23 @@
 // `main` registers it.
 import { relative } from 'node:path';
 import type { Command } from 'commander';
+import { bucketAddress } from '../adapters/buckets/address.ts';
+import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { News } from '../dev/development.ts';
-import { EXIT_HELP, folder, PORT, wholeNumber } from './options.ts';
-import { DEV_FOLDER } from './running-dev.ts';
+import type { PastTime } from '../host/past-time.ts';
+import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
+import { DATA_FOLDER, DEV_FOLDER } from './running-dev.ts';
 import { version } from './version.ts';
+import { besidePage } from './world-commands.ts';
 
 const PORT_MIN = 1_024;
 const PORT_MAX = 65_435;
 /** `EX_SOFTWARE` of sysexits. */
 const EXIT_FAULT = 70;
 const BELOW_WORLD = 10;
+/** `dev --at` keeps its copy here while it runs. */
+const PAST_FOLDER = '.bluemarble-past';
 
 interface DevOptions {
   readonly data: string;
@@ -21,9 +27,11 @@ interface DevOptions {
   readonly port: number;
   readonly page?: string;
   readonly json: boolean;
+  readonly at?: PastTime;
+  readonly backup?: string;
 }
 
-export function devCommand(program: Command): void {
+export function devCommand(program: Command, script: string): void {
   program
     .command('dev')
     .summary('run your features, and reload them when you save')
@@ -35,6 +43,8 @@ export function devCommand(program: Command): void {
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--data <folder>', 'where the world stores its data', folder, folder(DEV_FOLDER))
     .option('--reset', 'delete the data of earlier runs first', false)
+    .option('--at <time>', 'run a copy of your real world as it was then, such as 14:05 (UTC) or "10m ago"', pastTime)
+    .option('--backup <address>', "with --at: the continuous backup (default: the real world's)", bucketAddress)
     .option('--json', 'print events as lines of JSON', false)
     .addHelpText(
       'after',
@@ -43,13 +53,40 @@ If a file has an error, the world keeps the last version that worked.
 Data is kept for the next start.
 While it runs, commands such as \`status\`, \`call\` and \`who\` find it from the same folder.
 
+With --at, --data names the real world (default: ${DATA_FOLDER}). The copy runs the code of that time in
+${PAST_FOLDER}, on free ports, and calls nothing outside. To try other code in it, use \`publish\`.
+
 Examples:
   bluemarble dev
   bluemarble dev my-world.ts --page ./page
   bluemarble dev --reset
+  bluemarble dev --at "10m ago"
 ${EXIT_HELP}`,
     )
-    .action(run);
+    .action((file: string, options: DevOptions, command: Command) =>
+      (options.at ?? options.backup) === undefined ? run(file, options) : runPast(options, command, script),
+    );
+}
+
+async function runPast(options: DevOptions, command: Command, script: string): Promise<void> {
+  const { runCopy } = await import('./restore-options.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  const { systemEntropy: entropy } = await import('../adapters/node/keys/secrets.ts');
+  if (command.args.length > 0) {
+    throw new StartError(
+      `The copy runs the code of its time. Leave the file out, and then run \`bluemarble publish FILE --data ${PAST_FOLDER}\`.`,
+    );
+  }
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) !== 'default';
+  const copy = {
+    of: { folder: isGiven('data') ? options.data : folder(DATA_FOLDER), address: options.backup },
+    at: options.at ?? pastTime('now'),
+    folder: folder(PAST_FOLDER),
+    basePort: isGiven('port') ? options.port : undefined,
+    isJson: options.json,
+  };
+  const ports = { terminal: openTerminal(), clock, entropy, script };
+  process.exitCode = await besidePage({ ...options, data: copy.folder }, (servePage) => runCopy({ ...copy, servePage }, ports));
 }
 
 async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {

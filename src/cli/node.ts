@@ -24,6 +24,7 @@ import { openTap } from '../adapters/node/files/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
 import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
+import { awaitOwedErasures } from '../host/backup/owed-erasures.ts';
 import { keepForgetting } from '../host/forgetting.ts';
 import {
   landWhenAsked,
@@ -78,7 +79,7 @@ import { stockFeatures, worldFeatures } from '../presets/registry.ts';
 import type { Feature } from '../world/feature.ts';
 import { version } from './version.ts';
 import { keepFolderOutOfGit } from '../adapters/node/files/keep-out-of-git.ts';
-import { sharedHalfOf } from '../adapters/node/keys/world-key.ts';
+import { linkKeyOf } from '../adapters/node/keys/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
 import { NodeSkips } from '../host/hangs/node-skips.ts';
 import { CodeLoader, type LoadOrder } from '../host/publish/code-loader.ts';
@@ -202,6 +203,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   });
   // Nobody has listened for the supervisor's message so far.
   takeSkips();
+  await awaitOwedErasures(options.data, node, logger);
   await ports.open();
   startForgetting(options, node, nodePorts, history);
   endInOrder(logger, parent, async () => {
@@ -334,6 +336,8 @@ async function enginesOf(
   logger: OwnedLogger,
 ): Promise<Pick<NodePorts, EnginePorts>> {
   const { engines: { cache, events, log } = {}, world } = topology;
+  // The topics and the cache of the world before a restore hold its later events.
+  const prefix = [world, topology.rewind?.branch?.id ?? []].flat().join('-');
   const task = archivingTask(topology, options);
   const etcd = log === undefined ? undefined : new (await import('../adapters/log/etcd.ts')).Etcd(log, 'awaited');
   return {
@@ -341,11 +345,11 @@ async function enginesOf(
     cache:
       cache === undefined
         ? undefined
-        : await (await import('../adapters/cache/redis.ts')).openRedisCache(cache, world, 'awaited'),
+        : await (await import('../adapters/cache/redis.ts')).openRedisCache(cache, prefix, 'awaited'),
     streams:
       events === undefined
         ? undefined
-        : await (await import('../adapters/streams/kafka.ts')).openKafkaStreams(events, world, 'awaited'),
+        : await (await import('../adapters/streams/kafka.ts')).openKafkaStreams(events, prefix, 'awaited'),
     ...(etcd === undefined ? {} : { openLog: (group) => etcd.log(world, group) }),
   };
 }
@@ -502,7 +506,7 @@ function openLinks(o: {
   return openPeers({
     self: plan.id,
     world: topology.world,
-    key: sharedHalfOf(key),
+    key: linkKeyOf(key, topology.rewind?.branch?.id),
     listen: { host: plan.host, port: plan.peerPort },
     nodes: plansOf(topology),
     dial: wanted.map(({ id }) => id),

@@ -1,10 +1,12 @@
 // `bluemarble up`, `status`, `dashboard`, `replay` and `down`: a world is started, shown and stopped.
 import { existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
+import { bucketAddress } from '../adapters/buckets/address.ts';
 import type { GamePage } from '../adapters/node/http/game-page.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
+import type { PastTime } from '../host/past-time.ts';
 import type { ServePage } from '../host/up.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { enginesOf } from './engines.ts';
@@ -19,6 +21,7 @@ import {
   names,
   type NodeAtHost,
   nodeAtHost,
+  pastTime,
   PORT,
   SHARDS_MAX,
   sizeOrAll,
@@ -44,6 +47,8 @@ interface UpOptions extends AskOptions {
   readonly page?: string;
   readonly bots?: string;
   readonly backup?: string;
+  readonly at?: PastTime;
+  readonly trial: boolean;
   readonly topology?: string;
   readonly only?: readonly string[];
   readonly join?: readonly string[];
@@ -90,10 +95,9 @@ export function withLinkOptions(command: Command, condition: string = ''): Comma
 
 /** `script` is the CLI's own: every node is one of its commands. */
 export function upCommand(program: Command, script: string): void {
-  const up = withData(program.command('up'))
+  const up = withBackupOptions(withData(program.command('up')))
     .summary('start a world')
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
-    .option('--backup <folder>', 'create the world from a backup', folder)
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
     .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
@@ -172,22 +176,20 @@ async function start(options: UpOptions, script: string): Promise<void> {
   // A node would say so, and again at each start.
   proxiesAt(trustProxy ?? []);
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
+  checkBackupOptions(options);
   if (isDryRun) {
     process.exitCode = await dryRun(settings, ports);
     return;
   }
-  if (backup !== undefined) {
-    const { beginFromBackup } = await import('../host/backup/contents.ts');
-    const warning = await beginFromBackup({ backup, folder: data, only });
-    if (warning !== undefined) ports.terminal.note(`${warning}\n`);
-  }
+  const from = backup === undefined ? undefined : { ...settings, address: backup, at: options.at, isSealed: options.trial };
+  const restoredMs = from && (await (await import('./restore-options.ts')).beginFrom(from, ports));
   const run = {
     ...settings,
     bots,
     players,
     seed,
     forMs,
-    startMs: options.startLimit,
+    startMs: options.startLimit ?? restoredMs,
     isWan,
     letsOpenLinks: options.openLinks || options.allowPlaintext,
     playersPort,
@@ -201,6 +203,20 @@ async function start(options: UpOptions, script: string): Promise<void> {
 function topologyOf(given: string | undefined): { topologyFile: string | undefined; topologyName?: TopologyName } {
   const isName = isTopologyName(given) && statSync(given, { throwIfNoEntry: false })?.isFile() !== true;
   return isName ? { topologyFile: undefined, topologyName: given } : { topologyFile: given };
+}
+
+function withBackupOptions(up: Command): Command {
+  return up
+    .option('--backup <address>', 'create the world from a backup: a folder, or s3://BUCKET/PREFIX', bucketAddress)
+    .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
+    .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false);
+}
+
+/** Throws `StartError` for options that don't go together. */
+function checkBackupOptions({ backup, at, trial, dryRun }: UpOptions): void {
+  if (at === undefined && !trial) return;
+  if (backup === undefined) throw new StartError('--at and --trial need a backup. Add --backup ADDRESS.');
+  if (dryRun) throw new StartError("--dry-run doesn't read a backup. To try a restore, use --trial without it.");
 }
 
 function withJoinOptions(up: Command): Command {
@@ -241,7 +257,7 @@ function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | un
 }
 
 /** Gives `run` a function that serves the game's page, and closes the page when the run ends. */
-async function besidePage({ page, data }: UpOptions, run: (servePage?: ServePage) => Promise<number>): Promise<number> {
+export async function besidePage({ page, data }: Pick<UpOptions, 'page' | 'data'>, run: (servePage?: ServePage) => Promise<number>): Promise<number> {
   if (page === undefined) return run();
   const { openGamePage } = await import('../adapters/node/http/game-page.ts');
   let served: GamePage | undefined;

@@ -447,7 +447,8 @@ function isTopology(value: unknown, topology: Topology): boolean {
   }
 }
 
-function parseWorld(folder: string, value: unknown): World {
+/** Reads the content of a `world.json`. Throws `StartError` like `findWorld`. */
+export function parseWorld(folder: string, value: unknown): World {
   if (!isObject(value) || typeof value['format'] !== 'number') {
     throw new StartError(`${WORLD_FILE} in ${folder} is not one of ours: choose another folder with --data.`);
   }

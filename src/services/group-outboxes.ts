@@ -17,6 +17,7 @@ import { type AskOutside, openOutside } from './sagas/outside.ts';
 import { askingAmong, SagaOutbox, type SagaOutboxOptions } from './sagas/saga-outbox.ts';
 import { SanctionsOutbox } from './sanctions-outbox.ts';
 import { featuresNow } from './topology/log-rules.ts';
+import { isSealed } from './topology/rewind.ts';
 import { homeIn, shardsOf } from './topology/surroundings.ts';
 import type { GroupPlan, RegionPlan, Topology } from './topology/topology.ts';
 
@@ -53,7 +54,8 @@ export class GroupOutboxes {
   constructor(setting: NodeSetting, options: GroupOutboxesOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#outside = options.outside ?? openOutside(setting.ports.clock);
+    // In a copy of the past, outside steps wait for ever. An invented answer would change the data.
+    this.#outside = isSealed(setting.topology) ? () => {} : (options.outside ?? openOutside(setting.ports.clock));
     this.#events = openEvents(setting, options.route).events;
     this.#to = destinationsIn(setting.topology);
     this.dispatcher = new Dispatcher(setting.ports.clock, []);

@@ -53,6 +53,7 @@ import { openTileMover, openZoneRouting } from './zones/open-zones.ts';
 import type { ZoneRouting } from './calls/zone-routing.ts';
 import { type EngineWatch, watchEngine } from './watch-engine.ts';
 import { withForwardedCalls } from './outside/forwarded-calls.ts';
+import { isSealed } from './topology/rewind.ts';
 import { logInSecrets } from './topology/salts.ts';
 import { IssuedKeys } from './outside/issued-keys.ts';
 
@@ -383,7 +384,7 @@ function openIdentities(
 ): { readonly identities: Identities; readonly browser: BrowserLogIns } {
   const { clock, entropy, issuers, logger } = setting.ports;
   const secrets = logInSecrets(setting.ports.secrets, () => setting.topology.salts);
-  const logIns = openLogIns(setting);
+  const logIns = isSealed(setting.topology) ? () => ({ services: {} }) : openLogIns(setting);
   const browser = new BrowserLogIns({ clock, entropy, secrets, cache, logIns, issuers });
   return {
     browser,

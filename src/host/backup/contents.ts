@@ -115,8 +115,8 @@ const WORLD_FILE = 'world.json';
 /** Of a node. */
 const INCARNATIONS_FILE = 'incarnations.json';
 /** In the world's folder: half written, and whole. Hidden files do not keep a world from beginning there. */
-const DRAFT = '.from-backup.partial';
-const WHOLE = '.from-backup';
+export const DRAFT = '.from-backup.partial';
+export const WHOLE = '.from-backup';
 const KEYS_GO_ON =
   'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble keys` and `bluemarble staff`, and revoke them again.';
@@ -145,11 +145,7 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
   const contents = readContents(backup);
   const there = namesIn(folder);
   if (!there.includes(WHOLE)) {
-    if (findWorld(folder) !== undefined) {
-      throw new StartError(
-        `${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`,
-      );
-    }
+    if (findWorld(folder) !== undefined) throw hasWorldAlready(folder);
     const faults = faultsOf(backup, contents);
     if (faults.length > 0) throw new StartError(`${backup} is damaged, so no world was started: ${faults.join('; ')}.`);
     makeFolder(folder);
@@ -166,6 +162,12 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
   return findWorld(folder)?.topology.rewind?.keepsKeys === true ? KEYS_GO_ON : undefined;
+}
+
+export function hasWorldAlready(folder: string): StartError {
+  return new StartError(
+    `${folder} has a world already: leave --backup out to continue that world, or name a new folder with --data.`,
+  );
 }
 
 /** The same on every machine. `former`: the folders of the old world. */

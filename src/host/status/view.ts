@@ -33,6 +33,7 @@ import { lonePrimaries } from './lone-primaries.ts';
 import { loadView, overloadedRegions } from './overloaded-regions.ts';
 import { slowQueries, slowRules } from './long-pauses.ts';
 import { strandedGoods } from './removed-goods.ts';
+import { sealedCopy } from './sealed-copy.ts';
 import { keptEvents } from './skipped-events.ts';
 import { emptySites, mostlyBlankRegions } from './stuck-logs.ts';
 import { waitingErrands } from './waiting-errands.ts';
@@ -104,6 +105,7 @@ export function viewOf(
       ...lonePrimaries(regions, nodes),
       ...mostlyBlankRegions(regions, now.statuses),
       ...emptySites(topology, nodes),
+      ...sealedCopy(topology),
       ...overloadedRegions(regions),
       ...homeTroubles(homes),
       ...slowRules(now.statuses),

@@ -11,6 +11,8 @@ import { lostIn, parseTopology, type Topology } from '../topology/topology.ts';
 const LOOPBACK = '127.0.0.1';
 /** A node of the default topology listens for other nodes this far above its port for players. */
 const PEER_PORTS_ABOVE = 50;
+/** Clients look for a gateway on this machine right after these ports. */
+const GLOBAL_PORTS = 5;
 
 /** Returns the topology of a restored world. Its revision is later than the log's, so the nodes write it into the log. */
 export function restoredTopology(atCut: Topology, restore: MomentRestore): Topology {
@@ -33,10 +35,12 @@ export function isOnOneMachine({ nodes }: Pick<Topology, 'nodes'>): boolean {
  */
 export function onOneMachine(topology: Topology, basePort: number): Topology {
   const staying = topology.nodes.filter(({ isGateway }) => isGateway !== true);
-  const areIdsLow = staying.every(({ id }) => id < PEER_PORTS_ABOVE);
-  const nodes = staying.map(({ url: _, ...node }, at) => {
-    const httpPort = basePort + (areIdsLow ? node.id : at + 1);
-    return { ...node, host: LOOPBACK, httpPort, peerPort: httpPort + Math.max(PEER_PORTS_ABOVE, staying.length) };
+  const globals = staying.filter(({ kind }) => kind === 'global').length;
+  const last = { global: 0, region: Math.max(GLOBAL_PORTS, globals) };
+  const above = Math.max(PEER_PORTS_ABOVE, GLOBAL_PORTS + staying.length);
+  const nodes = staying.map(({ url: _, ...node }) => {
+    const httpPort = basePort + ++last[node.kind];
+    return { ...node, host: LOOPBACK, httpPort, peerPort: httpPort + above };
   });
   return { ...topology, nodes, highest: highestOf(topology) };
 }

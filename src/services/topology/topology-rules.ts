@@ -15,6 +15,7 @@ import { regionAt } from '../../world/space/region-map.ts';
 import { copyChangeFaults } from './copy-change-faults.ts';
 import { namedRegions } from './growth.ts';
 import { mayBeLeftOut } from './own-features.ts';
+import { isSealed } from './rewind.ts';
 import { siteFaults } from './site-faults.ts';
 import { findNode, type GroupPlan, parseTopology, type RegionPlan, type Topology } from './topology.ts';
 import { canHold, canHoldGroups } from '../../wire/topology/node-kinds.ts';
@@ -48,6 +49,7 @@ export function validateTopology(topology: Topology, features: readonly Feature[
     ...topology.groups.flatMap((group) => memberFaults(topology, group)),
     ...topology.groups.flatMap((group) => wantedMemberFaults(topology, group)),
     ...logFaults(topology),
+    ...sealFaults(topology),
     ...siteFaults(topology, features),
     ...featureFaults(topology, features),
     ...topology.groups.flatMap(({ name, features: held }) =>
@@ -104,6 +106,12 @@ function logFaults({ engines = {}, groups }: Topology): string[] {
   return [
     `The log of group ${outside.name} is in etcd, and nothing says where that is: add "log" to "engines", etcd://HOST:PORT.`,
   ];
+}
+
+function sealFaults(topology: Topology): string[] {
+  const { backup, engines = {} } = topology;
+  if (!isSealed(topology) || (backup === undefined && Object.keys(engines).length === 0)) return [];
+  return ["This world is only a copy, so it can't have a backup or an external service. Restore it without --trial."];
 }
 
 function nameFaults(topology: Topology): string[] {

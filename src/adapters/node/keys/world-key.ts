@@ -23,6 +23,7 @@ import { publishFile, syncFolder } from '../files/publish.ts';
 import { StartError } from '../start-error.ts';
 
 const SUPERVISOR_DOMAIN = 'bluemarble supervisor 1\0';
+const BRANCH_DOMAIN = 'bluemarble branch 1\0';
 const OPERATOR_DOMAIN = 'bluemarble operator 1\0';
 /** 128 bits, which is short enough to be typed if need be. */
 const OPERATOR_WORD_LENGTH = 22;
@@ -70,6 +71,12 @@ export function loadWorldKey(file: string): Uint8Array {
 /** Returns the half that gateways have too. */
 export function sharedHalfOf(key: Uint8Array): Uint8Array {
   return key.subarray(0, KEY_BYTES);
+}
+
+/** Returns the key with which nodes prove themselves. A restored world's differs, so the old world's nodes stay out. */
+export function linkKeyOf(key: Uint8Array, branch: string | undefined): Uint8Array {
+  const shared = sharedHalfOf(key);
+  return branch === undefined ? shared : createHmac('sha256', shared).update(BRANCH_DOMAIN).update(branch).digest();
 }
 
 /** Returns `null` for a gateway's key, and `undefined` for a key from before 0.3.0. */

@@ -1,0 +1,57 @@
+// Carries out the options that start a world from a backup: `up --backup` and `dev --at`.
+import { relative } from 'node:path';
+import { removeFolder } from '../adapters/node/files/process-files.ts';
+import { supervisorOf } from '../adapters/node/processes/control.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import { shellWord } from '../base/shell-word.ts';
+import { beginFromBackup } from '../host/backup/contents.ts';
+import { beginFromBucket, isContinuous, RESTORED_START_MS } from '../host/backup/from-bucket.ts';
+import { type PastOptions, pastSource } from '../host/backup/past-world.ts';
+import type { PastTime } from '../host/past-time.ts';
+import type { RunPorts } from '../host/run.ts';
+import { runUp, type UpOptions } from '../host/up.ts';
+import { findWorld } from '../host/world-folder.ts';
+import { isSealed } from '../services/topology/rewind.ts';
+
+export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topologyFile'> {
+  readonly address: string;
+  readonly at: PastTime | undefined;
+  readonly isSealed: boolean;
+}
+
+/** Fills the world's folder. Returns how long the start may take, if that differs from the default. */
+export async function beginFrom(options: BackupOptions, ports: RunPorts): Promise<number | undefined> {
+  const { address, at, folder, only, topologyFile } = options;
+  if (isContinuous(address, folder)) {
+    await beginFromBucket({ ...options, hasLayout: (only ?? topologyFile) !== undefined }, ports);
+    return RESTORED_START_MS;
+  }
+  if (at !== undefined || options.isSealed)
+    throw new StartError(`${address} has no continuous backup, which --at and --trial need. Check the address.`);
+  const warning = await beginFromBackup({ backup: address, folder, only });
+  if (warning !== undefined) ports.terminal.note(`${warning}\n`);
+  return undefined;
+}
+
+export interface CopyOptions extends Pick<UpOptions, 'folder' | 'basePort' | 'isJson' | 'servePage'> {
+  readonly of: PastOptions;
+  readonly at: PastTime;
+}
+
+/** Runs a sealed copy of a moment, and returns the exit code. The copy has players' data, so it's deleted at the end. */
+export async function runCopy({ of, at, ...options }: CopyOptions, ports: RunPorts): Promise<number> {
+  const { folder } = options;
+  const source = pastSource(of);
+  const left = findWorld(folder);
+  if ((await supervisorOf(folder)) !== undefined || (left !== undefined && !isSealed(left.topology)))
+    throw new StartError(`Another world uses ${folder}. End it, or run this command in another folder.`);
+  removeFolder(folder);
+  await beginFromBucket({ ...source, at, folder, isSealed: true }, ports);
+  ports.terminal.note(`To reach the copy, add --data ${shellWord(relative('', folder))} to a command. Ctrl-C deletes it.\n`);
+  const plain = { topologyFile: undefined, worldFile: undefined, trialMs: undefined, forMs: undefined };
+  try {
+    return await runUp({ ...options, ...plain, players: 0, seed: 1, isWan: false, startMs: RESTORED_START_MS }, ports);
+  } finally {
+    removeFolder(folder);
+  }
+}

@@ -1,0 +1,115 @@
+// `bluemarble up --backup ADDRESS`: fills a new folder with a moment of a continuous backup.
+//
+// 1. The folder gets a world only after everything was fetched and replayed. An interrupted restore starts over.
+// 2. The same command continues the world that it has made, so it may stay in a service file.
+// 3. Two worlds must not both act for one game. While the old one runs, only a sealed copy may start.
+import { s3Address } from '../../adapters/buckets/address.ts';
+import { finishFolder, moveInto } from '../../adapters/node/files/backup-files.ts';
+import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
+import { hasFile, makeFolder, namesIn, publishJson, readJson, removeFile, removeFolder } from '../../adapters/node/files/process-files.ts';
+import { serveControl } from '../../adapters/node/processes/control.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { listBackup } from '../../services/backup/reader.ts';
+import { formatDuration } from '../duration.ts';
+import { type PastTime, timeText } from '../past-time.ts';
+import { waitFor } from '../waits.ts';
+import { findWorld, WORLD_FILE } from '../world-folder.ts';
+import { OWNER } from './bucket-files.ts';
+import { CONTENTS_FILE, DRAFT, hasWorldAlready, WHOLE } from './contents.ts';
+import { withBackupAt } from './past-world.ts';
+import { type RestorePorts, type WantedMoment, writeMoment } from './write-moment.ts';
+
+/** Records the command that has made the world. */
+const RESTORED_FILE = '.from-backup.json';
+/** If the newest moment is older, its world has stopped. The margin is for clocks that differ. */
+const RECENT_MS = 300_000;
+/** A running world adds a moment within this many looks. */
+const LOOKS = 4;
+/** Nodes replay all entries since a base state, and repeat erasures. */
+export const RESTORED_START_MS = 1_800_000;
+
+export interface BucketStart extends Omit<WantedMoment, 'atMs'> {
+  readonly at: PastTime | undefined;
+  /** The world's folder. */
+  readonly folder: string;
+  /** Says whether the operator has named nodes or a topology file. */
+  readonly hasLayout?: boolean;
+}
+
+/** Tells a continuous backup from a one-time backup, and from a folder that is neither. */
+export function isContinuous(address: string, folder: string): boolean {
+  if (s3Address(address) !== undefined) return true;
+  if (hasFile(`${address}/${CONTENTS_FILE}`)) return false;
+  // A restored world must start even while its bucket is away.
+  return hasFile(`${address}/${OWNER}`) || hasFile(`${folder}/${RESTORED_FILE}`);
+}
+
+/** Throws `StartError` for a folder with another world, and for a backup that can't give the moment. */
+export async function beginFromBucket(start: BucketStart, ports: RestorePorts): Promise<void> {
+  const { folder } = start;
+  const isNew = !hasFile(folder);
+  if (!hasFile(`${folder}/${WHOLE}`) && findWorld(folder) !== undefined) return continueRestored(start, ports);
+  if (start.hasLayout === true)
+    throw new StartError('A continuous backup brings its own nodes, all on this machine. Leave --only and --topology out.');
+  const inUse = `Another command is using ${folder}. Wait until it has ended, or choose another folder with --data.`;
+  const busy = async (): Promise<object> => ({ kind: 'refused', sentence: 'The world is being restored.' });
+  const lock = await serveControl({ folder: makeFolder(folder), inUse }, busy);
+  try {
+    const isFetched = hasFile(`${folder}/${WHOLE}`) || findWorld(folder) !== undefined;
+    if (!isFetched) await withBackupAt(start.address, (bucket) => fetchWorld(bucket, start, ports));
+    if (hasFile(`${folder}/${WHOLE}`)) moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
+    if (isFetched) continueRestored(start, ports);
+  } finally {
+    removeFolder(`${folder}/${DRAFT}`);
+    await lock.close();
+    if (isNew && namesIn(folder).length === 0) removeFolder(folder);
+  }
+}
+
+function commandOf({ address, at, isSealed }: BucketStart): object {
+  return { address, at: at?.text ?? 'now', isSealed };
+}
+
+function continueRestored(start: BucketStart, { terminal }: RestorePorts): void {
+  const { folder } = start;
+  const file = readJson(folder, RESTORED_FILE);
+  const { to, ...command }: Readonly<Record<string, unknown>> = file.kind === 'json' ? { ...(file.value as object) } : {};
+  if (JSON.stringify(command) !== JSON.stringify(commandOf(start))) throw hasWorldAlready(folder);
+  terminal.note(
+    `This world was already restored to ${String(to)}, so it continues. To restore again, name a new folder with --data.\n`,
+  );
+}
+
+async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePorts): Promise<void> {
+  const { address, at, folder, isSealed } = start;
+  const { clock, terminal } = ports;
+  if (!isSealed) await refuseRunning(bucket, ports);
+  const beganMs = clock.monotonicMs();
+  const draft = `${folder}/${DRAFT}`;
+  removeFolder(draft);
+  keepFolderOutOfGit(makeFolder(draft));
+  const to = timeText(await writeMoment(bucket, { ...start, atMs: at?.atMs }, draft, ports));
+  publishJson(draft, RESTORED_FILE, { ...commandOf(start), to });
+  if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
+  finishFolder(draft, `${folder}/${WHOLE}`);
+  const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
+  terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
+}
+
+async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts): Promise<void> {
+  const newest = async (): Promise<number> =>
+    Math.max(0, ...(await listBackup(bucket)).map(({ spans }) => spans.at(-1)?.to ?? 0));
+  const first = await newest();
+  if (timeOfMoment(first) < clock.wallMs() - RECENT_MS) return;
+  terminal.note('Checking that the old world has stopped …\n');
+  for (let look = 0; look < LOOKS; look++) {
+    await waitFor(clock, MOMENT_EVERY_MS).over;
+    if ((await newest()) <= first) continue;
+    throw new StartError(
+      'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down --all`. ' +
+        'To try a restore beside it, add --trial.',
+    );
+  }
+}

@@ -1,0 +1,120 @@
+// Opens a moment of a continuous backup: its topology, its code, and its logs as machines that no node runs.
+//
+// Restores and the commands that read the past call it. It never writes to the bucket.
+import { openBucket } from '../../adapters/buckets/open.ts';
+import { makeTempFolder } from '../../adapters/node/files/drill-files.ts';
+import { removeFolder } from '../../adapters/node/files/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { CorruptionError, ForeignDataError, InvalidInputError } from '../../base/errors.ts';
+import { timeOfMoment } from '../../base/moment.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { BackupError } from '../../services/backup/backup-error.ts';
+import { findCut, type WorldCut } from '../../services/backup/reader.ts';
+import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
+import { withHistory } from '../../services/topology/lineage.ts';
+import type { WorldCode } from '../../services/topology/log-rules.ts';
+import { withZoneFeatures } from '../../services/topology/zone-features.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
+import { operatedWorld } from '../machines/operators-folder.ts';
+import type { World } from '../world-folder.ts';
+import { fetchCode } from './fetch-files.ts';
+import { latestFacts } from './latest-facts.ts';
+import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
+
+export interface PastSource {
+  readonly address: string;
+  /** This timeline is preferred if several have the time. */
+  readonly timeline?: string | undefined;
+  /** The default is the newest moment. */
+  readonly atMs?: number | undefined;
+}
+
+export interface PastWorld {
+  /** The time of the moment. Asking for it again gives the same moment. */
+  readonly atMs: number;
+  /** It has the topology of the moment. Its folder has all kept code. */
+  readonly world: World;
+  readonly code: WorldCode;
+  readonly cut: WorldCut;
+  readonly versions: readonly WorldVersion[];
+  /** Fetches and replays a group, region or zone. It still has the data of players who were erased later. */
+  open(log: number): Promise<PastLog>;
+  /** Returns all players whose erasure has begun, also after the moment. */
+  erasedPlayers(): Promise<ReadonlySet<number>>;
+}
+
+export interface PastOptions extends Pick<PastSource, 'atMs'> {
+  /** The folder of today's world. */
+  readonly folder: string;
+  /** The default is the backup of today's world. */
+  readonly address?: string | undefined;
+}
+
+/** Keeps the code in a temporary folder while `work` runs. Throws `StartError` if the backup lacks the moment. */
+export async function withPastWorld<Result>(
+  options: PastOptions,
+  work: (past: PastWorld) => Promise<Result>,
+): Promise<Result> {
+  const source = pastSource(options);
+  const folder = makeTempFolder('bluemarble-past-');
+  try {
+    return await withBackupAt(source.address, async (bucket) => work(await openPastWorld(bucket, source, folder)));
+  } finally {
+    removeFolder(folder);
+  }
+}
+
+/** Throws `StartError` if there is no address. */
+export function pastSource({ folder, address: given, atMs }: PastOptions): PastSource {
+  const world = operatedWorld(folder);
+  const backup = world && withKeptTopologies(world).topology.backup;
+  const address = given ?? backup?.to;
+  if (address !== undefined) return { address, atMs, timeline: backup?.timeline?.id };
+  throw new StartError(
+    `${folder} has no world with a continuous backup. Name the backup with --backup, or the world with --data.`,
+  );
+}
+
+/** Opens the bucket while `work` runs. A fault of the backup becomes a `StartError`. */
+export async function withBackupAt<Result>(address: string, work: (bucket: Bucket) => Promise<Result>): Promise<Result> {
+  const bucket = openBucket(address);
+  try {
+    return await work(bucket);
+  } catch (cause) {
+    if (cause instanceof BackupError) throw new StartError(cause.message, { cause });
+    if (cause instanceof CorruptionError || cause instanceof ForeignDataError || cause instanceof InvalidInputError)
+      throw new StartError(`The backup can't be read: ${cause.message}. Try another time with --at.`, { cause });
+    throw cause;
+  } finally {
+    await bucket.close();
+  }
+}
+
+/** Writes the kept code into `folder`. */
+export async function openPastWorld(bucket: Bucket, source: PastSource, folder: string): Promise<PastWorld> {
+  const cut = await findCut(bucket, source);
+  const atMs = timeOfMoment(cut.moment);
+  await fetchCode(bucket, cut.timeline, folder);
+  const versions = await fetchVersions(bucket, cut.timeline, folder);
+  const { world, code } = await atCut(versionAt(versions, atMs), cut);
+  return {
+    atMs,
+    world,
+    code,
+    cut,
+    versions,
+    open: async (log) => openPastLog({ topology: world.topology, code }, log, await cut.read(log)),
+    async erasedPlayers() {
+      const { erasures, warnings } = await latestFacts(bucket, { world, cut });
+      if (warnings.length > 0) throw new StartError(warnings.join('\n'));
+      return erasures.begun;
+    },
+  };
+}
+
+/** Combines the nodes and logs of a cut with the features of one version of the world. */
+export async function atCut(version: World, cut: WorldCut): Promise<Pick<PastWorld, 'world' | 'code'>> {
+  const code = await fetchedCodeOf(version);
+  const topology = withZoneFeatures(withHistory(cut.topology, { ...version.topology, revision: 0 }), code.features);
+  return { world: { ...version, topology }, code };
+}

@@ -1,0 +1,52 @@
+// Chooses the version of `world.json` that belongs to a moment of a backup.
+//
+// `past-world.ts` asks here. A version's time comes from one machine's clock, so the logs decide near a publish.
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import type { WorldCode } from '../../services/topology/log-rules.ts';
+import { isCodeKept } from '../code/kept-code.ts';
+import { codeOf } from '../code/remembered-code.ts';
+import { parseWorld, type World } from '../world-folder.ts';
+import { BucketError } from './bucket-files.ts';
+import { listFacts } from './fetch-files.ts';
+
+export interface WorldVersion<Facts = World> {
+  readonly atMs: number;
+  readonly world: Facts;
+}
+
+/** Returns a timeline's versions as worlds in `folder`, the oldest first. */
+export async function fetchVersions(bucket: Bucket, timeline: string, folder: string): Promise<readonly WorldVersion[]> {
+  const versions: WorldVersion[] = [];
+  for (const { atMs, fetch } of await listFacts(bucket, timeline))
+    versions.push({ atMs, world: parseWorld(folder, await fetch()) });
+  return versions;
+}
+
+/** It never falls back to a file on this machine, which may have changed since. */
+export function fetchedCodeOf(world: World): Promise<WorldCode> {
+  const { folder, own } = world;
+  if (own !== undefined && !isCodeKept(folder, own.digest)) throw new BucketError(`the code ${own.digest} is missing`);
+  return codeOf(world);
+}
+
+/**
+ * `versions` has the oldest first. `running` has the digests by which the logs decide at that time, as far as they're
+ * known. If a publish has reached only some logs, its code wins, and the nodes finish it.
+ */
+export function versionAt<Facts extends { readonly own?: { readonly digest: string } | undefined }>(
+  versions: readonly WorldVersion<Facts>[],
+  atMs: number,
+  running: ReadonlySet<string> = new Set(),
+): Facts {
+  const digestAt = (place: number): string => versions[place]?.world.own?.digest ?? '';
+  const isPublish = (place: number): boolean =>
+    digestAt(place) !== digestAt(place - 1) && running.has(digestAt(place)) && running.has(digestAt(place - 1));
+  const [publish] = versions
+    .filter((_, place) => isPublish(place))
+    .toSorted((a, b) => Math.abs(a.atMs - atMs) - Math.abs(b.atMs - atMs));
+  const fitting = versions.filter((_, place) => running.size === 0 || running.has(digestAt(place)));
+  const chosen = publish ?? fitting.findLast((version) => version.atMs <= atMs) ?? fitting[0];
+  if (chosen !== undefined) return chosen.world;
+  throw new StartError("The backup doesn't describe the code of that moment. Choose an earlier time with --at.");
+}

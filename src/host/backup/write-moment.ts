@@ -1,0 +1,140 @@
+// Writes a whole world's folder from one moment of a continuous backup.
+//
+// `from-bucket.ts` calls it with a draft folder. Each log is replayed once on the way, so a state or code that can't be
+// read is refused before any node starts.
+import { newestModules } from '../../adapters/node/code/kept-module.ts';
+import { claimDataFolder } from '../../adapters/node/files/data-folder.ts';
+import { openFolder } from '../../adapters/node/files/disk.ts';
+import { loadOrCreateWorldKey } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { NodeId } from '../../base/id.ts';
+import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
+import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
+import type { StoredState } from '../../runtime/stored-log.ts';
+import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
+import { repeatErasures } from '../../services/restore/later-erasures.ts';
+import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
+import { isOnOneMachine, onOneMachine, restoredTopology } from '../../services/restore/restored-topology.ts';
+import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
+import { withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
+import { homeIn } from '../../services/topology/surroundings.ts';
+import { nodeName, parseTopology, type Topology } from '../../services/topology/topology.ts';
+import { erasures } from '../../system/erasures.ts';
+import type { CommandPorts } from '../ask.ts';
+import { codeFolder, FORMER_MAX, type PublishedCode } from '../code/kept-code.ts';
+import { freeBasePort } from '../free-base-port.ts';
+import { count } from '../lines.ts';
+import { timeText } from '../past-time.ts';
+import { BASE_PORT, KEY_FILE, publishWorld, type World } from '../world-folder.ts';
+import { noteOwedErasures } from './owed-erasures.ts';
+import { fetchAuditLog, fetchKey } from './fetch-files.ts';
+import { type LatestFacts, latestFacts } from './latest-facts.ts';
+import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
+import { versionAt } from './world-versions.ts';
+
+const BRANCH_ID_BYTES = 6;
+
+export interface WantedMoment extends PastSource {
+  /** A sealed world is only a copy. It gets its own key and free ports, and calls nothing outside. */
+  readonly isSealed: boolean;
+}
+
+export interface RestorePorts extends CommandPorts {
+  readonly entropy: Entropy;
+}
+
+interface Restoring {
+  readonly bucket: Bucket;
+  readonly past: PastWorld;
+  readonly latest: LatestFacts;
+  readonly ports: RestorePorts;
+}
+
+/** Returns the time of the moment. */
+export async function writeMoment(
+  bucket: Bucket,
+  wanted: WantedMoment,
+  folder: string,
+  ports: RestorePorts,
+): Promise<number> {
+  const past = await openPastWorld(bucket, wanted, folder);
+  ports.terminal.note(`Fetching ${past.world.topology.world} as it was at ${timeText(past.atMs)} …\n`);
+  const latest = await latestFacts(bucket, past);
+  if (wanted.isSealed) loadOrCreateWorldKey(`${folder}/${KEY_FILE}`);
+  else await fetchKey(bucket, folder);
+  const restoring = { bucket, past, latest, ports };
+  const placed = await placedWorld(wanted, restoring);
+  const running = await writeNodes(placed, restoring);
+  const { world } = await atCut(versionAt(past.versions, past.atMs, running), past.cut);
+  const { rewind: _, ...features } = world.topology;
+  const topology = parseTopology(withHistory(placed.topology, features));
+  publishWorld({ ...world, basePort: placed.basePort, topology, published: pinned(world) });
+  for (const warning of latest.warnings) ports.terminal.note(`${warning}\n`);
+  return past.atMs;
+}
+
+async function placedWorld({ address, isSealed }: WantedMoment, { past, latest, ports }: Restoring): Promise<World> {
+  const { world } = past;
+  // A machine that has left since must stay locked out. The bucket may be a copy of the one that the world wrote to.
+  const { salts = world.topology.salts } = latest.topology;
+  const backup = { ...world.topology.backup, to: address, keepMs: latest.keepMs };
+  const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
+  const id = Buffer.from(ports.entropy.bytes(BRANCH_ID_BYTES)).toString('hex');
+  const topology = restoredTopology(today, { id, isSealed, toMs: past.atMs, nowMs: ports.clock.wallMs() });
+  if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };
+  const basePort = isSealed ? await freeBasePort() : BASE_PORT;
+  return { ...world, basePort, topology: onOneMachine(topology, basePort) };
+}
+
+/** Returns the digests of the code by which the logs decide. */
+async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlySet<string>> {
+  const { bucket, past, ports } = restoring;
+  const { topology } = world;
+  for (const { id: node } of topology.nodes)
+    claimDataFolder({ folder: folderOf(world, node), world: topology.world, node }).release();
+  const running = new Set<string>();
+  const logs = logsOf(topology);
+  const log = async (plan: LogPlan): Promise<StoredState> => {
+    const { name, number } = plan;
+    ports.terminal.note(`  ${name} (${logs.indexOf(plan) + 1} of ${logs.length})\n`);
+    const stored = await past.cut.read(number);
+    const opened = openPastLog({ topology, code: past.code }, number, stored);
+    for (const { code, isAsleep } of opened.machine.featureVersions()) if (code !== '' && !isAsleep) running.add(code);
+    const folders = holdersOf(plan).map((node) => folderOf(world, node));
+    await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo: opened.end.index, folders });
+    if (number !== homeIn(topology, erasures.name)) return stored;
+    return { ...stored, entries: [...stored.entries, ...eraseAgain(opened, world, restoring)] };
+  };
+  const stores = await past.cut.readStore();
+  await writeDisks(
+    topology,
+    { log, store: async (node) => stores.get(node) },
+    { world: topology.world, diskOf: (node, each) => diskOf(folderOf(world, node), each) },
+  );
+  return running;
+}
+
+function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restoring): StoredState['entries'] {
+  const { entries, due, added } = repeatErasures(accounts, latest.erasures, ports.clock.wallMs());
+  if (due > 0) for (const { id } of world.topology.nodes) noteOwedErasures(folderOf(world, id), due);
+  if (added > 0) ports.terminal.note(`  The world repeats ${count(added, 'later erasure')} before anybody gets in.\n`);
+  return entries;
+}
+
+function folderOf({ folder, topology }: { readonly folder: string; readonly topology: Topology }, node: NodeId): string {
+  return `${folder}/${nodeName(topology, node)}`;
+}
+
+function diskOf(nodeFolder: string, { kind, name }: DiskLog): Disk {
+  const below = { group: '', region: `/${COPIES_FOLDER}/${name}`, store: `/${name}` }[kind];
+  return openFolder(nodeFolder + below, (sentence) => {
+    throw new StartError(`Nothing was restored: ${sentence.split('): ')[0]}). Make room on the disk, and try again.`);
+  });
+}
+
+/** The world file on this machine may be the one that did the damage. A start passes over all files in `former`. */
+function pinned({ folder, own, published }: World): PublishedCode | undefined {
+  const others = newestModules(codeFolder(folder)).filter((digest) => digest !== own?.digest);
+  return own && { number: (published?.number ?? 0) + 1, own, former: others.slice(0, FORMER_MAX).toReversed() };
+}
