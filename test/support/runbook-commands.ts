@@ -4,13 +4,17 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const RUNBOOK = join(import.meta.dirname, '../../docs/operate/runbook.md');
+/** These sections need a continuous backup, and have a test of their own. */
+const GOING_BACK = /^(?:All machines are lost|A publish did damage)\n/;
 
 export class RunbookCommands {
   readonly #all: readonly string[];
   readonly #used = new Set<string>();
 
-  constructor() {
-    const found = readFileSync(RUNBOOK, 'utf8').matchAll(/\bbluemarble ([a-z][^`#\n]*)/g);
+  constructor(part: 'repairs' | 'going-back' = 'repairs') {
+    const sections = readFileSync(RUNBOOK, 'utf8').split('\n## ');
+    const text = sections.filter((each) => GOING_BACK.test(each) === (part === 'going-back')).join('\n');
+    const found = text.matchAll(/\bbluemarble ([a-z][^`#\n]*)/g);
     this.#all = [...new Set(Array.from(found, ([, command = '']) => command.trim()))];
   }
 

@@ -33,7 +33,7 @@ export function isOnOneMachine({ nodes }: Pick<Topology, 'nodes'>): boolean {
  * Puts all nodes on this machine, at ports above `basePort`. Added gateways store nothing, so they're left out. No node
  * keeps its `url`, which would send players to another world.
  */
-export function onOneMachine(topology: Topology, basePort: number): Topology {
+export function onOneMachine({ network: _network, ...topology }: Topology, basePort: number): Topology {
   const staying = topology.nodes.filter(({ isGateway }) => isGateway !== true);
   const globals = staying.filter(({ kind }) => kind === 'global').length;
   const last = { global: 0, region: Math.max(GLOBAL_PORTS, globals) };

@@ -1,0 +1,23 @@
+// A restore picks the code that the logs ran at its moment, even if a machine's clock was wrong.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { versionAt } from '../../../src/host/backup/world-versions.ts';
+
+const versions = ['good', 'bad', 'good'].map((digest, at) => ({ atMs: 100 * (at + 1), world: { at, own: { digest } } }));
+const chosen = (atMs: number, ...running: string[]): number => versionAt(versions, atMs, new Set(running)).at;
+
+test('the time decides while no log names its code', () => {
+  assert.deepEqual([chosen(50), chosen(199), chosen(200), chosen(Infinity)], [0, 0, 1, 2]);
+});
+
+test('a publish that no log has taken is left out, and one that was recorded late counts', () => {
+  assert.deepEqual([chosen(201, 'good'), chosen(199, 'bad')], [0, 1]);
+});
+
+test('a publish or a rollback that some logs have taken is finished', () => {
+  assert.deepEqual([199, 201, 299, 301].map((atMs) => chosen(atMs, 'good', 'bad')), [1, 1, 2, 2]);
+});
+
+test('code that no version names is refused', () => {
+  assert.throws(() => chosen(400, 'other'), /Choose an earlier time/);
+});

@@ -1,0 +1,195 @@
+// An operator follows the runbook through a bad publish and the loss of all disks, in a world with shards and a zone.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import test, { type TestContext } from 'node:test';
+import { connect } from '../../src/client/index.ts';
+import { timeText } from '../../src/host/past-time.ts';
+import { withBackupAt } from '../../src/host/backup/past-world.ts';
+import { findWorld } from '../../src/host/world-folder.ts';
+import { listBackup } from '../../src/services/backup/reader.ts';
+import { northOfEdge } from '../support/edge-world.ts';
+import type farmWorld from '../support/farm-world.ts';
+import { freeBasePort } from '../support/free-base-port.ts';
+import { untilNight } from '../support/nightly.ts';
+import { urlOf } from '../support/players.ts';
+import { PROGRAM } from '../support/program.ts';
+import { allUp, end, pidsOf, until, type Up } from '../support/real-world.ts';
+import { RunbookCommands } from '../support/runbook-commands.ts';
+import { studioFolder } from '../support/studio-folder.ts';
+import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
+
+const GOOD = readFileSync(join(import.meta.dirname, '../support/farm-world.ts'), 'utf8');
+const BAD = GOOD.replace('harvests: fields', 'harvests: 100').replace(
+  'const refused = holdings.earn(player, 50);',
+  "if (fields === 9) throw new Error('too many fields');\nconst refused = holdings.earn(player, 500);",
+);
+const IN_ZONE = northOfEdge(1_300);
+const patient = { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS };
+
+/** Runs commands in a studio's project. */
+class Studio {
+  readonly runbook = new RunbookCommands('going-back');
+  readonly project: string;
+  readonly bucket: string;
+  /** Replaces the runbook's examples. */
+  readonly names: Record<string, string>;
+  readonly #t: TestContext;
+
+  constructor(t: TestContext) {
+    this.#t = t;
+    this.project = studioFolder(t);
+    this.bucket = join(this.project, 'bucket');
+    this.names = { 's3://my-bucket/my-game': this.bucket };
+  }
+
+  words(command: string): readonly string[] {
+    return this.runbook.words(command, this.names);
+  }
+
+  start(words: readonly string[], folder = '.bluemarble'): Up {
+    const env = { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) };
+    const child = spawn(process.execPath, [...PROGRAM, ...words], { cwd: this.project, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#t.after(() => child.kill('SIGKILL'));
+    return { process: child, folder: join(this.project, folder), out: text(child.stdout), err: text(child.stderr) };
+  }
+
+  async run(words: readonly string[], code = 0): Promise<string> {
+    const ran = this.start(words);
+    const [out, err] = await Promise.all([ran.out, ran.err, once(ran.process, 'exit')]);
+    assert.equal(ran.process.exitCode, code, `${words.join(' ')}: ${out}${err}`);
+    return `${out}${err}`;
+  }
+
+  save(code: string): void {
+    writeFileSync(join(this.project, 'world.ts'), code);
+  }
+
+  async player(world: Up, name: string) {
+    const me = await connect<typeof farmWorld>(urlOf(portOf(world)), patient).enter({ name, password: 'long enough' });
+    this.#t.after(() => me.session.close());
+    return me;
+  }
+
+  /** Returns a time whose moment has everything so far, once the bucket has that moment. */
+  async backedUp(): Promise<string> {
+    const moment = Math.ceil(Date.now() / 1_000) + 1;
+    await waitUntil('the bucket has the moment', async () => {
+      const timelines = await withBackupAt(this.bucket, listBackup);
+      return timelines.some(({ spans }) => spans.some(({ to }) => to >= moment));
+    });
+    return timeText(moment * 1_000);
+  }
+}
+
+function portOf({ folder }: Up): number {
+  return findWorld(folder)?.topology.nodes[0]?.httpPort ?? assert.fail('the folder has a world');
+}
+
+async function playUntilBadPublish(studio: Studio): Promise<Up> {
+  studio.save(GOOD);
+  const port = String(await freeBasePort());
+  const live = studio.start(['up', '--world', 'world.ts', '--topology', 'small', '--shards', '2', '--port', port]);
+  await until(live, allUp);
+  await studio.run(['backup', '--to', studio.bucket]);
+  const at = `${IN_ZONE.lat / 1e7},${IN_ZONE.lon / 1e7}`;
+  await studio.run(['zone', 'split', 'eu', '--at', at, '--km', '1', '--no-simulation']);
+  const [ann, bob] = [await studio.player(live, 'ann'), await studio.player(live, 'bob')];
+  for (const [me, motto] of [[ann, 'ann was here'], [bob, 'bob was here']] as const) {
+    await me.farm.harvest({ fields: 2 }).orThrow();
+    await me.position.enter(IN_ZONE).orThrow();
+    await me.signs.put({ place: IN_ZONE, motto }).orThrow();
+    await me.cards.write({ motto }).orThrow();
+  }
+  studio.names['14:05'] = await studio.backedUp();
+  studio.save(BAD);
+  await studio.run(['publish', 'world.ts', '--no-simulation']);
+  assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), 102);
+  assert.equal((await ann.farm.harvest({ fields: 9 })).kind, 'rejected');
+  for (const me of [ann, bob]) me.session.close();
+  const [, call] = /confirm (\d+)/.exec(await studio.run(['erase', 'bob', '--in', '0', '--why', 'asked'])) ?? [];
+  const key = (await studio.start(['key', 'ole', '--all']).out).trim();
+  const url = `http://127.0.0.1:${portOf(live)}/v1/call/staff.confirm?confirms=${call}`;
+  assert.ok((await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${key}` } })).ok);
+  await studio.backedUp();
+  return live;
+}
+
+/** Checks the data from the first answer on. Then Ann harvests once more, by the good code. */
+async function assertRestored(studio: Studio, world: Up, harvests: number): Promise<void> {
+  await until(world, allUp);
+  const ann = await studio.player(world, 'ann');
+  assert.equal(await ann.cards.of({ owner: 2 }).orThrow(), '');
+  const mottoes = async (player: string) =>
+    (await studio.run(['export', player, '--why', 'a test', '--data', world.folder])).match(/\w+ was here/g) ?? [];
+  assert.deepEqual(await mottoes('2'), []);
+  assert.ok((await mottoes('1')).length >= 2);
+  assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), harvests + 1);
+  ann.session.close();
+}
+
+async function lookAtCopy(studio: Studio, live: Up): Promise<void> {
+  const copy = studio.start(studio.words('dev --at 14:05'), '.bluemarble-past');
+  await assertRestored(studio, copy, 2);
+  const [ofCopy, ofLive] = [copy, live].map(({ folder }) => readFileSync(join(folder, 'world.key')));
+  assert.notDeepEqual(ofCopy, ofLive);
+  await until(copy, ({ troubles }) => troubles.some(({ about }) => about === 'copy'));
+  assert.equal(await end(copy, 'SIGTERM'), 0, await copy.out);
+  assert.equal(existsSync(copy.folder), false);
+  assert.equal((await withBackupAt(studio.bucket, listBackup)).length, 1);
+}
+
+async function assertRefusals(studio: Studio): Promise<void> {
+  const refused = (...words: string[]) => studio.run(['up', '--data', 'restored', '--backup', ...words], 2);
+  assert.match(await refused(studio.bucket), /A world still writes to this backup/);
+  assert.match(await refused(studio.bucket, '--trial', '--at', '3d ago'), /outside the retention/);
+  const damaged = join(studio.project, 'damaged');
+  cpSync(studio.bucket, damaged, { recursive: true, filter: (file) => !/\/\.[^/]*$/.test(file) });
+  for (const file of globSync(`${damaged}/logs/**`)) if (statSync(file).isFile()) truncateSync(file, 20);
+  assert.match(await refused(damaged, '--trial', '--at', studio.names['14:05'] ?? ''), /damaged/);
+  assert.equal(existsSync(join(studio.project, 'restored')), false);
+}
+
+async function goBackWholly(studio: Studio): Promise<Up> {
+  await studio.run(studio.words('down --all'));
+  // A service file names the bad code, and repeats the command at each start.
+  studio.save(BAD);
+  const words = [...studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored'), '--world', 'world.ts'];
+  const killed = studio.start(words, 'restored');
+  await waitUntil('the restore has begun', () => globSync(`${killed.folder}/{.from-backup.partial,world.json}`).length > 0);
+  await end(killed, 'SIGKILL');
+  const first = studio.start(words, 'restored');
+  await assertRestored(studio, first, 2);
+  assert.equal(await end(first, 'SIGTERM'), 0, await first.out);
+  assert.match(await studio.run(['up', '--backup', studio.bucket, '--data', 'restored'], 2), /has a world already/);
+  const again = studio.start(words, 'restored');
+  await assertRestored(studio, again, 3);
+  return again;
+}
+
+async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
+  await studio.backedUp();
+  const pids = pidsOf(await until(world, allUp));
+  world.process.kill('SIGSTOP');
+  for (const pid of pids) process.kill(pid, 'SIGKILL');
+  await end(world, 'SIGKILL');
+  for (const name of ['restored', '.bluemarble', 'world.ts']) rmSync(join(studio.project, name), { recursive: true });
+  const back = studio.start(studio.words('up --backup s3://my-bucket/my-game --data restored'), 'restored');
+  await assertRestored(studio, back, 4);
+  const history = await studio.run(['audit', 'player', '1', '--data', 'restored']);
+  assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
+  // The exit code says that all goods add up, and that all copies agree.
+  assert.equal(await end(back, 'SIGTERM'), 0, await back.out);
+  console.log(await back.err, await back.out);
+}
+
+test('the runbook takes a bad publish back, and brings a lost world back', { skip: untilNight }, async (t) => {
+  const studio = new Studio(t);
+  const live = await playUntilBadPublish(studio);
+  await lookAtCopy(studio, live);
+  await assertRefusals(studio);
+  await loseAllDisks(studio, await goBackWholly(studio));
+});
