@@ -86,7 +86,9 @@ async function runPast(options: DevOptions, command: Command, script: string): P
     isJson: options.json,
   };
   const ports = { terminal: openTerminal(), clock, entropy, script };
-  process.exitCode = await besidePage({ ...options, data: copy.folder }, (servePage) => runCopy({ ...copy, servePage }, ports));
+  process.exitCode = await besidePage({ ...options, data: copy.folder }, (servePage) =>
+    runCopy({ ...copy, servePage }, ports),
+  );
 }
 
 async function run(file: string, { port, page, data, reset: isAnew, json: isJson }: DevOptions): Promise<void> {

@@ -211,6 +211,10 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     await ports.close();
     folder.release();
   });
+  await reportReady(node, logger, parent);
+}
+
+async function reportReady(node: WorldNode, logger: OwnedLogger, parent: ParentLink | undefined): Promise<void> {
   await node.whenReady();
   logger.log('info', 'ready', { pid: process.pid });
   parent?.report({ kind: 'ready', pid: process.pid });

@@ -47,7 +47,9 @@ export async function runCopy({ of, at, ...options }: CopyOptions, ports: RunPor
     throw new StartError(`Another world uses ${folder}. End it, or run this command in another folder.`);
   removeFolder(folder);
   await beginFromBucket({ ...source, at, folder, isSealed: true }, ports);
-  ports.terminal.note(`To reach the copy, add --data ${shellWord(relative('', folder))} to a command. Ctrl-C deletes it.\n`);
+  ports.terminal.note(
+    `To reach the copy, add --data ${shellWord(relative('', folder))} to a command. Ctrl-C deletes it.\n`,
+  );
   const plain = { topologyFile: undefined, worldFile: undefined, trialMs: undefined, forMs: undefined };
   try {
     return await runUp({ ...options, ...plain, players: 0, seed: 1, isWan: false, startMs: RESTORED_START_MS }, ports);

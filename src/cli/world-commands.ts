@@ -181,7 +181,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
     process.exitCode = await dryRun(settings, ports);
     return;
   }
-  const from = backup === undefined ? undefined : { ...settings, address: backup, at: options.at, isSealed: options.trial };
+  const from =
+    backup === undefined ? undefined : { ...settings, address: backup, at: options.at, isSealed: options.trial };
   const restoredMs = from && (await (await import('./restore-options.ts')).beginFrom(from, ports));
   const run = {
     ...settings,
@@ -257,7 +258,10 @@ function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | un
 }
 
 /** Gives `run` a function that serves the game's page, and closes the page when the run ends. */
-export async function besidePage({ page, data }: Pick<UpOptions, 'page' | 'data'>, run: (servePage?: ServePage) => Promise<number>): Promise<number> {
+export async function besidePage(
+  { page, data }: Pick<UpOptions, 'page' | 'data'>,
+  run: (servePage?: ServePage) => Promise<number>,
+): Promise<number> {
   if (page === undefined) return run();
   const { openGamePage } = await import('../adapters/node/http/game-page.ts');
   let served: GamePage | undefined;

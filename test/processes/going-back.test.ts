@@ -52,7 +52,11 @@ class Studio {
 
   start(words: readonly string[], folder = '.bluemarble'): Up {
     const env = { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) };
-    const child = spawn(process.execPath, [...PROGRAM, ...words], { cwd: this.project, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(process.execPath, [...PROGRAM, ...words], {
+      cwd: this.project,
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     this.#t.after(() => child.kill('SIGKILL'));
     return { process: child, folder: join(this.project, folder), out: text(child.stdout), err: text(child.stderr) };
   }
@@ -98,7 +102,10 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   const at = `${IN_ZONE.lat / 1e7},${IN_ZONE.lon / 1e7}`;
   await studio.run(['zone', 'split', 'eu', '--at', at, '--km', '1', '--no-simulation']);
   const [ann, bob] = [await studio.player(live, 'ann'), await studio.player(live, 'bob')];
-  for (const [me, motto] of [[ann, 'ann was here'], [bob, 'bob was here']] as const) {
+  for (const [me, motto] of [
+    [ann, 'ann was here'],
+    [bob, 'bob was here'],
+  ] as const) {
     await me.farm.harvest({ fields: 2 }).orThrow();
     await me.position.enter(IN_ZONE).orThrow();
     await me.signs.put({ place: IN_ZONE, motto }).orThrow();
@@ -157,9 +164,16 @@ async function goBackWholly(studio: Studio): Promise<Up> {
   await studio.run(studio.words('down --all'));
   // A service file names the bad code, and repeats the command at each start.
   studio.save(BAD);
-  const words = [...studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored'), '--world', 'world.ts'];
+  const words = [
+    ...studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored'),
+    '--world',
+    'world.ts',
+  ];
   const killed = studio.start(words, 'restored');
-  await waitUntil('the restore has begun', () => globSync(`${killed.folder}/{.from-backup.partial,world.json}`).length > 0);
+  await waitUntil(
+    'the restore has begun',
+    () => globSync(`${killed.folder}/{.from-backup.partial,world.json}`).length > 0,
+  );
   await end(killed, 'SIGKILL');
   const first = studio.start(words, 'restored');
   await assertRestored(studio, first, 2);

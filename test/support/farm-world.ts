@@ -5,7 +5,7 @@ const motto = { motto: t.visibleText(40) };
 
 const farm = feature('linearizable', {
   holdings,
-  crops: table({ player: t.player.key, harvests: t.counter }),
+  crops: table({ player: t.player.key, harvests: t.counter }).ownedBy('player'),
 })
   .commands({
     harvest: takes({ fields: t.int(1, 9) }, ({ holdings, crops, player }, { fields }) => {
@@ -15,10 +15,11 @@ const farm = feature('linearizable', {
   })
   .queries({ mine: ({ crops, player }) => crops.get(player)?.harvests ?? 0 });
 
-const signs = feature('regional', { signs: table({ id: t.id, place: t.place.seen, author: t.player, ...motto }) })
-  .commands({
-    put: takes({ place: t.place, ...motto }, ({ signs, player }, sign) => signs.insert({ ...sign, author: player }).id),
-  });
+const signs = feature('regional', {
+  signs: table({ id: t.id, place: t.place.seen, author: t.player, ...motto }),
+}).commands({
+  put: takes({ place: t.place, ...motto }, ({ signs, player }, sign) => signs.insert({ ...sign, author: player }).id),
+});
 
 const cards = feature('convergent', { cards: table({ player: t.player.key, ...motto }) })
   .commands({ write: takes(motto, ({ cards, player }, card) => void cards.put({ player, ...card })) })

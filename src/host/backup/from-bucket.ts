@@ -6,7 +6,15 @@
 import { s3Address } from '../../adapters/buckets/address.ts';
 import { finishFolder, moveInto } from '../../adapters/node/files/backup-files.ts';
 import { keepFolderOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
-import { hasFile, makeFolder, namesIn, publishJson, readJson, removeFile, removeFolder } from '../../adapters/node/files/process-files.ts';
+import {
+  hasFile,
+  makeFolder,
+  namesIn,
+  publishJson,
+  readJson,
+  removeFile,
+  removeFolder,
+} from '../../adapters/node/files/process-files.ts';
 import { serveControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
@@ -52,7 +60,9 @@ export async function beginFromBucket(start: BucketStart, ports: RestorePorts): 
   const isNew = !hasFile(folder);
   if (!hasFile(`${folder}/${WHOLE}`) && findWorld(folder) !== undefined) return continueRestored(start, ports);
   if (start.hasLayout === true)
-    throw new StartError('A continuous backup brings its own nodes, all on this machine. Leave --only and --topology out.');
+    throw new StartError(
+      'A continuous backup brings its own nodes, all on this machine. Leave --only and --topology out.',
+    );
   const inUse = `Another command is using ${folder}. Wait until it has ended, or choose another folder with --data.`;
   const busy = async (): Promise<object> => ({ kind: 'refused', sentence: 'The world is being restored.' });
   const lock = await serveControl({ folder: makeFolder(folder), inUse }, busy);
@@ -75,7 +85,8 @@ function commandOf({ address, at, isSealed }: BucketStart): object {
 function continueRestored(start: BucketStart, { terminal }: RestorePorts): void {
   const { folder } = start;
   const file = readJson(folder, RESTORED_FILE);
-  const { to, ...command }: Readonly<Record<string, unknown>> = file.kind === 'json' ? { ...(file.value as object) } : {};
+  const { to, ...command }: Readonly<Record<string, unknown>> =
+    file.kind === 'json' ? { ...(file.value as object) } : {};
   if (JSON.stringify(command) !== JSON.stringify(commandOf(start))) throw hasWorldAlready(folder);
   terminal.note(
     `This world was already restored to ${String(to)}, so it continues. To restore again, name a new folder with --data.\n`,

@@ -67,16 +67,19 @@ export async function withPastWorld<Result>(
 /** Throws `StartError` if there is no address. */
 export function pastSource({ folder, address: given, atMs }: PastOptions): PastSource {
   const world = operatedWorld(folder);
-  const backup = world && withKeptTopologies(world).topology.backup;
-  const address = given ?? backup?.to;
-  if (address !== undefined) return { address, atMs, timeline: backup?.timeline?.id };
+  const topology = world && withKeptTopologies(world).topology;
+  const address = given ?? topology?.backup?.to;
+  if (address !== undefined) return { address, atMs, timeline: topology?.timeline?.id };
   throw new StartError(
     `${folder} has no world with a continuous backup. Name the backup with --backup, or the world with --data.`,
   );
 }
 
 /** Opens the bucket while `work` runs. A fault of the backup becomes a `StartError`. */
-export async function withBackupAt<Result>(address: string, work: (bucket: Bucket) => Promise<Result>): Promise<Result> {
+export async function withBackupAt<Result>(
+  address: string,
+  work: (bucket: Bucket) => Promise<Result>,
+): Promise<Result> {
   const bucket = openBucket(address);
   try {
     return await work(bucket);

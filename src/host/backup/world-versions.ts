@@ -16,7 +16,11 @@ export interface WorldVersion<Facts = World> {
 }
 
 /** Returns a timeline's versions as worlds in `folder`, the oldest first. */
-export async function fetchVersions(bucket: Bucket, timeline: string, folder: string): Promise<readonly WorldVersion[]> {
+export async function fetchVersions(
+  bucket: Bucket,
+  timeline: string,
+  folder: string,
+): Promise<readonly WorldVersion[]> {
   const versions: WorldVersion[] = [];
   for (const { atMs, fetch } of await listFacts(bucket, timeline))
     versions.push({ atMs, world: parseWorld(folder, await fetch()) });

@@ -122,7 +122,10 @@ function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restorin
   return entries;
 }
 
-function folderOf({ folder, topology }: { readonly folder: string; readonly topology: Topology }, node: NodeId): string {
+function folderOf(
+  { folder, topology }: { readonly folder: string; readonly topology: Topology },
+  node: NodeId,
+): string {
   return `${folder}/${nodeName(topology, node)}`;
 }
 

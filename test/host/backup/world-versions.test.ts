@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { versionAt } from '../../../src/host/backup/world-versions.ts';
 
-const versions = ['good', 'bad', 'good'].map((digest, at) => ({ atMs: 100 * (at + 1), world: { at, own: { digest } } }));
+const versions = ['good', 'bad', 'good'].map((digest, at) => ({
+  atMs: 100 * (at + 1),
+  world: { at, own: { digest } },
+}));
 const chosen = (atMs: number, ...running: string[]): number => versionAt(versions, atMs, new Set(running)).at;
 
 test('the time decides while no log names its code', () => {
@@ -15,7 +18,10 @@ test('a publish that no log has taken is left out, and one that was recorded lat
 });
 
 test('a publish or a rollback that some logs have taken is finished', () => {
-  assert.deepEqual([199, 201, 299, 301].map((atMs) => chosen(atMs, 'good', 'bad')), [1, 1, 2, 2]);
+  assert.deepEqual(
+    [199, 201, 299, 301].map((atMs) => chosen(atMs, 'good', 'bad')),
+    [1, 1, 2, 2],
+  );
 });
 
 test('code that no version names is refused', () => {
