@@ -69,6 +69,7 @@ const HOST_FOLDERS = [
   'repair',
   'hangs',
   'publish',
+  'replay',
   'joining',
   'growth',
   'invites',

@@ -6,6 +6,7 @@ import { type Decision, done, InvalidInputError, invariant, rejected } from '../
 import { copyTemplate, flatCopy } from '../base/flat-copy.ts';
 import { playerId } from '../base/id.ts';
 import { addSteps, STEPS_OF } from '../base/step-budget.ts';
+import { callWatcher } from '../base/rule-call.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { EntryContext, Surroundings } from '../world/feature.ts';
 import { type CheckedRule, reach } from '../world/findings/rule-reach.ts';
@@ -103,6 +104,7 @@ function runAtomically(
     decision = reach.endWith(cause);
   }
   decision = reach.end() ?? decision;
+  callWatcher?.decided(decision);
   if (decision.kind === 'rejected') takeBack();
   return decision;
 }

@@ -4,6 +4,8 @@
 import { supports } from '../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { StepLimitError, withinBudget } from '../base/step-budget.ts';
+import { type ArgumentShape, noteCall, noted } from '../base/rule-call.ts';
+import { formOf } from '../wire/schema.ts';
 import {
   type Command,
   command,
@@ -104,6 +106,7 @@ function withGoods(o: Described, run: Run, options: RuleOptions, made: Command<F
   const apply: typeof made.apply = (state, args, context) => {
     // The player may have left while the economy reserved the cost.
     if (isOutside?.(state, context.player) === true) return rejected(NOT_HERE);
+    noteCall(options.at, context.player, args, made.args);
     return runRule(state, context, options, (given) => runCostly(state, run, given, args));
   };
   return withCost(made, { costs: run.costs, options, apply });
@@ -173,7 +176,9 @@ export function takerOf(
 ): EventTaker<FeatureState> {
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
+  const valueShape = shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
   const plain = taker(event, (state: FeatureState, value, context) => {
+    noted.shape = valueShape;
     const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
     const needsGoods = travel !== undefined && (Object.keys(travel).length > 0 || !supports(o.plan, 'empty-spends'));
     if (needsGoods && waitsForSpending({ taker: o.name, event, value }, travel, context)) return;
@@ -207,6 +212,7 @@ interface DueRule extends DueRun {
   readonly options: RuleOptions;
   /** Its rows travel under this name. */
   readonly table: string;
+  readonly rowShape: ArgumentShape;
 }
 
 interface DueTask {
@@ -229,9 +235,19 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
     }
     const name = earlier === 0 ? rule.at : `${rule.at}#${earlier + 1}`;
     const options = { ...optionsOf(o, `${o.name}.${name}`), staysHere: true } as const;
-    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${rule.at.split('.')[0]}` });
+    const [part = ''] = rule.at.split('.');
+    const rowShape = shapeOfPart(o.plan.parts[part]);
+    rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${part}`, rowShape });
   }
   return rules;
+}
+
+/** Describes a table's rows or an event's values for reports, which name their first player. */
+function shapeOfPart(part: object | undefined): ArgumentShape {
+  const columns = Object.entries((part as { readonly columns?: Columns } | undefined)?.columns ?? {});
+  const [first = ''] = columns.find(([, column]) => column['~column'].personal?.kind === 'player') ?? [];
+  const fields = Object.fromEntries(columns.map(([name, column]) => [name, formOf(column['~column'].schema)]));
+  return { form: { kind: 'object', fields }, playerIn: (row: Row | null) => Number(row?.[first] ?? 0) };
 }
 
 /** A timer's own row counts as the first thing of its rule. */
@@ -285,6 +301,7 @@ export function waitingWork(o: Described): (state: FeatureState, entry: EntryCon
 function runDue(state: FeatureState, entry: Entry, { due, rule, work }: DueTask, guard?: ZoneGuard): boolean {
   const againMs = entry.nowMs + AGAIN_MS;
   state.call.tap?.due(due);
+  noteCall(rule.options.at, 0, due.row, rule.rowShape);
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
   const waitForRows = (): false => {

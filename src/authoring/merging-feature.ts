@@ -55,7 +55,12 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
     },
     events: plan.taken.map((taken) => takerOf(place, taken)),
   });
-  return { ...feature, pushes: pushesOf(plan.parts), shownTables: tablesShown(plan.parts, 'nobody') };
+  return {
+    ...feature,
+    pushes: pushesOf(plan.parts),
+    shownTables: tablesShown(plan.parts, 'nobody'),
+    rowsIn: (view, table) => (opened(view)[table] as MergedTable).all(),
+  };
 }
 
 /** Nobody else's copy has to come to the same by itself: what was changed travels. */

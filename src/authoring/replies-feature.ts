@@ -10,6 +10,7 @@
 //    need a row that has left, the request joins the player's partition, and the reply follows that row.
 import { type Decision, done, InvalidInputError, invariant, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
+import { noteCall } from '../base/rule-call.ts';
 import { decodeReply, encodeReply } from '../wire/calls/command.ts';
 import { type CommandId, encodeEvent } from '../wire/events/events.ts';
 import {
@@ -263,6 +264,7 @@ function runReplied(
   const entry = { ...context, player: playerId(open.player) };
   // Each rule gets its own copy, so that none changes the player's answer.
   const copy: unknown = JSON.parse(JSON.stringify(outcome));
+  noteCall(options.at, open.player, { outcome, args });
   runRule(state, entry, options, (given) => run(given, copy, args));
   if (state.call.isCrowded)
     throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');

@@ -4,6 +4,7 @@
 // each rule with its look. A row whose time has passed meanwhile, or that is gone, is passed over.
 import { supports } from '../base/api-level.ts';
 import { done, InvalidInputError, rejected } from '../base/errors.ts';
+import { noted } from '../base/rule-call.ts';
 import type { Shape } from '../wire/calls/call-shape.ts';
 import {
   NEAR_MAX,
@@ -67,7 +68,12 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
 function withPlayer<Rule extends DueRun>({ plan }: Described, rule: Rule, first: NearPlayer | undefined): Rule {
   if (rule.metres === undefined || !supports(plan, 'close-meetings')) return rule;
   // The primary may have looked under the former code, which needed no player.
-  return { ...rule, run: (context: object, row: object) => first && rule.run(context, row, first.player) };
+  const run = (context: object, row: object): unknown => {
+    if (first === undefined) return undefined;
+    noted.player = first.player;
+    return rule.run(context, row, first.player);
+  };
+  return { ...rule, run };
 }
 
 /** The primary finds nobody if `locates` throws. So it runs again within the rule, where the log reports the error. */

@@ -3,6 +3,7 @@
 // `logged-feature.ts` and `merging-feature.ts` use it for each feature that has queries. A query is run with a context
 // that notes what it reads. So a gateway knows when to ask again, and whether other players may see the same result.
 import { type Decision, done, InvalidInputError, rejected } from '../base/errors.ts';
+import { noteCall } from '../base/rule-call.ts';
 import type { GroupRefusal } from '../wire/calls/command.ts';
 import type { LookResult, LookRequest } from '../wire/clients/live-queries.ts';
 import { REGION_VISITS } from '../wire/accounts/region-visits.ts';
@@ -89,6 +90,7 @@ function lookAt<State>(
     return done({ isOwn: false, isTimed: false, reads: [], refused, isList: false, rows: [] });
   }
   begin();
+  noteCall(`${name}.${call}`, player, said, shape.args);
   const result = reach.run(() =>
     answerOf(
       run,

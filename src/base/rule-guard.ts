@@ -3,6 +3,7 @@
 // `authoring` says when a rule runs. Processes that load a studio's code replace clock, chance and all that waits by guards
 // for good (`adapters/node/code/module-file`): that costs a rule 20 ns. The simulator puts them in place for each rule and takes
 // them out again, which costs 2.5 us and leaves a test's own process alone.
+import { noteThrown } from './rule-call.ts';
 import { stackFrom } from './errors.ts';
 import { abandonRuns, beginRun, endRun, enterRule, runDepth } from './running-rule.ts';
 
@@ -62,6 +63,9 @@ export function duringRule<Result, Given = undefined>(
   try {
     if (outer === '') enterRule(name);
     return run(given as Given);
+  } catch (cause) {
+    noteThrown(cause);
+    throw cause;
   } finally {
     if (isOwnRun) endRun();
     underWay = outer;

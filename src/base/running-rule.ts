@@ -2,6 +2,7 @@
 //
 // A log's state machine and `rule-guard.ts` write the marks. A node's watchdog reads them from another thread, so it can
 // name a rule that never returns (`adapters/node/processes/watchdog.ts`). No decision reads the marks.
+import { noted } from './rule-call.ts';
 
 /** The place of each mark. `run` numbers the entry or query under way, and is 0 between them. */
 export const MARK = {
@@ -82,6 +83,11 @@ export function endRun(): void {
   if (marks[MARK.slowRun] === runs) watcher?.slowRunEnded();
 }
 
+/** Returns whether the run under way is a log's entry or query. */
+export function isInLog(): boolean {
+  return isEntry || marks[MARK.log] !== 0;
+}
+
 /** Ends the runs that were cut off before their `endRun`. `depth` runs are still under way. */
 export function abandonRuns(depth: number): void {
   runDepth = depth;
@@ -93,6 +99,11 @@ export function abandonRuns(depth: number): void {
  * is 0 outside their handlers. Throws if the call is skipped.
  */
 export function enterCall(name: string, player: number, event: number): void {
+  // Work that notes no call must not pass for the one before it.
+  noted.serial += 1;
+  noted.at = name;
+  noted.player = player;
+  noted.args = undefined;
   caller = player;
   eventPlace = event;
   marks[MARK.player] = player;

@@ -149,7 +149,11 @@ function sentenceOf(news: News): string {
     case 'refused':
       return `${here(news.file)} changed nothing, and the world goes on as it was: ${news.why}`;
     case 'threw':
-      return `${news.call} threw ${news.error}${news.place === undefined ? '' : ` (${here(news.place)})`}`;
+      return (
+        `${news.call} threw ${news.error}${news.place === undefined ? '' : ` (${here(news.place)})`}` +
+        (news.advice === undefined ? '' : `\n  ${news.advice}`)
+      );
+    case 'printed':
     case 'not-kept':
     case 'warning':
     case 'type-error':

@@ -23,6 +23,7 @@ import { mayPass, StartError } from '../adapters/node/start-error.ts';
 import { openTap } from '../adapters/node/files/drill-files.ts';
 import { CorruptionError, ForeignDataError } from '../base/errors.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
+import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
 import { awaitOwedErasures } from '../host/backup/owed-erasures.ts';
 import { keepForgetting } from '../host/forgetting.ts';
@@ -150,6 +151,7 @@ type FolderPorts =
   | 'openBooks'
   | 'history'
   | 'openOutcomes'
+  | 'keepFailedCall'
   | 'openStore'
   | 'setStoreAside'
   | 'setCopyAside';
@@ -371,6 +373,7 @@ function foldersOf(
     openBooks: (group) =>
       history.open(group, (cause) => logger.log('error', 'books-not-written', { group, cause: String(cause) })),
     openOutcomes: () => openFolder(join(folder, OUTCOMES_FOLDER), (sentence) => endBroken(logger, sentence)),
+    keepFailedCall: openFailedCalls(folder, (cause) => logger.log('warn', 'call-not-kept', { cause: String(cause) })),
     openStore: () => openCopyFolder(join(folder, STORE_NAME), STORE_NAME, { world, logger }),
     setStoreAside: () => setAside(folder, STORE_NAME),
     setCopyAside: (region) => setAside(join(folder, COPIES_FOLDER), region),

@@ -11,6 +11,7 @@ import type { ServePage } from '../host/up.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
 import { enginesOf } from './engines.ts';
 import { gatewaysOf } from './feature-commands.ts';
+import { replayCommand } from './replay-command.ts';
 import {
   type AskOptions,
   askWorld,
@@ -321,15 +322,5 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action((options: AskOptions) => askWorld({ kind: 'page' }, options));
-  program
-    .command('replay')
-    .summary('replay a fault test in the browser')
-    .description('Shows a recording of a fault test, or of minutes that you saved in the dashboard, until Ctrl-C.')
-    .argument('<file>', 'a recording: *-story.jsonl', folder)
-    .option('--port <n>', 'the port; if it is in use, another one is chosen', wholeNumber(PORT_MIN, PORT_MAX), PORT)
-    .addHelpText('after', `\nExample:\n  bluemarble replay bluemarble-chaos/seed-7-story.jsonl\n${EXIT_HELP}`)
-    .action(async (file: string, { port }: { readonly port: number }) => {
-      const { replayStory } = await import('../host/page/open-page.ts');
-      await replayStory({ file, port }, openTerminal());
-    });
+  replayCommand(program, wholeNumber(PORT_MIN, PORT_MAX));
 }

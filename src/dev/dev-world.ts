@@ -10,6 +10,7 @@ import { API_LEVEL } from '../base/api-level.ts';
 import { invariant } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
 import { takeReachedLimits } from '../base/reached-limits.ts';
+import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { openIssuers } from '../adapters/issuers/open-issuers.ts';
 import { changeInPlace } from '../host/publish/publishing.ts';
 import type { WorldFile } from '../host/code/world-file.ts';
@@ -24,7 +25,7 @@ import { SavedCode } from '../services/topology/saved-code.ts';
 import { logFeaturesOf, type NodePlan, type Topology } from '../services/topology/topology.ts';
 import { worldFeatures } from '../presets/registry.ts';
 import { checkedFeature } from '../world/findings/checked-feature.ts';
-import { isOwnFeature } from '../world/stock-mark.ts';
+import type { Fault } from '../world/entry-work.ts';
 import type { Feature } from '../world/feature.ts';
 import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.ts';
 
@@ -36,7 +37,10 @@ export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'loadLand' 
   readonly version: string;
   readonly basePort: number;
   readonly folder: DevFolder;
-  readonly threw: Threw;
+  /** Gets each exception of a studio's code. `keep` lets `bluemarble replay` find a call that has no entry. */
+  threw(fault: Fault, keep?: () => void): void;
+  /** Gets each line that a rule prints. */
+  printed?(line: string): void;
   /** Gets the sentence about a limit that has dropped or cut something. */
   reachedLimit?(text: string): void;
 }
@@ -55,7 +59,7 @@ export class DevWorld {
     this.#o = options;
     this.#links = new ProcessLinks(options.clock);
     this.#issuers = openIssuers(options);
-    this.#code = new SavedCode((digest) => this.#reported(options.folder.featuresOf(digest)));
+    this.#code = new SavedCode((digest) => this.#checked(options.folder.featuresOf(digest)));
   }
 
   /** As it is by now; nodes of the first one stay. */
@@ -125,13 +129,13 @@ export class DevWorld {
     await Promise.all(nodes.map((node) => node.stop()));
   }
 
-  #reported(features: readonly Feature[]): readonly Feature[] {
-    return worldFeatures(features).map((feature) => reportedRules(checkedFeature(feature, API_LEVEL), this.#o.threw));
+  #checked(features: readonly Feature[]): readonly Feature[] {
+    return worldFeatures(features).map((feature) => checkedFeature(feature, API_LEVEL));
   }
 
   /** Throws `StartError` for what the world can't have. */
   #changeTo(file: WorldFile, wasInForce: boolean): Save {
-    this.#code.keep(file.digest, this.#reported(file.features));
+    this.#code.keep(file.digest, this.#checked(file.features));
     const {
       folder: { world },
       basePort,
@@ -166,7 +170,10 @@ export class DevWorld {
     const features = this.#code.featuresOf(file.digest);
     for (const plan of topology.nodes) {
       const given = { topology, features, studio, node: plan.id, ports: this.#portsOf(plan, topology) };
-      this.#nodes.set(plan.id, startWorldNode(given, this.#o.version));
+      // The node's log has a call only once in ten seconds, which is too seldom for somebody who has just changed it.
+      const threw = (fault: Fault): void =>
+        this.#o.threw(fault, () => fault.place && given.ports.keepFailedCall?.(fault.place));
+      this.#nodes.set(plan.id, startWorldNode(given, this.#o.version, { threw, printed: this.#o.printed }));
     }
   }
 
@@ -184,6 +191,9 @@ export class DevWorld {
     return {
       ...this.#o,
       ...folder.portsOf(plan),
+      keepFailedCall: openFailedCalls(`${folder.path}/${plan.name}`, (cause) =>
+        this.#o.reachedLimit?.(`A failed call can't be kept for \`bluemarble replay\`: ${String(cause)}`),
+      ),
       issuers: this.#issuers,
       logger: this.#logger,
       peers: this.#links.join(plan.id),
@@ -194,45 +204,11 @@ export class DevWorld {
 
   readonly #logger: Logger = {
     log: (_level, event, facts = {}) => {
-      if (event === 'feature-threw') this.#o.threw(String(facts['at']), facts['stack']);
       if (event === 'limit-reached') this.#o.reachedLimit?.(String(facts['text']));
-      if (event === 'store-log-in-threw') this.#o.threw(`logIns.${String(facts['service'])}`, facts['where']);
+      if (event === 'store-log-in-threw')
+        this.#o.threw({ log: '', at: `logIns.${String(facts['service'])}`, cause: facts['where'] });
     },
   };
-}
-
-// A studio's rules in a world that is being written: their author hears at once what one threw. Nodes report a call that
-// throws once in ten seconds, which is too seldom for somebody who has just mended it. Rules do the same as without it.
-
-/** `at`: the call. Each copy of a log throws its own. */
-type Threw = (at: string, cause: unknown) => void;
-
-function reportedRules(feature: Feature, threw: Threw): Feature {
-  if (!isOwnFeature(feature)) return feature;
-  const { name, commands, queries } = feature;
-  const notifying = <Rule extends (...words: never[]) => unknown>(call: string, rule: Rule): Rule =>
-    ((...words: Parameters<Rule>) => {
-      try {
-        return rule(...words);
-      } catch (cause) {
-        threw(`${name}.${call}`, cause);
-        throw cause;
-      }
-    }) as Rule;
-  // Its own methods may stand in its prototype.
-  return Object.create(feature, {
-    commands: {
-      value: mapped(commands, (command, call) => ({ ...command, apply: notifying(call, command.apply.bind(command)) })),
-    },
-    queries: { value: mapped(queries, (query, call) => ({ ...query, read: notifying(call, query.read.bind(query)) })) },
-  }) as Feature;
-}
-
-function mapped<Call>(
-  calls: Readonly<Record<string, Call>>,
-  reported: (call: Call, name: string) => Call,
-): Readonly<Record<string, Call>> {
-  return Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, reported(call, name)]));
 }
 
 // Links between nodes of one process: the `Peers` port without sockets. A frame arrives when the loop next runs, and none

@@ -1,6 +1,9 @@
 // What an author sees of a world that takes each saved file: when one is in force, and what is wrong with it.
 //
 // `cli/dev.ts` runs it until Ctrl-C. Only the first file of a new world must be right: later the world goes on as it was.
+import { shellWord } from '../base/shell-word.ts';
+import type { Fault } from '../world/entry-work.ts';
+import { callClause, type CallFacts, reportOf } from '../world/fault-report.ts';
 import { cellOf, PARCEL_RESOLUTION } from '../adapters/earth/land.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openHttp } from '../adapters/node/http/http.ts';
@@ -45,7 +48,15 @@ export type News =
   | { readonly kind: 'ready'; readonly address: string; readonly page: string; readonly folder: string }
   | { readonly kind: 'saved'; readonly file: string; readonly tookMs: number; readonly players: number }
   | { readonly kind: 'refused'; readonly file: string; readonly why: string }
-  | { readonly kind: 'threw'; readonly call: string; readonly error: string; readonly place: string | undefined }
+  | ({
+      readonly kind: 'threw';
+      readonly call: string;
+      readonly error: string;
+      readonly place: string | undefined /** Says how to run the call again. */;
+      readonly advice?: string | undefined;
+    } & CallFacts)
+  /** A rule called `console.log`. */
+  | { readonly kind: 'printed'; readonly text: string }
   /** The code reads a file that the world doesn't keep, such as a secret. */
   | { readonly kind: 'not-kept'; readonly text: string }
   /** The file is valid, but probably has a mistake. */
@@ -143,7 +154,7 @@ export class Development {
 
   /** Shows an error of work that the author's code left running. */
   showStray(cause: unknown): void {
-    this.#threw('code outside of rules', cause);
+    this.#threw({ log: '', at: 'code outside of rules', cause });
   }
 
   #worldIn(folder: DevFolder): DevWorld {
@@ -162,7 +173,8 @@ export class Development {
       secrets: openSecrets(folder.key),
       parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
       loadLand: () => isLand,
-      threw: (call, cause) => this.#threw(call, cause),
+      threw: (fault, keep) => this.#threw(fault, keep),
+      printed: (text) => this.#o.notify({ kind: 'printed', text }),
       reachedLimit: (text) => this.#showOnce(text, { kind: 'warning', text }),
     });
   }
@@ -230,11 +242,15 @@ export class Development {
     });
   }
 
-  #threw(call: string, cause: unknown): void {
-    const stack = cause instanceof Error ? (cause.stack ?? String(cause)) : String(cause);
+  #threw(fault: Fault, keep?: () => void): void {
+    const { stack, ...report } = reportOf(fault, 'secrets');
     const [error = ''] = stack.split('\n');
-    const place = studioSourceLocation(stack);
-    this.#showOnce(`${call} ${error} ${place}`, { kind: 'threw', call, error, place });
+    const place = studioSourceLocation(typeof fault.cause === 'string' ? fault.cause : stack);
+    const key = `${fault.at} ${error} ${place}`;
+    if (!this.#shown.has(key) && this.#shown.size < SHOWN_MAX) keep?.();
+    const command = `bluemarble replay ${report.entry} --data ${shellWord(this.#o.folder)}`;
+    const advice = report.entry && `To run the call${callClause(report)} again: ${command}`;
+    this.#showOnce(key, { kind: 'threw', call: fault.at, ...report, error, place, advice });
   }
 
   #showOnce(key: string, news: News): void {

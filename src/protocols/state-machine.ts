@@ -30,6 +30,8 @@ export interface AppliedEntry {
   readonly index: number;
   /** The entry's term or epoch. It only names the entry in reports, and no decision may use it. */
   readonly term?: number;
+  /** This process appended the entry, so it logs what the entry's rules print. No decision may use it. */
+  readonly isOwn?: boolean;
   /** Stamped once by the leader that appended it; never runs backwards within a log. Unix ms. */
   readonly timeMs: number;
   readonly command: Uint8Array;

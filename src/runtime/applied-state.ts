@@ -272,14 +272,14 @@ export class AppliedState {
     return true;
   }
 
-  /** Applies some of what may be. Returns whether there was anything. */
-  apply(notify: Applied): boolean {
+  /** Applies some of what may be. Returns whether there was anything. `ledTerm` is the term that this copy leads. */
+  apply(notify: Applied, ledTerm?: number): boolean {
     if (this.#applied >= this.#log.commit) return false;
     const entries = this.#log.committedAfter(this.#applied, APPLY_ENTRIES_MAX);
     const { clock } = this.#o;
     const untilMs = clock.monotonicMs() + APPLY_MS_MAX;
     for (const entry of entries) {
-      this.#applyOne(entry, notify);
+      this.#applyOne(entry, notify, entry.term === ledTerm);
       if (clock.monotonicMs() >= untilMs) break;
     }
     return entries.length > 0;
@@ -406,11 +406,11 @@ export class AppliedState {
     return this.#isSaving || this.#isHashing || this.#isCopying;
   }
 
-  #applyOne(entry: Entry, notify: Applied): void {
+  #applyOne(entry: Entry, notify: Applied, isOwn: boolean): void {
     const { index, timeMs, data } = entry;
     this.passed(entry);
     if (entry.kind === 'command') {
-      const { reply, notices } = this.#o.machine.apply({ index, term: entry.term, timeMs, command: data });
+      const { reply, notices } = this.#o.machine.apply({ index, term: entry.term, timeMs, command: data, isOwn });
       this.#digest = digestWith(this.#digest, reply);
       notify(entry, notices, reply);
     } else {

@@ -339,7 +339,7 @@ export class ExternalLogGroup implements OperatedGroup, RuledLog {
       // As in `raft-group.ts`: an earlier leader may have told the others.
       if (entry.term === this.#head.leads && notices.length > 0) this.#o.onNotices(notices);
       this.#calls.applied(entry, reply);
-    });
+    }, this.#head.leads);
   }
 
   #turn(): boolean {

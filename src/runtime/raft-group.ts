@@ -309,7 +309,7 @@ export class RaftGroup implements OperatedGroup, RuledLog {
       this.#tap(entry, reply);
       if (entry.term === term && notices.length > 0) this.#options.notify(notices);
       this.#answer(entry, reply);
-    });
+    }, term);
     this.node.noteApplied(this.applied);
     return hasApplied;
   }

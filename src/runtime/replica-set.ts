@@ -455,11 +455,12 @@ export class ReplicaSet implements Group, RuledLog {
   }
 
   #apply(): boolean {
+    const ledEpoch = this.#copy.isPrimary ? this.#copy.promised : undefined;
     const hasApplied = this.#state.apply((entry, notices, reply) => {
       this.#tap(entry, reply);
       if (reply !== undefined) this.#proposals.applied(entry.index, reply);
       if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;
-    });
+    }, ledEpoch);
     if (hasApplied) this.#copy.noteApplied(this.#state.applied);
     return hasApplied;
   }

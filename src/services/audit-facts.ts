@@ -1,6 +1,7 @@
 // Collects the reports of a log's features: the answers of their operator queries without arguments.
 //
 // `auditor.ts` counts the public ones for `/v1/audit`, which needs no key. `host/code/log-trial` tries all of them before new rules are published.
+import { withoutOutput } from '../base/rule-output.ts';
 import type { Group } from '../runtime/group.ts';
 import { decodeReply, encodeQuery } from '../wire/calls/command.ts';
 import { decodeWith, encodeWith, nothing } from '../wire/schema.ts';
@@ -83,6 +84,7 @@ function add(facts: Facts, call: string, fact: unknown): void {
 
 /** `undefined` if a studio's feature refuses the query. */
 function read(group: Pick<Group, 'read'>, call: string, { value }: Query): unknown {
-  const reply = decodeReply(group.read(encodeQuery({ player: 0, call, args: encodeWith(nothing, null) })));
+  const request = encodeQuery({ player: 0, call, args: encodeWith(nothing, null) });
+  const reply = decodeReply(withoutOutput(() => group.read(request)));
   return reply.kind === 'done' ? decodeWith(value, reply.value) : undefined;
 }

@@ -3,34 +3,43 @@
 // The roles of nodes hand it to the state machines of their logs. Players can make a call throw as often as they
 // ask it, so each is logged once in a while; how often it threw stands in the trouble.
 import { ForeignDataError } from '../base/errors.ts';
+import { failedCall } from '../base/rule-call.ts';
+import { STORE_NAME } from './topology/store-plan.ts';
+import { callClause, type FaultReport, reportOf } from '../world/fault-report.ts';
 import { ERASURES_OF, FIND_PERSONAL } from '../wire/personal.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { NodeSetting } from './node-role.ts';
 
 const LOG_EVERY_MS = 10_000;
-/** Of what was thrown: a status stays readable, whatever a studio puts into an error. */
-const CAUSE_MAX = 500;
 const OF_STUDIO = 'your feature code failed in';
 
 export function failedFeatures({ ports, troubles, threw }: NodeSetting): (fault: Fault) => void {
   const { clock, logger } = ports;
   /** As many as there are calls in the logs of this node. */
-  const silentUntilMs = new Map<string, number>();
-  return (fault) => {
-    const { log, at, cause, isStock } = fault;
+  const logged = new Map<string, { readonly silentUntilMs: number; readonly trouble: string }>();
+  return (given) => {
+    const { log, at, cause, isStock, place } = given;
     // No code has failed here: the code of a removed feature is missing.
     if (at === FIND_PERSONAL && cause instanceof ForeignDataError)
       return troubles.report(ERASURES_OF + log, cause.message);
+    const fault = { ...given, call: failedCall(at, cause) };
     threw?.(fault);
-    const about = `${at} in ${log}`;
-    const what = textOf(cause);
-    troubles.report(about, isStock === true ? stockTrouble(at, what) : studioTrouble(at, what));
-    const nowMs = clock.monotonicMs();
-    if (nowMs < (silentUntilMs.get(about) ?? 0)) return;
-    silentUntilMs.set(about, nowMs + LOG_EVERY_MS);
-    const stack = cause instanceof Error ? (cause.stack ?? what) : what;
-    if (isStock === true) logger.log('error', 'stock-feature-threw', { log, at, stack });
-    else logger.log('error', 'feature-threw', { log, at, stack });
+    // A zone has its region's name for its rules, but its own for operators.
+    const about = `${at} in ${place === undefined || log === STORE_NAME ? log : place.log}`;
+    const [last, nowMs] = [logged.get(about), clock.monotonicMs()];
+    const isSilent = last !== undefined && nowMs < last.silentUntilMs;
+    // The trouble must name a call that the node has kept.
+    if (isSilent && place?.unlogged !== undefined) return troubles.report(about, last.trouble);
+    const report = reportOf(fault, 'texts');
+    const trouble = isStock === true ? stockTrouble(at, report) : studioTrouble(at, report);
+    troubles.report(about, trouble);
+    if (isSilent) return;
+    logged.set(about, { silentUntilMs: nowMs + LOG_EVERY_MS, trouble });
+    if (place?.unlogged !== undefined) ports.keepFailedCall?.(place);
+    const { stack, player, args, entry } = report;
+    const facts = { log, at, player, args, entry, replay: entry && `bluemarble replay ${entry}`, stack };
+    if (isStock === true) logger.log('error', 'stock-feature-threw', facts);
+    else logger.log('error', 'feature-threw', facts);
   };
 }
 
@@ -39,20 +48,14 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
   troubles.endAll((about, text) => about.endsWith(` in ${log}`) && text.startsWith(OF_STUDIO));
 }
 
-function studioTrouble(at: string, what: string): string {
-  return `${OF_STUDIO} ${at}: ${what}. The call was rolled back. Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+function studioTrouble(at: string, report: FaultReport): string {
+  return `${OF_STUDIO} ${at}: ${report.error}. The call${callClause(report)} was rolled back.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
 }
 
-function stockTrouble(at: string, what: string): string {
-  return `BlueMarble's own code failed in ${at}: ${what}. The call was rolled back, and other calls go on. Report this bug with the stack trace from log.jsonl, event stock-feature-threw`;
+function stockTrouble(at: string, report: FaultReport): string {
+  return `BlueMarble's own code failed in ${at}: ${report.error}. The call${callClause(report)} was rolled back, and other calls go on.${replayAdvice(report)} Report this bug with the stack trace from log.jsonl, event stock-feature-threw`;
 }
 
-/** Anything can be thrown, also what has no text. */
-function textOf(cause: unknown): string {
-  try {
-    const text = String(cause);
-    return text.length > CAUSE_MAX ? `${text.slice(0, CAUSE_MAX)}...` : text;
-  } catch {
-    return 'something without a text';
-  }
+function replayAdvice({ entry }: FaultReport): string {
+  return entry === undefined ? '' : ` Run it again with \`bluemarble replay ${entry}\`.`;
 }

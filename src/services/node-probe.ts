@@ -31,6 +31,8 @@ export interface NodeProbe {
   readonly threw?: (fault: Fault) => void;
   /** Makes the backup's bases frequent, or its backlog small. */
   readonly backup?: Partial<ShippingLimits> | undefined;
+  /** Gets each line that a rule prints, in place of the node's log. */
+  readonly printed?: ((line: string) => void) | undefined;
   readonly global?: GlobalProbe;
   readonly region?: RegionProbe;
 }

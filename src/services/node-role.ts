@@ -4,6 +4,7 @@
 import type { NodeId } from '../base/id.ts';
 import type { LimitQuery } from '../base/query-runner.ts';
 import type { ReachedLimit } from '../base/reached-limits.ts';
+import type { CallPlace } from '../wire/status/call-place.ts';
 import type { Recovered } from '../protocols/raft/messages.ts';
 import type { LogBackup } from '../runtime/backed-log.ts';
 import type { Checkpoints } from '../runtime/checkpoints.ts';
@@ -140,6 +141,8 @@ export interface NodePorts {
   readonly history?: AuditHistory;
   /** Opens the folder for the checksums of outcomes. Without it, replays aren't checked. */
   openOutcomes?(): Disk;
+  /** Keeps a failed call that no log records, such as a query. Without it, `bluemarble replay` can't run those. */
+  keepFailedCall?(place: CallPlace): void;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
   openLog?(group: string): CommandLog;
   /** Opens the bucket of a continuous backup. Without it, the node ships nothing. */
@@ -218,6 +221,8 @@ export interface NodeSetting extends GivenSetting {
   readonly moment?: NodeMoment | undefined;
   /** Ships the node's logs. It's absent if the node can't open a bucket. */
   readonly backup?: LogBackup | undefined;
+  /** See `NodeProbe.printed`. */
+  readonly printed?: ((line: string) => void) | undefined;
   /** See `NodeProbe.threw`. */
   readonly threw?: ((fault: Fault) => void) | undefined;
   /** Where anything of this node tells the operator what is wrong. */

@@ -269,7 +269,7 @@ interface SharedParts {
 function sharedParts(
   given: GivenSetting,
   version: string,
-  { trustsOwnClock, keepsTopologyFile, threw, backup: limits }: NodeProbe,
+  { trustsOwnClock, keepsTopologyFile, threw, printed, backup: limits }: NodeProbe,
   later: LaterParts,
 ): SharedParts {
   const { node } = given;
@@ -309,7 +309,7 @@ function sharedParts(
   topologyLog.watch(() => reconciler.wake());
   const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits }, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
-  const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw }, known);
+  const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
   return { ...parts, setting, known, common };
 }
 

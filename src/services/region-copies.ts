@@ -18,7 +18,6 @@ import { encodeCommand, serviceQuery, serviceValue } from '../wire/calls/command
 import type { PeerMessage } from '../wire/peers/peer.ts';
 import type { PlacedRegion } from '../wire/topology/placement.ts';
 import type { CopyStatus } from '../wire/status/status.ts';
-import type { Fault } from '../world/entry-work.ts';
 import type { Feature } from '../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../world/group-machine.ts';
 import { spawns } from '../system/spawns.ts';
@@ -34,7 +33,7 @@ import type { LogSight } from '../world/player-sight.ts';
 import { Dispatcher, type LedLog } from './dispatcher.ts';
 import { EventOutbox, toLogs } from './events/event-outbox.ts';
 import { LostAnswers } from './events/lost-answers.ts';
-import { failedFeatures } from './failed-features.ts';
+import { CallReports } from './call-reports.ts';
 import { Forwarding } from './calls/forwarding.ts';
 import { LateAnswers } from './calls/late-answers.ts';
 import { NewsSender } from './news-sender.ts';
@@ -103,7 +102,6 @@ export class RegionCopies {
   readonly #dispatcher: Dispatcher;
   readonly #asked: GroupRequestServer;
   readonly #forwarding: Forwarding;
-  readonly #failed: (fault: Fault) => void;
 
   /** The port `peers` must lead to this node too (`withOwnLink`). `events` carries what is emitted. */
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
@@ -113,7 +111,6 @@ export class RegionCopies {
     this.#space = space;
     this.#turns = space && new Turns(setting.ports.clock, space);
     this.#tasks = space && new RegionTasks(setting.ports, space);
-    this.#failed = failedFeatures(setting);
     const { topology, ports } = setting;
     const { clock, entropy, peers } = ports;
     const sender = new BatchedSender(clock, peers, setting.links?.pushes);
@@ -324,8 +321,9 @@ export class RegionCopies {
         isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
     const checked = setting.outcomeChecks?.of(plan);
     const auditLog = checked?.listener(hold) ?? hold;
-    const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
-    const machine = checked?.guard(versionedMachine.machine) ?? versionedMachine.machine;
+    const reports = new CallReports(setting, name);
+    const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
+    const machine = reports.watch(checked?.guard(versionedMachine.machine) ?? versionedMachine.machine);
     const set: ReplicaSet = new ReplicaSet({
       number,
       name,
@@ -359,10 +357,8 @@ export class RegionCopies {
     isOpen = true;
     setting.preparations?.of(number).begin(versionedMachine, () => set.changeRules());
     opening.atClose(this.auditor.add(() => set, versionedMachine.parts));
-    this.#upkeep.set(number, [
-      new LostAnswers(setting, set, versionedMachine),
-      new RouteLessons(setting, set, versionedMachine),
-    ]);
+    const upkeep = [new LostAnswers(setting, set, versionedMachine), new RouteLessons(setting, set, versionedMachine)];
+    this.#upkeep.set(number, upkeep);
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
   }

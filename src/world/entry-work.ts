@@ -38,6 +38,9 @@ import { welcomeOwner } from './visit-handler.ts';
 import { type GoodsAsked, mayHaveToStay, refusedAfter, refusedBefore } from './taken-goods.ts';
 import type { ZoneLog } from './zones/zone-log.ts';
 import { enterCall, NO_CALLER, skipInEntry } from '../base/running-rule.ts';
+import { failedCall, noteCall, type RuleCall } from '../base/rule-call.ts';
+import { keepOutputOfCall, outputMark, undoOutput } from '../base/rule-output.ts';
+import type { CallPlace } from '../wire/status/call-place.ts';
 import type { HomeHolder } from './homes/home-holder.ts';
 import type { HomeLog } from './homes/home-log.ts';
 import type { HomeMeans } from './homes/shard.ts';
@@ -54,6 +57,10 @@ export interface Fault {
   readonly cause: unknown;
   /** No studio's code can have caused it, so it's a bug in BlueMarble. */
   readonly isStock?: boolean;
+  /** The call that failed. The node adds it. */
+  readonly call?: RuleCall | undefined;
+  /** The call's place in its log. The node adds it. */
+  readonly place?: CallPlace | undefined;
 }
 
 export interface EntryWorkOptions {
@@ -110,6 +117,7 @@ export class EntryWork {
       if (part === undefined || args instanceof InvalidInputError) return {};
       return this.#nested(name, () => {
         this.#enter(part.feature, name, player);
+        noteCall(name, player, args, call?.args);
         return call?.travels?.(args, part.state) ?? {};
       });
     },
@@ -122,6 +130,7 @@ export class EntryWork {
       invariant(this.#put(event, args, { to, keep: 'always', isAnswer: true }), 'an answer always finds room'),
     mark: () => this.#marks.mark().takeBack,
     failed: (at, cause) => {
+      if (this.#isAgain) return;
       if (this.#o.homes.hooks?.isLacking !== true) this.#o.failed({ log: this.#o.here.name, at, cause });
     },
     restrictionOf: (owner) => this.#restrictions.of(this.#parts, owner, this.#step?.timeMs ?? 0),
@@ -193,18 +202,21 @@ export class EntryWork {
       this.#isAgain = false;
       mark.takeBack();
       this.effects.begin();
+      undoOutput(0);
     }
   }
 
   #guarded(scope: RollbackScope, step: Step): Uint8Array {
     // Each round leaves out more, until the entry succeeds.
     for (;;) {
+      const printed = outputMark;
       const mark = this.#marks.mark();
       try {
         return this.#attempt(scope, step);
       } catch (cause) {
         this.#blame.leaveOut(step, cause);
         if (!this.#marks.undo(mark)) this.#reload(scope, mark);
+        undoOutput(printed);
       }
     }
   }
@@ -266,6 +278,7 @@ export class EntryWork {
         const isTaken = this.#orNothing(() => {
           this.#reaches(feature);
           this.#enter(feature, handler, 0);
+          noteCall(event.name, 0, words[1], event.args);
           withinBudget(event.name, () => take(...words));
         });
         this.#blame.taking = outer;
@@ -491,6 +504,7 @@ export class EntryWork {
     const args = argsOf(call.args, command.args);
     if (args instanceof InvalidInputError) return refusal('invalid-input', step.index, args.message);
     const { player, session } = command;
+    noteCall(command.call, player, args, call.args);
     const list = player > 0 ? this.sanctions() : undefined;
     const barred = list && refusalBySanctions(list, asked, { ...command, nowMs: step.timeMs }, args);
     if (barred !== undefined) return refusal(barred.reason, step.index, barred.detail);
@@ -609,6 +623,11 @@ export class EntryWork {
   #report(work: string, cause: unknown): void {
     const nested = work.startsWith(`${SHARDS}.`) ? this.#nestedFault : undefined;
     const at = nested !== undefined && nested.cause === cause ? nested.at : work;
+    const command = this.#step?.command;
+    // A job that throws runs again if its entry does.
+    if (this.#homes?.tried === undefined) keepOutputOfCall();
+    // An `after` may fail the command when other work has run since.
+    if (at === command?.call && failedCall(at, cause) === undefined) noteCall(at, command.player);
     this.#o.failed({ log: this.#o.here.name, at, cause, isStock: !this.#isChecked });
   }
 

@@ -30,8 +30,10 @@ import { goodsOfRemoved } from './removed-goods.ts';
 import { argsOf, mayAsk, readable, refusal, replyOf, valueReply } from './replies.ts';
 import { homeElsewhere, type Shards } from './shards/state.ts';
 import { LocalLimits } from './step-limits.ts';
-import { type ZoneHooks, zoneHooksOf } from './zones/zone-guard.ts';
+import { zoneHooksOf } from './zones/zone-guard.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts';
+import { noteCall } from '../base/rule-call.ts';
+import { undoOutput } from '../base/rule-output.ts';
 import { homeHooksOf } from './homes/home-hooks.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
@@ -62,15 +64,26 @@ export class FeatureReads {
     if (query === undefined) return refusal('unreadable-command', index);
     const homes = homeHooksOf(this.#o);
     if (homes !== undefined)
-      return homes.read(query, this.#readOrRefuse.bind(this, query, index, timeMs), index, timeMs);
+      return this.#tried(query, { index, timeMs }, (read) => homes.read(query, read, index, timeMs));
     const zones = zoneHooksOf(this.#o);
     return zones === undefined
       ? this.#readOrRefuse(query, index, timeMs)
-      : this.#readInZone(zones, query, index, timeMs);
+      : this.#tried(query, { index, timeMs }, (read) => zones.read(query, read, index));
   }
 
-  #readInZone(zones: ZoneHooks, query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
-    return zones.read(query, () => this.#readOrRefuse(query, index, timeMs), index);
+  /** The guard may send the caller to another log. The rule then runs again there, so its output here is dropped. */
+  #tried(
+    query: QueryEnvelope,
+    { index, timeMs }: { readonly index: number; readonly timeMs: number },
+    guard: (read: () => Uint8Array) => Uint8Array,
+  ): Uint8Array {
+    let own: Uint8Array | undefined;
+    const reply = guard(() => {
+      undoOutput(0);
+      return (own = this.#readOrRefuse(query, index, timeMs));
+    });
+    if (reply !== own) undoOutput(0);
+    return reply;
   }
 
   #readOrRefuse(query: QueryEnvelope, index: number, timeMs: number): Uint8Array {
@@ -109,6 +122,7 @@ export class FeatureReads {
     const home = call.isAtHome === true ? this.#homeOf(query.player) : undefined;
     if (home !== undefined) return encodeReply({ ...rejected(ELSEWHERE, String(home)), order: index });
     const context = { player: playerId(query.player), nowMs: timeMs, order: index, here: this.#o.here };
+    noteCall(query.call, query.player, args, call.args);
     const decision = runQueryRule(caller, () => call.read(part.state, args, context));
     return replyOf(found, decision, index);
   }

@@ -2,6 +2,7 @@
 //
 // A feature's `.sight` fills in `SightRule`. Only the primary asks, between entries, so no entry depends on an answer.
 // Invariant: a player whose rule throws is hidden from everybody, and belongs to no group.
+import { noteCall } from '../base/rule-call.ts';
 import { NO_GROUPS } from '../wire/space/audiences.ts';
 
 export interface PlayerSight {
@@ -49,6 +50,7 @@ export function logSightOf(parts: () => readonly Part[], has: (player: number) =
       try {
         return has(player) ? rule.of(parts()[at]?.state, player) : undefined;
       } catch (cause) {
+        noteCall(`${name} sight`, player);
         failed(`${name} sight`, cause);
         return ALONE;
       }

@@ -5,6 +5,7 @@
 // 2. The rules' changes and the note that they have run are one step. So a failover neither loses nor repeats a run.
 // 3. With shards, only the hub has this feature. Its guard fetches the slots that the rules need.
 import { InvalidInputError } from '../../base/errors.ts';
+import { noteCall } from '../../base/rule-call.ts';
 import { describedVersion } from '../../world/feature-versions.ts';
 import type { EntryContext, Feature } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
@@ -113,6 +114,7 @@ function tryRules(state: SeenValues, { runs, options }: Rules, entry: PlayersEnt
   const within = nestedContextOf(entry);
   const takeBack = within.mark();
   let isDone = false;
+  noteCall(options.at, entry.player);
   try {
     isDone = runs.every(({ run }) => runRule(state.owner, entry, options, (given) => run(given)).kind === 'done');
   } catch (cause) {

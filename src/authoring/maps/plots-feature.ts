@@ -4,6 +4,7 @@
 // 1. A feature gets `opened` once for each edition of each map and instance.
 // 2. If its rule throws or rejects, nothing changes, and it runs again a minute later.
 import { done } from '../../base/errors.ts';
+import { noteCall } from '../../base/rule-call.ts';
 import { REGION_VISITS } from '../../wire/accounts/region-visits.ts';
 import { nothing } from '../../wire/schema.ts';
 import { JOINED, LEFT, visitor } from '../../wire/accounts/visit-calls.ts';
@@ -134,6 +135,7 @@ function runOpened(
   const state = runningFeaturesOf(context).find((part) => part.feature.name === feature)?.state as FeatureState;
   const within = nestedContextOf(context);
   const takeBack = within.mark();
+  noteCall(options.at, 0);
   const isAbsent = (): boolean => zoneGuardOf(context)?.wasAbsent() === true;
   try {
     const isDone = (run: OpenedRun): boolean =>

@@ -135,7 +135,7 @@ type AskForFiles = (piece?: LogFilesQuestion['piece']) => Promise<LogFilesAnswer
 class PieceMissing extends Error {}
 
 /** Returns whether all files arrived. */
-async function copyFiles(folder: string, ask: AskForFiles): Promise<boolean> {
+export async function copyFiles(folder: string, ask: AskForFiles): Promise<boolean> {
   const listed = await ask();
   if (listed?.kind !== 'log-files') return false;
   const read = async (path: string, from: number): Promise<Uint8Array> => {

@@ -72,6 +72,9 @@ export async function showAudit(
   const none = `The audit log has nothing about ${kind}${subject.id === 0 ? '' : ` ${subject.id}`}.`;
   const isWhole = missing.length + silent.length === 0;
   printResult(terminal, isJson, told, told.length === 0 && isWhole ? [none] : told.map(textOf));
+  const last = told.findLast(({ moves }) => moves.length > 0);
+  if (last !== undefined && !isJson)
+    terminal.note(`To run a call again, name its log and entry: \`bluemarble replay ${last.group}:${last.order}\`.\n`);
   return reportMissing({ silent, missing, expected }, terminal);
 }
 

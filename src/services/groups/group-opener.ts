@@ -9,7 +9,7 @@ import type { FeatureRegistry } from '../../world/feature-versions.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import type { LogHome } from '../calls/operation.ts';
 import type { ExternalLogGroups } from '../external-log-groups.ts';
-import { failedFeatures } from '../failed-features.ts';
+import { CallReports } from '../call-reports.ts';
 import type { GlobalProbe } from '../node-probe.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { openRules } from '../open-rules.ts';
@@ -33,14 +33,12 @@ interface Held {
 export class GroupOpener {
   readonly #setting: NodeSetting;
   readonly #o: GroupOpenerOptions;
-  readonly #failed: ReturnType<typeof failedFeatures>;
   readonly #machines = new Map<number, VersionedMachine>();
   readonly #held = new Map<number, Held>();
 
   constructor(setting: NodeSetting, options: GroupOpenerOptions) {
     this.#setting = setting;
     this.#o = options;
-    this.#failed = failedFeatures(setting);
   }
 
   open(plan: GroupPlan, home: LogHome, recovered: ReadonlyMap<number, Recovered>): OperatedGroup {
@@ -50,8 +48,9 @@ export class GroupOpener {
     const checked = outcomeChecks?.of(plan);
     const { rules, write } = this.#held.get(number) ?? this.#hold(plan);
     const auditLog = checked?.listener(write) ?? write;
-    const versioned = createVersionedMachine(rules, surroundingsOf(topology, number), this.#failed, auditLog);
-    const guarded = checked?.guard(versioned.machine) ?? versioned.machine;
+    const reports = new CallReports(this.#setting, name);
+    const versioned = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
+    const guarded = reports.watch(checked?.guard(versioned.machine) ?? versioned.machine);
     const machine = probe.watched?.(plan, guarded) ?? guarded;
     this.#machines.set(number, versioned);
     const raft = leaseDriftPerMille === 0 ? {} : { leaseDriftPerMille };

@@ -6,6 +6,7 @@ import { ByteReader } from '../../base/bytes.ts';
 import { KEY_BYTES } from '../../base/keyed-hash.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { LimitQuery } from '../../base/query-runner.ts';
+import type { Surroundings } from '../../world/feature.ts';
 import type { StateLimits } from '../../runtime/applied-state.ts';
 import { StoreCopy } from '../../runtime/store-copy.ts';
 import { WorkLine } from '../../runtime/work-line.ts';
@@ -14,13 +15,13 @@ import { isFromPlayer } from '../../wire/calls/senders.ts';
 import type { StoreStatus } from '../../wire/status/status.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isConvergent } from '../../world/convergent/feature.ts';
-import { ConvergentStates, type ConvergentStatesOptions } from '../../world/convergent/states.ts';
+import type { ConvergentStates, ConvergentStatesOptions } from '../../world/convergent/states.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { Forwarding } from '../calls/forwarding.ts';
 import { limitUntilAnswered } from '../calls/limit-until-answered.ts';
 import { type BatchedSender, notifyPlayers } from '../calls/batched-sender.ts';
 import { type Ask, randomNumber, type Route } from '../calls/route.ts';
-import { failedFeatures } from '../failed-features.ts';
+import { CallReports, ReportedStates } from '../call-reports.ts';
 import { NewsSender } from '../news-sender.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Opening } from '../opening.ts';
@@ -305,17 +306,12 @@ function openFolder(
   const { clock, entropy, logger, peers } = ports;
   const storage = ports.openStore?.();
   if (storage === undefined) return undefined;
-  const here = {
-    number: STORE,
-    name: STORE_NAME,
-    otherRegions: namedRegions(topology).map(({ number }) => number),
-    homeOf: (feature: string) => homeIn(setting.topology, feature),
-  };
+  const here = storeSurroundings(setting);
   const secret = (): Uint8Array => entropy.bytes(KEY_BYTES);
-  const states = new ConvergentStates({
+  const reports = new CallReports(setting, `${STORE_NAME}@${topology.nodes.find(({ id }) => id === self)?.name}`);
+  const states = new ReportedStates(reports, {
     features: storeFeatures(featuresNow(setting)),
     here,
-    failed: failedFeatures(setting),
     formerCode: (name) => Iterator.from(studio?.named?.(name) ?? []).filter(isConvergent),
     secret,
     sanctions,
@@ -350,4 +346,14 @@ function openFolder(
       end: (about) => setting.troubles.end(about),
     },
   });
+}
+
+/** Returns what convergent rules know of their world. */
+export function storeSurroundings(world: Pick<NodeSetting, 'topology'>): Surroundings {
+  return {
+    number: STORE,
+    name: STORE_NAME,
+    otherRegions: namedRegions(world.topology).map(({ number }) => number),
+    homeOf: (feature: string) => homeIn(world.topology, feature),
+  };
 }

@@ -34,6 +34,8 @@ export interface Overheard {
   readonly notified?: ((gateway: number, notice: Extract<PeerMessage, { kind: 'notice' }>) => void) | undefined;
   /** A studio's feature threw at one of the copies. */
   readonly failed?: ((fault: Fault) => void) | undefined;
+  /** A rule printed this line. */
+  readonly printed?: ((line: string) => void) | undefined;
   /** A twin test records all entries and queries here. */
   readonly record?: PlayRecord | undefined;
 }

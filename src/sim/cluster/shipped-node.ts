@@ -78,6 +78,7 @@ export function startShippedNode(world: World, life: VirtualProcess, parts: read
   return startWorldNode({ topology, features, studio, node, ports }, 'simulated', {
     ...probe,
     threw,
+    printed: world.printed,
     trustsOwnClock,
     keepsTopologyFile: plan.growth === undefined,
   });

@@ -1,6 +1,7 @@
 // Makes a game a twin test: it records the game, spreads its players over the shards, and has the record judged.
 //
 // `game.ts` has one with the option `twin`. The folder `../twin` does the comparing.
+import { silently } from './this-process.ts';
 import { shardsOf } from '../../services/topology/shards.ts';
 import { topologyOfNodes } from '../cluster/shipped-node.ts';
 import type { JudgedWorld } from '../judged-world.ts';
@@ -66,6 +67,6 @@ export class GameTwin {
     const { world } = judged.cluster;
     const histories = [...judged.invariants.histories, ...judged.regionInvariants.histories];
     const moments = this.record.committed(histories.map(([log, history]) => [log, history.applied()]));
-    return judgeTwin({ ...world, topology: topologyOfNodes(world) }, moments, accept);
+    return silently(() => judgeTwin({ ...world, topology: topologyOfNodes(world) }, moments, accept));
   }
 }

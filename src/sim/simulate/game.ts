@@ -61,7 +61,7 @@ import { placeOf, type Region, regionOf, type Victim, type Zone } from './places
 import { TestPlayer } from './player.ts';
 import { SanctionWatch } from './sanction-watch.ts';
 import { describeOutcome, describeViolation, Story } from './story.ts';
-import { warn } from './this-process.ts';
+import { print, warn } from './this-process.ts';
 import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
@@ -184,6 +184,8 @@ export class SimulatedGame implements Growth {
       notified: (_gateway, { player, push, value }) => {
         if (push === MOVED_PUSH) this.#space.stands(playerId(player), JSON.parse(value) as Place);
       },
+      // Rehearsals and drawn games make calls that the author never wrote.
+      printed: copy === undefined && !isDrawn ? print : undefined,
       failed: (fault) => {
         if (this.#rules.failed(fault)) this.#noteUnasked(fault);
       },

@@ -1,6 +1,7 @@
 // Decides whether a test's world can take changed features, before any log gets them.
 //
 // `game.publish` asks it. It makes the same plan as `bluemarble publish`, and tries the change on a copy of each log.
+import { silently } from './this-process.ts';
 import { planFeatureChange } from '../../presets/changes/feature-change.ts';
 import { type NamedFeatures, remembered, todaysStock } from '../../presets/changes/former-world.ts';
 import { worldFeatures } from '../../presets/registry.ts';
@@ -59,6 +60,7 @@ function refusalOf(cluster: Cluster, log: LogPlan, topology: Topology, code: Wor
   const { machine } = createVersionedMachine(rules, surroundingsOf(topology, number));
   machine.restore(state);
   const command = machine.opening?.();
-  if (command !== undefined) machine.apply({ index: BEHIND, timeMs: cluster.machine(host.node).wallMs, command });
+  if (command !== undefined)
+    silently(() => machine.apply({ index: BEHIND, timeMs: cluster.machine(host.node).wallMs, command }));
   return refusal;
 }

@@ -1,9 +1,10 @@
 // What a studio's test needs of the process that it runs in: the moment when its own code waits, and a guard on rules.
 //
 // `index.ts`, `virtual-time.ts` and `watched-rules.ts` call it. It's the only file of the simulator that knows the machine.
-// Invariant: outside of `guarded` all globals are what they were, so two games and any test runner share a process.
+// Invariant: outside of `guarded` and `withRuleConsole` all globals are what they were, so two games and any test runner share a process.
 /* oxlint-disable eslint/no-restricted-globals -- a test's own code runs in real time */
 import { duringRule, guardsOf } from '../../base/rule-guard.ts';
+import { outputGuards, withoutOutput } from '../../base/rule-output.ts';
 
 type Later = (run: () => void) => unknown;
 
@@ -30,6 +31,40 @@ export function warn(sentence: string): void {
   process.emitWarning(sentence, 'BlueMarbleWarning');
 }
 
+/** Prints a rule's line where the test's own lines go. */
+export function print(line: string): void {
+  // oxlint-disable-next-line eslint/no-console -- test runners show the console
+  console.log(line);
+}
+
+/** A test may replace the console's methods at any time, so each run reads them again. */
+const testConsole: Record<string, unknown> = {};
+const util = process.getBuiltinModule?.('node:util');
+const consoleGuards = util === undefined ? [] : outputGuards(console, testConsole, util);
+let hasRuleConsole = false;
+
+/** Runs work whose rules print through their nodes. */
+export function withRuleConsole<Result>(run: () => Result): Result {
+  if (hasRuleConsole) return run();
+  hasRuleConsole = true;
+  const methods = console as unknown as Record<string, unknown>;
+  for (const { name, guard } of consoleGuards) {
+    testConsole[name] = methods[name];
+    methods[name] = guard;
+  }
+  try {
+    return run();
+  } finally {
+    for (const { name } of consoleGuards) methods[name] = testConsole[name];
+    hasRuleConsole = false;
+  }
+}
+
+/** Runs a check that repeats rules. They print nothing. */
+export function silently<Result>(check: () => Result): Result {
+  return withRuleConsole(() => withoutOutput(check));
+}
+
 const guards = guardsOf(globalThis);
 let isGuarded = false;
 
@@ -41,7 +76,7 @@ export function guarded<Result>(name: string, run: () => Result): Result {
   const before = guards.map(({ holder, name: key }) => Reflect.get(holder, key) as unknown);
   for (const { holder, name: key, guard } of guards) Reflect.set(holder, key, guard);
   try {
-    return duringRule(name, run);
+    return withRuleConsole(() => duringRule(name, run));
   } finally {
     guards.forEach(({ holder, name: key }, place) => Reflect.set(holder, key, before[place]));
     isGuarded = false;

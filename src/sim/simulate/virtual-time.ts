@@ -6,7 +6,7 @@
 import { hearFindings } from '../../world/findings/findings.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import { takeSteps } from '../machine/take-steps.ts';
-import { onceIdle } from './this-process.ts';
+import { onceIdle, withRuleConsole } from './this-process.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { type ReachedLimit, takeReachedLimits } from '../../base/reached-limits.ts';
 
@@ -140,7 +140,7 @@ export class VirtualTime {
   #withLimits(steps: () => boolean): boolean {
     takeReachedLimits();
     const outer = hearFindings(this.onFinding);
-    const result = steps();
+    const result = withRuleConsole(steps);
     hearFindings(outer);
     for (const reached of takeReachedLimits()) this.onLimit(reached);
     return result;

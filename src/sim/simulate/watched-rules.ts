@@ -4,6 +4,7 @@
 // error: the log answers `faulty-call` alone.
 import type { Outcome } from '../../base/errors.ts';
 import { RuleError } from '../../base/rule-guard.ts';
+import { callClause, reportOf } from '../../world/fault-report.ts';
 import { JOINED, LEFT } from '../../wire/accounts/visit-calls.ts';
 import type { GroupRefusal } from '../../wire/calls/command.ts';
 import type { CommandContext, Feature, QueryContext } from '../../world/feature.ts';
@@ -16,6 +17,7 @@ import { guarded } from './this-process.ts';
 const KEPT_MAX = 1_000;
 /** Stands for the entry of a call that shards have carried, because its outcome names none. */
 const LATEST = 'latest';
+const TO_REPEAT = 'To stop in it, run this test with the same seed under `node --inspect-brk`.';
 
 /** A call that threw several times is paused for its player, as in a real world. */
 export class PausedCallError extends RuleError {}
@@ -74,8 +76,9 @@ export class WatchedRules {
   };
 
   /** Notes a fault that a log reports. Returns `true` if it's new, and has no caller who gets the error. */
-  failed({ at, cause }: Fault): boolean {
-    if (isError(cause)) cause.stack = withoutOurs(cause.stack);
+  failed(fault: Fault): boolean {
+    const { at, cause } = fault;
+    if (isError(cause)) cause.stack = withCall(withoutOurs(cause.stack), fault);
     // A value that can't be sent is noticed only after the rule.
     if (this.#calls.has(at) && !isVisitRule(at)) {
       this.#keep(at, this.#lastEntry, cause);
@@ -138,6 +141,14 @@ function withoutOurs(stack: string = ''): string {
   const lines = stack.split('\n');
   const ours = lines.findIndex((line) => /^ +at guarded /.test(line));
   return lines.slice(0, ours < 0 ? lines.length : ours).join('\n');
+}
+
+/** A simulated world has no disks to replay from, but its seed repeats every call. */
+function withCall(stack: string, fault: Fault): string {
+  const { call, place } = fault;
+  if (call === undefined || stack.includes(TO_REPEAT)) return stack;
+  const where = place === undefined ? '' : ` ${place.unlogged ? 'after' : 'in'} entry ${place.log}:${place.index}`;
+  return `${stack}\n${call.at} ran${callClause(reportOf(fault, 'secrets'))}${where}. ${TO_REPEAT}`;
 }
 
 function decidedAtOnce<Result>(call: string, result: Result): Result {

@@ -32,6 +32,8 @@ export interface ConvergentFeature<View = unknown> extends Feature<View> {
   readonly promise: ConvergentPromise;
   /** The CRDT type of the state, such as `mapOf(ORSet)`. */
   readonly type: AnyKind<View>;
+  /** Returns all rows of a table, for `bluemarble replay`. BlueMarble fills it in for features with tables. */
+  rowsIn?(view: View, table: string): readonly Readonly<Record<string, unknown>>[];
 }
 
 /** The target of a reliable call (`errand`): a command for services, in a feature that has a log. */

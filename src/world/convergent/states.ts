@@ -12,6 +12,8 @@ import { runQueryRule } from '../../base/query-runner.ts';
 import { beginRun, duringCall, endRun, enterCall } from '../../base/running-rule.ts';
 import { atOnce, type Slices } from '../../base/slices.ts';
 import { withinBudget } from '../../base/step-budget.ts';
+import { noteCall } from '../../base/rule-call.ts';
+import { undoOutput } from '../../base/rule-output.ts';
 import { encode } from '../../protocols/crdt/codec.ts';
 import type { State } from '../../protocols/crdt/state.ts';
 import { exactlyOnce, type SessionMachine, WIDE_LIMITS } from '../../protocols/sessions.ts';
@@ -115,6 +117,11 @@ export class ConvergentStates implements StateMachine {
     this.#holdings.become(features);
   }
 
+  /** Returns the features with their states, for reading only. */
+  get parts(): readonly Holding[] {
+    return [...this.#holdings.awake.values()];
+  }
+
   /** Under which this copy changes states; 0 before the first life. */
   get replica(): number {
     return this.#replica;
@@ -156,6 +163,7 @@ export class ConvergentStates implements StateMachine {
       };
       const caller = callerOf(query);
       enterCall(caller.call, caller.player, 0);
+      noteCall(query.call, query.player, args, call.args);
       const decision = this.#run(caller, timeMs, () => runQueryRule(caller, () => call.read(part.view, args, context)));
       return replyOf(found, decision, index);
     } catch (cause) {
@@ -331,12 +339,18 @@ export class ConvergentStates implements StateMachine {
     };
     try {
       const reply = this.#change(part, () => {
-        const decision = this.#run(command, timeMs, () => call.apply(part.view, args, context));
+        const decision = this.#run(command, timeMs, () => {
+          noteCall(command.call, command.player, args, call.args);
+          return call.apply(part.view, args, context);
+        });
         return { isDone: decision.kind === 'done', value: replyOf(found, decision, index) };
       });
       return { reply, notices };
     } catch (cause) {
-      if (cause instanceof TooManyTasks) return { ...refused('too-many-outstanding', index), isUndone: true };
+      if (cause instanceof TooManyTasks) {
+        undoOutput(0);
+        return { ...refused('too-many-outstanding', index), isUndone: true };
+      }
       this.#faults.callFailed(command, timeMs);
       this.#o.failed({ log: this.#o.here.name, at: command.call, cause });
       return refused('faulty-call', index, cause instanceof UnlistedTarget ? cause.message : undefined);
@@ -385,7 +399,11 @@ export class ConvergentStates implements StateMachine {
       try {
         this.#change(part, () => {
           // Each reads it from its beginning.
-          const take = (): unknown => taker.take(part.view, taker.event.args.decode(openEvent(body).args), context);
+          const take = (): unknown => {
+            const value = taker.event.args.decode(openEvent(body).args);
+            noteCall(name, 0, value, taker.event.args);
+            return taker.take(part.view, value, context);
+          };
           // A handler keeps the whole budget, because nobody repeats an event that it has missed.
           duringCall(`${part.feature.name} on ${name}`, 0, () => withinBudget(name, take), id);
           return { isDone: true, value: undefined };

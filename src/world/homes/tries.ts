@@ -3,6 +3,7 @@
 // 1. A try that lacked something leaves no row, push, event, number or fault.
 // 2. All tries of a job draw the same random numbers.
 import { octetText } from '../../base/bytes.ts';
+import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { visitor } from '../../wire/accounts/visit-calls.ts';
 import type { Work } from '../../wire/economy/home-letters.ts';
 import { encodeWith } from '../../wire/schema.ts';
@@ -47,6 +48,7 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
   }
   if (shard.state.jobs.size > 0) tried.timers = { lines: new Set([timerLine(work.feature, 0)]), rows: new Set() };
   const takeBack = means.mark();
+  const printed = outputMark;
   // A player may use the number of an undone call again. They must not change their bet and keep its draws.
   const name = work.session === 0 ? work.seed : `${work.seed} ${work.rule} ${octetText(work.body)}`;
   const seed = { secret: work.secret ?? shard.step.secret, name };
@@ -56,7 +58,9 @@ export function tryJob(shard: Shard, job: Job, { run, isEarly = false }: TryOpti
     if (!isDoomed(shard, tried)) throw cause;
   }
   tried.isKept = !isDoomed(shard, tried);
-  if (!tried.isKept) takeBack();
+  if (tried.isKept) return tried;
+  takeBack();
+  undoOutput(printed);
   return tried;
 }
 

@@ -2,6 +2,7 @@
 //
 // It is the `ZoneGuard` of a log. `zone-log.ts` turns it on around each rule of a zoned feature. It stores nothing.
 import type { LatLon } from '../../base/earth.ts';
+import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { birthLog } from './birth-logs.ts';
 import { isPaused } from './letters.ts';
 import { rowId } from './pointers.ts';
@@ -65,6 +66,8 @@ export class RuleWatch implements ZoneGuard {
   #timer: number | undefined;
   readonly #holds = new Set<string>();
   #awaits: string | undefined;
+  /** The output of the rule under way begins here. */
+  #printed = 0;
   /** Describes the last rule for which `wasAbsent` returned `true`. */
   undone: Pick<WaitingRule, 'holds' | 'players' | 'awaits'> = { holds: [], players: [], awaits: '' };
 
@@ -161,6 +164,7 @@ export class RuleWatch implements ZoneGuard {
     const zone = this.#zone;
     if (zone === undefined) return false;
     const isAbsent = this.#lacksPlayers || (this.#pointer ?? this.#awaits) !== undefined || isPaused(zone);
+    if (isAbsent) undoOutput(this.#printed);
     if (isAbsent) this.undone = { holds: [...this.#holds], players: [...this.#players], awaits: this.#awaits ?? '' };
     if (this.#lacksPlayers) this.claims.push([...this.#players]);
     this.#reset();
@@ -203,6 +207,7 @@ export class RuleWatch implements ZoneGuard {
   }
 
   #reset(): void {
+    this.#printed = outputMark;
     if (this.#players.size > 0) this.#players.clear();
     if (this.#holds.size > 0) this.#holds.clear();
     this.#awaits = undefined;

@@ -3,6 +3,7 @@
 // `group-machine.ts` has one for its log. In a log without `$zones`, `hooks` is `undefined` and nothing else runs.
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
 import type { TileOwners } from '../../base/zone-tiles.ts';
+import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
 import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
 import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
@@ -110,6 +111,7 @@ export class ZoneLog implements ZoneHooks {
   advance(feature: Feature, work: () => void): void {
     if (!this.zone.zoned.some((part) => part.feature === feature)) return work();
     const takeBack = this.zone.means.mark();
+    const printed = outputMark;
     this.#watch.begin(this.zone);
     try {
       work();
@@ -122,6 +124,7 @@ export class ZoneLog implements ZoneHooks {
     const needs = this.#watch.end();
     if (!isLacking(needs)) return;
     takeBack();
+    undoOutput(printed);
     if (needs.lacksPlayers) this.#watch.claims.push(needs.players);
   }
 

@@ -6,6 +6,7 @@ import { createRequire, type LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type * as Parser from '@babel/parser';
 import { countStep, countWaitingStep } from '../../../base/step-budget.ts';
+import { isDebugged, sourceMapComment, STOPPING_STEP } from './debugged-source.ts';
 
 const COUNTER = '$bluemarbleStep';
 /** It's always falsy. A function's text also runs where the counter is missing, such as in a worker or a browser. */
@@ -63,7 +64,8 @@ export function stepCounter(): CountSteps {
     if (insertions.length === 0) return loaded;
     inserted.set(url, insertions).set(fileURLToPath(url), insertions);
     const pieces = insertions.map(({ index, text: step }, at) => step + text.slice(index, insertions[at + 1]?.index));
-    return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') };
+    const map = isDebugged ? sourceMapComment(url, text, insertions) : '';
+    return { ...loaded, source: text.slice(0, insertions[0]?.index) + pieces.join('') + map };
   };
 }
 
@@ -108,8 +110,9 @@ function insertionsIn(tree: object | undefined): readonly Insertion[] {
   const insertions: Insertion[] = [];
   for (const node of nodesIn(tree)) {
     const insertion = insertionFor(node);
-    if (insertion !== undefined)
-      insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end.line } : insertion);
+    if (insertion === undefined) continue;
+    if (isDebugged && FUNCTION.test(node.type) && node.async !== true) insertions.push(...stopsFor(node, insertion));
+    else insertions.push(node.async === true ? { ...insertion, asyncUntil: node.loc.end.line } : insertion);
   }
   return insertions.sort((one, other) => one.index - other.index);
 }
@@ -140,6 +143,15 @@ function insertionFor({ type, body, async: isAsync }: SyntaxNode): Insertion | u
     ...(body.directives?.at(-1)?.loc.end ?? { line, column: column + 1, index: index + 1 }),
     text: `;if(${step})return;`,
   };
+}
+
+/** `debugger` is a statement, so an arrow function's expression gets a block around it. */
+function stopsFor({ body }: SyntaxNode, start: Position): readonly Insertion[] {
+  if (body.type === 'BlockStatement') return [{ ...start, text: `;${STOPPING_STEP}` }];
+  return [
+    { ...start, text: `{${STOPPING_STEP}return ` },
+    { ...body.loc.end, text: '}' },
+  ];
 }
 
 function correctStacks(): void {

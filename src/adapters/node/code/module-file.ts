@@ -6,8 +6,10 @@ import { createRequire, registerHooks } from 'node:module';
 import { dirname } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { format, inspect } from 'node:util';
 import { API_LEVEL, enterApiLevel, NAMED_API_LEVEL, needApiLevel } from '../../../base/api-level.ts';
 import { guardsOf } from '../../../base/rule-guard.ts';
+import { outputGuards } from '../../../base/rule-output.ts';
 import { type CodeDigests, codeDigests } from './code-digest.ts';
 import { markOfReads, ReadRecorder, type RecordedReads } from './file-reads.ts';
 import { hideCommonJs, ImportTrace, type ModuleSource, OURS, withoutLoadSuffix } from './import-trace.ts';
@@ -151,5 +153,6 @@ let areGuarded = false;
 export function guardRules(): void {
   if (areGuarded) return;
   areGuarded = true;
-  for (const { holder, name, guard } of guardsOf(globalThis)) Reflect.set(holder, name, guard);
+  const guards = [...guardsOf(globalThis), ...outputGuards(console, { ...console }, { format, inspect })];
+  for (const { holder, name, guard } of guards) Reflect.set(holder, name, guard);
 }

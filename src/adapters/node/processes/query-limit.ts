@@ -3,6 +3,7 @@
 // A gateway marks such a query (`services/calls/route.ts`), or the CRDT store does. Each limited run starts a thread, so a
 // mark covers one player until the answer. Once a query has hung, it's limited for all, because a stored row may be the cause.
 import { type LimitQuery, type QueryCaller, type QueryRunner, useQueryRunner } from '../../../base/query-runner.ts';
+import { undoOutput } from '../../../base/rule-output.ts';
 import type { Clock } from '../../../runtime/ports.ts';
 import { endsWithin, progressAtLimit } from './time-limit.ts';
 
@@ -69,7 +70,10 @@ class QueryLimit implements QueryRunner {
     for (const [each, refusedUntilMs] of hung) if (nowMs >= refusedUntilMs) hung.delete(each);
     if (!hung.has(player) && hung.size < HUNG_PLAYERS_MAX) {
       let finished: { readonly result: Result } | undefined;
-      const work = (): void => void (finished = { result: read() });
+      const work = (): void => {
+        undoOutput(0);
+        finished = { result: read() };
+      };
       if (nowMs < limited.slowUntilMs) endsWithin(SLOW_MS_MAX, work);
       else if (needsMoreTime(work) && endsWithin(SLOW_MS_MAX, work)) limited.slowUntilMs = nowMs + LIMITED_MS;
       if (finished !== undefined) return finished.result;

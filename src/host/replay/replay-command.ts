@@ -1,0 +1,133 @@
+// `bluemarble replay LOG:ENTRY`: runs one call again on the state before it, and prints what it did.
+//
+// The world may be running or stopped. It never hears of the replay.
+import { prepareForDebugger, stopInNextFunction, withDebugger } from '../../adapters/node/code/debugged-source.ts';
+import { OURS, withoutLoadSuffix } from '../../adapters/node/code/import-trace.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
+import { worldFeatures } from '../../presets/registry.ts';
+import { withZoneFeatures } from '../../services/topology/zone-features.ts';
+import { type CallName, callNameText } from '../../wire/status/call-place.ts';
+import { callClause } from '../../world/fault-report.ts';
+import { type AskOptions, EXIT_NOT_DONE } from '../ask.ts';
+import { describeMove } from '../audit/audit-lines.ts';
+import { studioCode, withKeptNames } from '../code/kept-code.ts';
+import { codeOf } from '../code/remembered-code.ts';
+import { planChange } from '../code/world-change.ts';
+import { readWorldFile } from '../code/world-file.ts';
+import { count, plainText, printResult } from '../lines.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
+import { openOthers, type Others } from '../machines/far-world.ts';
+import type { LogFilesAnswer } from '../machines/log-files.ts';
+import { findWorld, type World } from '../world-folder.ts';
+import { type CallSources, findCall, type FoundCall } from './call-sources.ts';
+import type { CorrectedCode } from './corrected-code.ts';
+import { logReplay } from './log-replay.ts';
+import { type ChangedRow, type Replay, type ReplayReport, type RuleReport, runReplay } from './replayed-call.ts';
+import { storeReplay } from './store-replay.ts';
+
+const ANSWER_MS_MAX = 60_000;
+/** `--json` has all changes. */
+const CHANGES_SHOWN_MAX = 100;
+
+export interface ReplayOptions extends AskOptions {
+  /** A world file with corrected code. */
+  readonly file?: string | undefined;
+  /** A debugger attaches at this port of the loopback address. */
+  readonly debuggerPort?: number | undefined;
+}
+
+/** Returns 1 if a rule throws, and otherwise 0. Throws `StartError` if the call can't be replayed. */
+export async function replayCall(name: CallName, options: ReplayOptions, terminal: Terminal): Promise<number> {
+  const { debuggerPort, isJson } = options;
+  if (debuggerPort !== undefined) prepareForDebugger();
+  const { replay, source } = await openReplay(name, options).catch((cause: unknown) => {
+    if (!(cause instanceof CorruptionError || cause instanceof ForeignDataError)) throw cause;
+    throw new StartError(`The state before ${callNameText(name)} can't be read: ${cause.message}`, { cause });
+  });
+  const { report, thrown } = runReplay(replay);
+  if (debuggerPort !== undefined) {
+    const began = (position: number): void => stopInNextFunction(thrown.length === 0 || thrown.includes(position));
+    const waiting = (): void =>
+      terminal.note('Waiting for a debugger. Open chrome://inspect, or attach your editor.\n');
+    withDebugger(debuggerPort, waiting, () => runReplay(replay, began));
+  }
+  const entry = callNameText(name);
+  const head = `${entry} at ${new Date(report.timeMs).toISOString()}, from ${source}`;
+  printResult(terminal, isJson, { entry, source, ...report }, [head, ...linesOf(report)].map(plainText));
+  return report.rules.some(({ stack }) => stack !== undefined) ? EXIT_NOT_DONE : 0;
+}
+
+async function openReplay(
+  name: CallName,
+  { folder, file }: ReplayOptions,
+): Promise<{ readonly replay: Replay; readonly source: string }> {
+  const stored = findWorld(folder);
+  if (stored === undefined)
+    throw new StartError(`There is no world in ${folder}. Run this on one of its machines, or name it with --data.`);
+  const world = withKeptTopologies(stored);
+  const found = await findAnywhere(name, world);
+  const code = await codeOf(world);
+  const topology = withZoneFeatures(world.topology, code.features);
+  const replayed = { topology, code, corrected: file === undefined ? undefined : await correctedCode(world, file) };
+  const plan = [...topology.groups, ...topology.regions].find((each) => each.name === name.log);
+  const replay = plan === undefined ? storeReplay(found, replayed) : logReplay(plan, found, replayed);
+  return { replay, source: found.source };
+}
+
+/** It calls other machines only if this one lacks something. */
+async function findAnywhere(name: CallName, world: World): Promise<FoundCall> {
+  let others: Others | undefined;
+  const ask: CallSources['ask'] = async (question) => {
+    others ??= await openOthers(world.folder);
+    const host = world.topology.nodes.find((node) => node.name === question.node)?.host ?? '';
+    if (others?.machines.reports.has(host) !== true) return undefined;
+    return (await others.machines.askOne(host, question, ANSWER_MS_MAX)) as LogFilesAnswer | undefined;
+  };
+  return findCall(name, { world, ask }).finally(() => others?.caller.close());
+}
+
+async function correctedCode(world: World, path: string): Promise<CorrectedCode> {
+  const file = await readWorldFile(path);
+  const features = worldFeatures(file.features);
+  return {
+    features,
+    studio: studioCode(world.folder, file.digest),
+    published: () => withZoneFeatures(planChange(withKeptNames(world), file).topology, features),
+  };
+}
+
+function linesOf({ call, answer, rules, droppedLines, rows, moves }: ReplayReport): readonly string[] {
+  const changes = [...rows.map(rowLine), ...moves.map(describeMove)];
+  const more = changes.length - CHANGES_SHOWN_MAX;
+  return [
+    ...(rules.length === 0 ? ['No rule of the game ran.'] : rules.flatMap(ruleLines)),
+    ...(droppedLines > 0 ? [`The rules printed ${count(droppedLines, 'more line')}.`] : []),
+    // An entry for timers has a command that no feature knows.
+    ...(call?.includes('.') === true && !answer.endsWith('unknown-call') ? [`Answer to ${call}: ${answer}`] : []),
+    changes.length === 0 ? 'No rows or goods change.' : 'Changes, in this replay only:',
+    ...changes.slice(0, CHANGES_SHOWN_MAX).map((change) => `  ${change}`),
+    ...(more > 0 ? [`  and ${more} more, which --json lists`] : []),
+  ];
+}
+
+function ruleLines(rule: RuleReport): readonly string[] {
+  const { output, answer, stack, isUndone } = rule;
+  const undone = isUndone ? 'was only tried here: it runs again later, or in another shard or zone' : undefined;
+  const end = stack === undefined ? (undone ?? answer) : `threw ${readableStack(stack)}`;
+  const lines = [...output.map((text) => `printed: ${text}`), ...(end === undefined ? [] : [end])];
+  return [rule.rule + callClause(rule), ...lines.flatMap((text) => text.split('\n')).map((line) => `  ${line}`)];
+}
+
+/** Leaves out the engine's frames below the studio's rule. */
+function readableStack(stack: string): string {
+  const lines = withoutLoadSuffix(stack).split('\n');
+  const last = lines.findLastIndex((line) => /^ +at .*file:/.test(line) && !line.includes(OURS));
+  return lines.slice(0, last < 0 ? undefined : last + 1).join('\n');
+}
+
+function rowLine({ table, before, after }: ChangedRow): string {
+  if (before === null) return `${table}: new ${after}`;
+  return after === null ? `${table}: deleted ${before}` : `${table}: ${before} becomes ${after}`;
+}
