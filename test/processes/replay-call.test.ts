@@ -54,16 +54,16 @@ const bought = await inDev(SOURCE, async (address) => {
   const ann = await waitUntil('ann is in', () =>
     entrance.enter({ name: 'ann', password: 'long enough' }).catch(() => undefined),
   );
+  using _session = { [Symbol.dispose]: () => ann.session.close() };
   const first = await ann.shop.buy({ count: 2, ...GIFT });
-  await ann.shop.buy({ count: 13, ...GIFT });
-  await ann.shop.price({ count: 13 });
+  await assert.rejects(async () => ann.shop.buy({ count: 13, ...GIFT }), { reason: 'faulty-call' });
+  await assert.rejects(async () => ann.shop.price({ count: 13 }), { reason: 'faulty-call' });
   await ann.shop.buy({ count: 5, ...GIFT });
   await ann.likes.like({ count: 1 });
-  await ann.likes.like({ count: 13 });
-  await ann.field.help({ friend: ann.session.player, count: 13 });
+  await assert.rejects(async () => ann.likes.like({ count: 13 }), { reason: 'faulty-call' });
+  await assert.rejects(async () => ann.field.help({ friend: ann.session.player, count: 13 }), { reason: 'faulty-call' });
   await ann.field.dig({ count: 13 });
   await ann.shop.order({ count: 13 });
-  ann.session.close();
   await waitUntil(
     'the event and the timer fail',
     () => entryOf('field.dug') !== '' && entryOf('shop.orders.dueAt') !== '',
