@@ -61,7 +61,9 @@ const bought = await inDev(SOURCE, async (address) => {
   await ann.shop.buy({ count: 5, ...GIFT });
   await ann.likes.like({ count: 1 });
   await assert.rejects(async () => ann.likes.like({ count: 13 }), { reason: 'faulty-call' });
-  await assert.rejects(async () => ann.field.help({ friend: ann.session.player, count: 13 }), { reason: 'faulty-call' });
+  await assert.rejects(async () => ann.field.help({ friend: ann.session.player, count: 13 }), {
+    reason: 'faulty-call',
+  });
   await ann.field.dig({ count: 13 });
   await ann.shop.order({ count: 13 });
   await waitUntil(

@@ -56,7 +56,11 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
       : `The journals of ${name.log} no longer reach back to entry ${span.to}.`;
   const { backup } = world.topology;
   if (backup !== undefined)
-    return { history: await historyInBackup(name, { ...world.topology, backup }, lack), unlogged, source: 'the backup' };
+    return {
+      history: await historyInBackup(name, { ...world.topology, backup }, lack),
+      unlogged,
+      source: 'the backup',
+    };
   throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
 }
 
