@@ -1,11 +1,7 @@
 // Finds a named call and the state before it: on this machine, on another one, or in the continuous backup.
 //
 // `replay-command.ts` calls it. Files of other machines lie in a hidden folder only while they are read.
-import { openBucket } from '../../adapters/buckets/open.ts';
-import { BackupError } from '../../services/backup/backup-error.ts';
 import { findEntry } from '../../services/backup/reader.ts';
-import type { BackupPlan } from '../../services/topology/backup-plan.ts';
-import type { Topology } from '../../services/topology/topology.ts';
 import { lookInto } from '../../adapters/node/files/disk.ts';
 import { decodeFailedCall, FAILED_CALLS_MAX, readFailedCall } from '../../adapters/node/files/failed-calls.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -13,6 +9,7 @@ import type { RegionName, StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
 import { type CallName, callNameText, type UnloggedCall } from '../../wire/status/call-place.ts';
+import { withBackupAt } from '../backup/past-world.ts';
 import { retryIfFileVanishes } from '../checkpoints/restoring.ts';
 import { type LogFilesAnswer, type LogFilesQuestion, logFolders } from '../machines/log-files.ts';
 import { changedLogs } from '../publish/change-trial.ts';
@@ -54,33 +51,13 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
     last < span.to
       ? `No reachable copy of ${name.log} has entry ${span.to}. The newest one ends at ${last}.`
       : `The journals of ${name.log} no longer reach back to entry ${span.to}.`;
-  const { backup } = world.topology;
-  if (backup !== undefined)
-    return {
-      history: await historyInBackup(name, { ...world.topology, backup }, lack),
-      unlogged,
-      source: 'the backup',
-    };
-  throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
-}
-
-/** `lack` says why the disks didn't serve. */
-async function historyInBackup(
-  { log: name, index }: CallName,
-  { nodes, backup }: Topology & { readonly backup: BackupPlan },
-  lack: string,
-): Promise<StoredState> {
-  const [log = name, holder] = name.split('@');
-  const node = nodes.find((each) => each.name === holder)?.id;
-  const bucket = openBucket(backup.to);
-  try {
-    const { before, entry } = await findEntry(bucket, { log, index, node, timeline: backup.timeline?.id });
-    return { snapshot: before.snapshot, entries: [...before.entries, entry] };
-  } catch (cause) {
-    throw cause instanceof BackupError ? new StartError(`${lack} ${cause.message}`, { cause }) : cause;
-  } finally {
-    await bucket.close();
-  }
+  const { topology } = world;
+  if (topology.backup === undefined)
+    throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
+  const node = topology.nodes.find((each) => name.log === `${STORE_NAME}@${each.name}`)?.id;
+  const wanted = { log: log.name, index: span.to, node, timeline: topology.timeline?.id };
+  const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted));
+  return { history: { ...before, entries: [...before.entries, entry] }, unlogged, source: 'the backup' };
 }
 
 function logNamed({ folder, topology }: World, name: string): RegionName {
