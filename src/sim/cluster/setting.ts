@@ -2,6 +2,8 @@
 //
 // `run.ts` fills it in, `cluster.ts` adds the network, the hosts of nodes take what they need.
 import type { Random } from '../../base/random.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import type { NodeProbe } from '../../services/node-probe.ts';
 import type { LiveFeatures } from '../../services/topology/live-features.ts';
 import type { Whereabouts } from '../../services/zones/open-zones.ts';
 import type { PeerMessage } from '../../wire/peers/peer.ts';
@@ -73,6 +75,8 @@ export interface World extends Omit<ClusterSetting, 'topology' | 'features' | 's
   studio: StudioCode | undefined;
   /** What players do by it. */
   drawDeed: DrawDeed;
+  /** Processes ship to this bucket, if it's set when they start and the topology asks for a backup. */
+  backup?: { readonly bucket: Bucket; readonly limits: NodeProbe['backup'] };
   readonly random: Random;
   readonly network: Network;
   readonly folders: NodeFolders;

@@ -15,6 +15,7 @@ import type { Fault } from '../../world/entry-work.ts';
 import { throwIfStock } from '../../world/faults.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import { quickSecrets } from '../machine/quick-secrets.ts';
+import { bucketFor } from './node-bucket.ts';
 import type { World } from './setting.ts';
 
 /** The side of a parcel, in the units of a `Place`: a few hundred metres. */
@@ -43,7 +44,7 @@ export function topologyOfNodes({ plan, topology }: Pick<World, 'plan' | 'topolo
 export function startShippedNode(world: World, life: VirtualProcess, parts: readonly HostedParts[]): WorldNode {
   const disks: DiskPorts = Object.assign({}, ...parts.map((part) => part.disks));
   const probe: NodeProbe = Object.assign({}, ...parts.map((part) => part.probe));
-  const { features, plan } = world;
+  const { backup, features, plan } = world;
   const studio = codeOf(world, life);
   const { node, clock } = life;
   const topology = topologyOfNodes({ plan, topology: world.folders.topologyOf(node, world.topology) });
@@ -66,6 +67,7 @@ export function startShippedNode(world: World, life: VirtualProcess, parts: read
     openOutcomes: () => world.folders.openOutcomes(node),
     ...disks,
     ...(plan.growth && { history, openBooks: (log) => history.open(log) }),
+    openBucket: backup && (() => bucketFor(world, life, backup.bucket)),
     loadLand: () => () => true,
     parcelOf,
     fail: (cause) => life.end(cause),
@@ -77,6 +79,7 @@ export function startShippedNode(world: World, life: VirtualProcess, parts: read
   const trustsOwnClock = plan.hasOneClock === true;
   return startWorldNode({ topology, features, studio, node, ports }, 'simulated', {
     ...probe,
+    backup: backup?.limits,
     threw,
     printed: world.printed,
     trustsOwnClock,

@@ -3,16 +3,18 @@ import assert from 'node:assert/strict';
 import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/moment.ts';
 import { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
+import { endOfState } from '../../../src/runtime/stored-log.ts';
+import { findCut, type WorldCut } from '../../../src/services/backup/reader.ts';
+import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
+import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
+import { type EmptyDisks, writeDisks } from '../../../src/services/restore/write-disks.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { CALLS, NAMES, type NotedCall, NotedPlayers } from './noted-players.ts';
-import { type RestoredDisks, restoredDisks } from './restored-disks.ts';
 import { BEGAN_MS, FIRST_CODE, LATER_CODE, SKEW_MS_MAX, TroubledPlay } from './troubled-play.ts';
 import { byMarkers, TrueCuts } from './true-cuts.ts';
 
 /** A call this close to the moment may lie on either side of it. */
 const MARGIN_MS = SKEW_MS_MAX + 300;
-/** Every log has a marker of the last moment by then. */
-const MARKED_MS = 1_500;
 /** The restored world starts this much later, so the costs that were reserved for lost calls are due for a refund. */
 const DOWN_MS = 600_000;
 const SETTLE_MS_MAX = 30_000;
@@ -21,12 +23,12 @@ const SETTLE_MS_MAX = 30_000;
 export async function playSeed(seed: number): Promise<{ readonly play: TroubledPlay; readonly moments: number[] }> {
   const play = new TroubledPlay(seed);
   await play.play();
-  await play.game.wait(MARKED_MS);
-  play.game.finish();
-  play.game.end();
   const moments = [];
   for (let atMs = play.fromMs + MARGIN_MS + MOMENT_EVERY_MS; atMs <= play.untilMs; atMs += MOMENT_EVERY_MS)
     moments.push(momentAt(BEGAN_MS + atMs));
+  await play.untilShipped(moments.at(-1) ?? 0);
+  play.game.finish();
+  play.game.end();
   return { play, moments };
 }
 
@@ -36,10 +38,12 @@ export async function restoreSeed(seed: number): Promise<{ readonly kept: number
   const random = new Random(`restore ${seed}`);
   const moment = random.pick(moments) ?? 0;
   const cuts = new TrueCuts(play.game.judged, byMarkers);
-  for (const each of moments) if (each <= moment) cuts.moveTo(each);
-  const disks = await restoredDisks(play, cuts, moment);
-  for (const each of moments) if (each > moment) cuts.moveTo(each);
-  const game = restoredGame(seed, disks);
+  const cutAt = (each: number) => findCut(play.bucket, { atMs: timeOfMoment(each) });
+  for (const each of moments) {
+    cuts.moveTo(each);
+    await checkShipped(await cutAt(each), cuts);
+  }
+  const game = await restoredGame(seed, await cutAt(moment));
   const { calls } = play.players;
   try {
     await game.start();
@@ -59,11 +63,42 @@ export async function restoreSeed(seed: number): Promise<{ readonly kept: number
   }
 }
 
-function restoredGame(seed: number, { topology, writeTo }: RestoredDisks): SimulatedGame {
+/** The bucket must give the very cut that the checkers have seen. */
+async function checkShipped(cut: WorldCut, truth: TrueCuts): Promise<void> {
+  assert.equal(cut.topology.revision, truth.revision);
+  for (const { number, name, entries } of truth.logs) {
+    if (logsOf(cut.topology).every((plan) => plan.number !== number)) {
+      assert.ok(
+        entries.every(({ kind }) => kind === 'noop'),
+        `${name} is used before the topology has it`,
+      );
+      continue;
+    }
+    const stored = await cut.read(number);
+    assert.equal(endOfState(stored).index, entries.length, `${name} ends elsewhere at moment ${cut.moment}`);
+    assert.deepEqual(stored.entries, entries.slice(stored.snapshot?.index ?? 0));
+  }
+}
+
+/** Makes a world from the bucket and the code alone. */
+async function restoredGame(seed: number, cut: WorldCut): Promise<SimulatedGame> {
+  const times = { toMs: timeOfMoment(cut.moment), nowMs: BEGAN_MS + DOWN_MS };
+  const topology = restoredTopology(cut.topology, { id: 'abc', isSealed: false, ...times });
   const earlier = new Map([[FIRST_CODE.digest, worldFeatures(FIRST_CODE.features)]]);
-  const copy = { topology, wallMs: BEGAN_MS + DOWN_MS, digest: LATER_CODE.digest, earlier };
+  const copy = { topology, wallMs: times.nowMs, digest: LATER_CODE.digest, earlier };
   const game = new SimulatedGame(LATER_CODE.features, { seed, regions: true, isDrawn: true, copy });
-  writeTo(game.judged.cluster);
+  const { globals, regions } = game.judged.cluster;
+  const diskOf: EmptyDisks['diskOf'] = (node, { kind, number, name }) => {
+    const host = regions.get(node);
+    const drives = { group: globals.get(node)?.drive, region: host?.drives.get(number), store: host?.store?.drive };
+    return drives[kind]?.disk ?? assert.fail(`node ${node} has no disk for ${name}`);
+  };
+  const stores = await cut.readStore();
+  await writeDisks(
+    topology,
+    { log: ({ number }) => cut.read(number), store: async (node) => stores.get(node) },
+    { world: '', diskOf },
+  );
   game.judged.noteRestored();
   return game;
 }

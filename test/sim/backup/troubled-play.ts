@@ -1,13 +1,16 @@
 // Plays the world that a seed backs up: with skewed clocks, faults, a publish and growth.
+import assert from 'node:assert/strict';
 import { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { firstTopology, withAllFeatures } from '../../../src/presets/world-topology.ts';
 import { COPY_LIMITS } from '../../../src/runtime/applied-state.ts';
+import { listBackup } from '../../../src/services/backup/reader.ts';
 import { withShards } from '../../../src/services/topology/shards.ts';
 import type { Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
 import { WALL_START_MS } from '../../../src/sim/machine/queue.ts';
 import type { Plan } from '../../../src/sim/plan/plan.ts';
+import { beganAs } from '../../../src/sim/play/worlds.ts';
 import { ChangeError } from '../../../src/sim/simulate/change-error.ts';
 import { FIRST_ZONE_AT, withFewCopies } from '../../../src/sim/simulate/division.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
@@ -24,14 +27,14 @@ export const SKEW_MS_MAX = 450;
 const PLAY_MS = 7_000;
 const THINK_MS_MAX = 300;
 const FAULT_MS_MAX = 2_000;
+/** A world without faults has each moment in its bucket after this time. */
+const SHIPPED_MS_MAX = 10_000;
 const HOUR_MS = 3_600_000;
 
 export class TroubledPlay {
   readonly game: SimulatedGame;
   readonly players: NotedPlayers;
   readonly bucket = new MemoryBucket();
-  /** Each topology that the world has had, by its revision. */
-  readonly topologies = new Map<number, Topology>();
   /** Players call between these virtual times. */
   fromMs = 0;
   untilMs = 0;
@@ -51,7 +54,7 @@ export class TroubledPlay {
     this.#random = random;
     const { cluster } = this.game.judged;
     for (const node of cluster.nodes) cluster.machine(node).jumpWall(random.integer(-SKEW_MS_MAX, SKEW_MS_MAX));
-    cluster.watch((topology) => this.topologies.set(topology.revision ?? 0, topology));
+    cluster.world.backup = { bucket: this.bucket, limits: { baseEveryMs: random.pick([3_000, HOUR_MS]) ?? 0 } };
   }
 
   get nowMs(): number {
@@ -62,6 +65,7 @@ export class TroubledPlay {
     const { game, players } = this;
     await game.start();
     await Promise.all([game.split('eu', { at: FIRST_ZONE_AT, km: 1 }), players.enter(NAMES)]);
+    await this.untilShipped(0);
     [this.fromMs, this.untilMs] = [this.nowMs, this.nowMs + PLAY_MS];
     await Promise.all([
       ...players.all.map((player) => this.#act(player)),
@@ -72,6 +76,15 @@ export class TroubledPlay {
     ]);
     await game.heal();
     game.check();
+  }
+
+  /** Waits until the bucket can restore this moment, or a later one. */
+  async untilShipped(moment: number): Promise<void> {
+    for (const endMs = this.nowMs + SHIPPED_MS_MAX; this.nowMs < endMs; await this.game.wait(250)) {
+      const [timeline] = await listBackup(this.bucket);
+      if (timeline?.spans.some(({ to }) => to >= moment)) return;
+    }
+    assert.fail(`the bucket still lacks moment ${moment}`);
   }
 
   async #act(player: NotedPlayer): Promise<void> {
@@ -151,7 +164,8 @@ function drawTopology(random: Random): Topology {
     plan.name === 'eu' ? { ...plan, westLon: -1_800_000_000, eastLon: 1_800_000_000 } : [],
   );
   const sharded = withShards(withAllFeatures({ ...first, regions }, features), 2, worldFeatures(features));
-  return { ...withFewCopies(sharded), backup: { to: '/simulated', keepMs: 24 * HOUR_MS } };
+  const topology = { ...withFewCopies(sharded), backup: { to: '/simulated', keepMs: 24 * HOUR_MS } };
+  return beganAs({ digest: FIRST_CODE.digest, world: { topology, features: worldFeatures(features) } }, topology);
 }
 
 /** Small checkpoints make nodes restart from states, and send them to each other. */
@@ -162,6 +176,6 @@ function drawPlan(random: Random): Partial<Plan> {
     isDiskAsync: random.chance(1, 2),
     network: { latencyUs, jitterUsMax: latencyUs, isWide: false, lost: 20, doubled: 20, isDatagram: true },
     limits: { checkpointBytesMin: 8_192, trailingEntries: 10 },
-    regions: { ...COPY_LIMITS, checkpointBytesMin: 16_384, trailingEntries: 10 },
+    regions: { ...COPY_LIMITS, checkpointBytesMin: 4_096, trailingEntries: 10 },
   };
 }
