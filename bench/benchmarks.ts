@@ -2,6 +2,7 @@
 import { benchAccounts } from './accounts.ts';
 import { benchArchive } from './archive.ts';
 import { asNode } from './as-node.ts';
+import { benchBackup } from './backup.ts';
 import { benchBan } from './ban.ts';
 import { benchCheckpoints } from './checkpoints.ts';
 import { benchCrc32c } from './crc32c.ts';
@@ -89,6 +90,12 @@ export const BENCHMARKS: ReadonlyMap<string, Benchmark> = new Map(
       run: asNode(benchAccounts),
     },
     archive: { measures: 'entries a second into the archive', rounds: 3, run: benchArchive },
+    backup: {
+      measures: 'what a continuous backup costs the whole game, and the time of a restore',
+      rounds: 3,
+      words: 'game or restore; players=100 seconds=14 accounts=100000',
+      run: benchBackup,
+    },
     ban: {
       measures: 'the time from a ban to the last call that gets through',
       rounds: 5,

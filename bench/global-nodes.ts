@@ -15,6 +15,7 @@ import type { Outcome } from '../src/base/errors.ts';
 import { nodeId } from '../src/base/id.ts';
 import { buildShims, type Shims } from '../src/chaos/native-faults.ts';
 import { Network } from '../src/host/faults/network.ts';
+import { pauseUntil } from '../src/host/waits.ts';
 import type { Logger, Peers } from '../src/runtime/ports.ts';
 import { BatchedSender } from '../src/services/calls/batched-sender.ts';
 import { outcomeOf } from '../src/services/calls/group-calls.ts';
@@ -181,6 +182,17 @@ export class GlobalNodes {
       },
     );
     this.#running.set(name, { child, ended });
+  }
+
+  /** Gives the benchmark's place to the region nodes, so it can ask no more. Returns the world's folder. */
+  async startRegions(): Promise<string> {
+    this.route.stop();
+    await this.#peers.close();
+    for (const { name, kind } of this.topology.nodes) if (kind === 'region') this.spawn(name);
+    const isReady = async (plan: NodePlan): Promise<boolean> => (await this.#status(plan))?.ready === true;
+    for (const plan of this.topology.nodes)
+      prove(await pauseUntil(systemClock, READY_MS_MAX, () => isReady(plan)), `${plan.name} didn't get ready`);
+    return this.#folder;
   }
 
   kill(name: string): void {

@@ -22,7 +22,7 @@ import { forEachPlayer, mustBeDone, mustEqual, untilDone } from './proof.ts';
 import { type Row, spread, table } from './spread.ts';
 
 const GATEWAY = 'na-east';
-const PASSWORD = 'correct horse';
+export const PASSWORD = 'correct horse';
 const RETRY_MS = 50;
 const READY_MS_MAX = 60_000;
 const PROGRESS_MS = 10_000;
@@ -121,7 +121,7 @@ async function restart(world: GlobalNodes, clients: readonly Client[]): Promise<
   return performance.now() - beganMs;
 }
 
-async function makeAccounts(world: GlobalNodes, names: readonly string[]): Promise<void> {
+export async function makeAccounts(world: GlobalNodes, names: readonly string[]): Promise<void> {
   const group = world.topology.groups.find(({ features }) => features.includes('accounts'))?.number ?? 0;
   const credential = await openSecrets(randomBytes(32)).hashPassword(PASSWORD);
   await forEachPlayer(names.length, (player) => {

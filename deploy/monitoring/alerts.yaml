@@ -132,6 +132,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has less than 2 GB of free disk.'
           runbook: docs/operate/runbook.md#a-disk-is-filling-up
+      - alert: BackupBehind
+        expr: time() - min by (log) (bluemarble_backup_timestamp_seconds) > 60
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The backup lacks the last minutes of {{ $labels.log }}.'
+          runbook: docs/operate/runbook.md#the-backup-is-behind
       - alert: MapBehind
         expr: scalar(max(bluemarble_map_revision)) - bluemarble_map_revision > 0
         for: 2m

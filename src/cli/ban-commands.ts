@@ -2,10 +2,9 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
-import { parseDuration } from '../host/duration.ts';
+import { parseLongSpan } from '../host/duration.ts';
 import { type AskOptions, EXIT_HELP, wholeNumber, withData, withJson } from './options.ts';
 
-const DAY_MS = 86_400_000;
 const WHO = 'the number, the log-in name, or the name in the game';
 
 interface Imposing extends AskOptions {
@@ -163,8 +162,7 @@ function reasoned(command: Command, example: string, why: string): Command {
 /** Milliseconds. An option can't be `null`. */
 function span(text: string): number {
   if (text === 'good') return Infinity;
-  const days = /^(\d{1,5})d$/.exec(text)?.[1];
-  const spanMs = days === undefined ? parseDuration(text) : Number(days) * DAY_MS;
+  const spanMs = parseLongSpan(text);
   if (spanMs !== undefined && spanMs >= 1_000) return spanMs;
   throw new InvalidArgumentError('It must be a time such as 30m, 12h or 7d, or `good`.');
 }

@@ -5,8 +5,7 @@ import { type Argument, type Command, InvalidArgumentError, type Option } from '
 import { isRemotePath } from '../base/remote-path.ts';
 
 const PLACEHOLDER = /[<[](?:files?|folder)[>\]]/;
-const NOT_LOCAL =
-  'It must be a path on this machine. BlueMarble reads and writes no URLs: name a local path, and copy it with your own tool.';
+const NOT_LOCAL = 'It must be a path on this machine. To back up to a bucket, use `bluemarble backup --to ADDRESS`.';
 
 export function withLocalPaths(command: Command): Command {
   for (const option of command.options) if (PLACEHOLDER.test(option.flags)) refuseUrls(option);

@@ -26,6 +26,11 @@ import { takeReachedLimits } from '../base/reached-limits.ts';
 import { openFailedCalls } from '../adapters/node/files/failed-calls.ts';
 import { type ArchivingTask, startArchiving } from '../host/archive/archiving.ts';
 import { awaitOwedErasures } from '../host/backup/owed-erasures.ts';
+import { withBackupOrders } from '../host/backup/backup-orders.ts';
+import { backupPorts } from '../host/backup/node-uploads.ts';
+import type { NodeFactsOptions } from '../host/backup/node-facts.ts';
+import { hasFile } from '../adapters/node/files/process-files.ts';
+import { WORLD_FILE } from '../host/world-folder.ts';
 import { keepForgetting } from '../host/forgetting.ts';
 import {
   landWhenAsked,
@@ -47,7 +52,7 @@ import { forSupervisors, routesOf } from '../host/ask-node.ts';
 import type { ChangeMessage } from '../host/growth/change-desk.ts';
 import { startQueryLimit } from '../adapters/node/processes/query-limit.ts';
 import { startRuleMeter } from '../adapters/node/processes/rule-meter.ts';
-import { planNodeStart } from '../host/node-start.ts';
+import { type NodeStart, planNodeStart } from '../host/node-start.ts';
 import { readTopology } from '../host/topology-file.ts';
 import { NodeAddresses } from '../host/invites/node-addresses.ts';
 import { networkOf } from '../services/topology/network.ts';
@@ -157,13 +162,8 @@ type FolderPorts =
   | 'setCopyAside';
 
 async function start(options: NodeOptions, parent: ParentLink | undefined): Promise<void> {
-  const { topology: written, live, ...code } = await readWorld(options);
-  const { topology, notes, openLastFile } = planNodeStart(written, { ...options, isSupervised: parent !== undefined });
-  for (const line of notes) process.stderr.write(`${line}\n`);
-  const plan = planOf(topology, options);
-  const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
-  if (parent === undefined) keepFolderOutOfGit(options.data);
-  const logger = openLogger({ file: join(options.data, 'log.jsonl'), name: plan.name });
+  const { topology: written, live, file, ...code } = await readWorld(options);
+  const { topology, plan, folder, logger, openLastFile } = claimFolder(written, options, parent);
   const fail = endOnFaults(logger, parent);
   const proofs = await proofsOf(topology, plan, { ...options, isSupervised: parent !== undefined });
   const gate = new FaultGate(logger);
@@ -173,6 +173,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   const worldFolder = dirname(resolve(options.topologyFile));
   const skips = new NodeSkips({ ...options, worldFolder, live, logger }, topology);
   const peers = await openLinks({ topology, plan, proofs, logger, gate, incarnations, skips });
+  const folders = { ...options, worldFolder, isSupervised: isSupervisedIn(worldFolder, parent) };
   const nodePorts: NodePorts = {
     clock: systemClock,
     entropy: systemEntropy,
@@ -184,6 +185,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     machine: machineOf(options, proofs),
     ...foldersOf({ folder: options.data, world: topology.world, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
+    ...backupPorts({ ...folders, file, history, clock: systemClock, self: plan.id, key: proofs.key, node: () => node }),
     parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
     loadLand: landWhenAsked,
     adopted: (later) => adopted(later, { ...options, peers, ports, isSupervised: parent !== undefined }),
@@ -193,8 +195,9 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   };
   const isApart = parent === undefined || options.isApart;
   const setting = { topology, topologyFile: written, ...code, node: plan.id, ports: nodePorts, isApart, mayOpen: true };
-  const node = startWorldNode(setting, version());
-  const ports = portsOf(node, { options, plan, proofs, logger, peers }, () => ({ code: live.taken, ...loader.status }));
+  const node: WorldNode = startWorldNode(setting, version());
+  const more = (): object => ({ code: live.taken, ...loader.status });
+  const ports = portsOf(node, { options: folders, plan, proofs, logger, peers }, more);
   const published = { folder: worldFolder, live, node };
   const loader: CodeLoader = new CodeLoader({ ...published, clock: systemClock, ports, peers });
   const takeSkips = (): void => acceptSkips(skips, { node, plan, peers, logger });
@@ -222,6 +225,27 @@ async function reportReady(node: WorldNode, logger: OwnedLogger, parent: ParentL
   parent?.report({ kind: 'ready', pid: process.pid });
 }
 
+interface ClaimedFolder extends Omit<NodeStart, 'notes'> {
+  readonly plan: NodePlan;
+  readonly folder: { release(): void };
+  readonly logger: OwnedLogger;
+}
+
+function claimFolder(written: Topology, options: NodeOptions, parent: ParentLink | undefined): ClaimedFolder {
+  const { topology, notes, openLastFile } = planNodeStart(written, { ...options, isSupervised: parent !== undefined });
+  for (const line of notes) process.stderr.write(`${line}\n`);
+  const plan = planOf(topology, options);
+  const folder = claimDataFolder({ folder: options.data, world: topology.world, node: plan.id });
+  if (parent === undefined) keepFolderOutOfGit(options.data);
+  const logger = openLogger({ file: join(options.data, 'log.jsonl'), name: plan.name });
+  return { topology, plan, folder, logger, openLastFile };
+}
+
+/** Another program may start a node as its child, without keeping a world's folder. */
+function isSupervisedIn(worldFolder: string, parent: ParentLink | undefined): boolean {
+  return parent !== undefined && hasFile(join(worldFolder, WORLD_FILE));
+}
+
 function startForgetting(options: NodeOptions, node: WorldNode, ports: NodePorts, files: AuditHistoryFiles): void {
   const { data: folder, regionHistory: bytesMax = Infinity } = options;
   const { archiving, clock, logger } = ports;
@@ -243,7 +267,7 @@ function acceptSkips(
 function portsOf(
   node: WorldNode,
   o: {
-    readonly options: NodeOptions;
+    readonly options: NodeOptions & { readonly isSupervised: boolean };
     readonly plan: NodePlan;
     readonly proofs: NodeCredentials;
     readonly logger: OwnedLogger;
@@ -260,7 +284,7 @@ function portsOf(
     ...fromOutside(node, options),
     certificate: proofs.players,
   };
-  const supervisors = forSupervisors(node, proofs.key);
+  const supervisors = withBackupOrders(forSupervisors(node, proofs.key), node, { ...options, key: proofs.key });
   return new NodeAddresses({
     plan,
     playersPort,
@@ -402,7 +426,9 @@ async function readWorld({
   topologyFile,
   worldFile,
   code,
-}: NodeOptions): Promise<WorldCode & { readonly topology: Topology; readonly live: LiveFeatures }> {
+}: NodeOptions): Promise<
+  WorldCode & { readonly topology: Topology; readonly live: LiveFeatures; readonly file?: NodeFactsOptions['file'] }
+> {
   const folder = dirname(resolve(topologyFile));
   const known = (
     features: readonly Feature[],
@@ -428,7 +454,11 @@ async function readWorld({
         'run other code would differ: put the former code back, or stop the world and start it again.',
     );
   }
-  return { topology: readTopology(topologyFile, own), ...known(worldFeatures(own.features), own.digest, own.logIns) };
+  return {
+    topology: readTopology(topologyFile, own),
+    file: own,
+    ...known(worldFeatures(own.features), own.digest, own.logIns),
+  };
 }
 
 /** What the supervisor says: that the world ends, which its own end means too, or what an operator wants. */

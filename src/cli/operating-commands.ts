@@ -1,4 +1,4 @@
-// `bluemarble topology`, `certs`, `backup`, `shards`, `move` and `node`: how a world is laid out, and kept.
+// `bluemarble topology`, `certs`, `shards`, `move` and `node`: how a world is laid out, and kept.
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { nodeSubcommands } from './growth-commands.ts';
@@ -124,36 +124,6 @@ ${EXIT_HELP}`,
     .action(async ({ topology: topologyFile, out, days, all: renewsAll, json: isJson, add: added }: CertsOptions) => {
       const { makeCertificates } = await import('../host/machines/certs.ts');
       await makeCertificates({ topologyFile, out, days, renewsAll, isJson, added }, openTerminal());
-    });
-}
-
-/** `bluemarble up --backup` is the way back. */
-export function backupCommand(program: Command): void {
-  withJson(withData(program.command('backup')).option('--check', 'check the backup in that folder instead', false))
-    .summary('back up the whole world while players play')
-    .description('Copies the whole world, as of one moment, into a new folder. Players wait a fraction of a second.')
-    .argument('<folder>', 'a new folder', folder)
-    .addHelpText(
-      'after',
-      `
-On several machines, the backup has the nodes of all of them. One machine may be unreachable.
-
-Examples:
-  bluemarble backup /backups/monday
-  bluemarble backup /backups/monday --check
-  bluemarble up --backup /backups/monday --data my-world   start a world from it
-${EXIT_HELP}`,
-    )
-    .action(async (into: string, { data, check, json: isJson }: AskOptions & { readonly check: boolean }) => {
-      const terminal = openTerminal();
-      if (check) {
-        const { checkBackup } = await import('../host/backup/contents.ts');
-        process.exitCode = checkBackup(into, { isJson, terminal });
-        return;
-      }
-      const { takeBackup } = await import('../host/backup/take.ts');
-      const { systemClock: clock } = await import('../adapters/node/clock.ts');
-      process.exitCode = await takeBackup({ folder: data, into, isJson }, { clock, terminal });
     });
 }
 

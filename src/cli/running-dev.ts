@@ -32,8 +32,12 @@ const NOT_FOR_DEV: ReadonlyMap<string, string> = new Map([
  * is meant for a `dev` that can't serve it.
  */
 export async function findRunningDev(command: Command, name: string): Promise<void> {
-  const { data, check } = command.opts<{ readonly data: string; readonly check?: boolean }>();
-  if (name === 'up' || (name === 'backup' && check === true)) return;
+  const { data, check, list } = command.opts<{
+    readonly data: string;
+    readonly check?: boolean;
+    readonly list?: unknown;
+  }>();
+  if (name === 'up' || (name === 'backup' && (check === true || list !== undefined))) return;
   const project = projectAround(process.cwd());
   if (project === undefined) return;
   const devFolder = join(project, DEV_FOLDER);

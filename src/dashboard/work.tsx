@@ -29,6 +29,12 @@ export function Work({ model }: { readonly model: WorldModel }): JSX.Element {
         <h2>Under way</h2>
         <Figures of={workFigures(look)} />
       </section>
+      {look.view.backup && (
+        <section>
+          <h2>Backup</h2>
+          <Figures of={backupFigures(look.view.backup)} />
+        </section>
+      )}
       <Engines of={facts.engines} archive={look.view.archive ?? []} />
       {ours.length > 0 && <Audits title="Your features" of={ours} />}
       {theirs.length > 0 && (
@@ -71,6 +77,13 @@ function workFigures({ underWay, view: { holdings } }: LookBody): readonly Figur
     ...rare
       .filter(([, count]) => count > 0)
       .map(([name, count, isBad = false]) => ({ name, value: whole(count), isBad })),
+  ];
+}
+
+function backupFigures({ ageMs, isBehind, hasGap }: NonNullable<LookBody['view']['backup']>): readonly Figure[] {
+  return [
+    { name: 'age of the newest moment', value: ageMs === undefined ? '–' : span(ageMs), isBad: isBehind },
+    ...(hasGap ? [{ name: 'gaps', value: 'see backup --list', isBad: true }] : []),
   ];
 }
 

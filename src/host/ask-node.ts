@@ -37,9 +37,10 @@ export async function askNode(
   { host, httpPort }: Pick<NodePlan, 'host' | 'httpPort'>,
   path: string,
   authorization: string,
+  answerMs: number = ANSWER_MS_MAX,
 ): Promise<Uint8Array | undefined> {
   try {
-    const signal = AbortSignal.timeout(ANSWER_MS_MAX);
+    const signal = AbortSignal.timeout(answerMs);
     const answer = await fetch(`http://${atHost(host, httpPort)}${path}`, { headers: { authorization }, signal });
     return answer.ok ? await answer.bytes() : undefined;
   } catch (cause) {

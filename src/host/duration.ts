@@ -4,6 +4,7 @@
 
 /** The longest that a timer of this runtime can wait, about 24 days. */
 const DURATION_MS_MAX = 2_147_483_647;
+const DAY_MS = 86_400_000;
 const UNITS_MS: ReadonlyMap<string, number> = new Map([
   ['ms', 1],
   ['s', 1000],
@@ -18,6 +19,18 @@ export function parseDuration(text: string): number | undefined {
   if (unitMs === undefined) return undefined;
   const durationMs = Math.round(Number(match?.[1]) * unitMs);
   return durationMs >= 1 && durationMs <= DURATION_MS_MAX ? durationMs : undefined;
+}
+
+/** Works like `parseDuration`, and also reads whole days, such as `30d`. No timer can wait for the result. */
+export function parseLongSpan(text: string): number | undefined {
+  const days = /^(\d{1,5})d$/.exec(text)?.[1];
+  return days === undefined ? parseDuration(text) : Number(days) * DAY_MS;
+}
+
+/** Writes a span in its largest whole unit, such as `7d` or `90m`. */
+export function formatLongSpan(spanMs: number): string {
+  const [unit = 'ms', unitMs = 1] = [...UNITS_MS, ['d', DAY_MS] as const].findLast(([, ms]) => spanMs % ms === 0) ?? [];
+  return `${spanMs / unitMs}${unit}`;
 }
 
 /** As `parseDuration` reads it again: `300s`, `1500ms`. */

@@ -170,7 +170,6 @@ export function publishWorld({
 }: World): void {
   keepOutOfGit(folder, [...OWN_NAMES, ...topology.nodes.map(({ name }) => name)]);
   if (opened !== undefined) keepCode(folder, opened);
-  const hasChanged = [...topology.groups, ...topology.regions].some(({ began }) => began !== undefined);
   const file = readJson(folder, WORLD_FILE);
   const former = file.kind === 'json' && isObject(file.value) ? file.value : undefined;
   if (former !== undefined && !isTopology(former['topology'], topology)) {
@@ -179,7 +178,7 @@ export function publishWorld({
     publishJson(folder, WORLD_FILE, { ...former, next: topology });
   }
   publishJson(folder, TOPOLOGY_FILE, topology);
-  const format = hasChanged ? CHANGED : FOUNDED;
+  const format = formatOf(topology);
   const ranBy = former === undefined ? known : codeInForce(folder, former);
   const inForce = own && [...ranBy.filter((digest) => digest !== own.digest), own.digest].slice(-FORMER_MAX);
   publishJson(folder, WORLD_FILE, {
@@ -193,6 +192,11 @@ export function publishWorld({
     regionHistoryBytes,
     topology,
   });
+}
+
+/** Returns the format of a `world.json` with this topology. */
+export function formatOf({ groups, regions }: Topology): number {
+  return [...groups, ...regions].some(({ began }) => began !== undefined) ? CHANGED : FOUNDED;
 }
 
 /** The options for a machine's nodes, which an operator may set at each start. */

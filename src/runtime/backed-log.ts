@@ -13,6 +13,8 @@ export interface BackedLog {
   leads(): boolean;
   /** Returns the last entry that no crash can take back. */
   committed(): number;
+  /** Returns the last entry whose audit lines are written. A region writes them only in the turn after their commit. */
+  audited?(): number;
   /** Appends a marker that is due, without waiting for the next tick. Call it only while this copy leads. */
   appendMarker(): void;
 }

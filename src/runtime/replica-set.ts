@@ -197,6 +197,7 @@ export class ReplicaSet implements Group, RuledLog {
       machine: this.#options.machine,
       leads: () => this.#copy.isPrimary && this.#state.term === this.#copy.promised,
       committed: () => this.#copy.reached('quorum'),
+      audited: () => this.#reportedStanding?.committed ?? 0,
       appendMarker: () => {
         this.#markers?.appendIfDue(this.#copy.promised);
         this.#loop.wake();

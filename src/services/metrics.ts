@@ -4,6 +4,7 @@
 // name itself but in `bluemarble_node_info`, since a scraper adds where it asked. What is not known has
 // no sample. Names never change: `npm run reference` lists them in docs/reference/monitoring.md.
 import type { NodeId } from '../base/id.ts';
+import type { BackupStatus } from '../wire/status/backup-status.ts';
 import { expositionText, type MetricFamily, type MetricSample } from '../wire/status/exposition.ts';
 import {
   type AnswerCounts,
@@ -61,6 +62,7 @@ export function metricsText(status: NodeStatus, topology: Topology): string {
     ...families('gauge', REGION_GAUGES, placed),
     primaries(placed, name),
     ...families('gauge', STANDING_GAUGES, standings),
+    ...(status.backup === undefined ? [] : backupFamilies(status.backup)),
     ...families(
       'gauge',
       ARCHIVE_GAUGES,
@@ -96,6 +98,27 @@ const RULE_COUNTERS: readonly Row<RuleCost>[] = [
 const ARCHIVE_GAUGES: readonly Row<ArchivedStatus>[] = [
   ['bluemarble_archive_place', 'The last log position that the archive has.', ({ place }) => place],
   ['bluemarble_archive_lag_milliseconds', 'Age of the oldest line that the archive lacks.', ({ lagMs }) => lagMs],
+];
+
+function backupFamilies(backup: BackupStatus): readonly MetricFamily[] {
+  const logs = backup.logs.map((subject) => ({ labels: { log: subject.log }, subject }));
+  return [
+    ...families('gauge', BACKUP_GAUGES, logs),
+    ...families('counter', BACKUP_COUNTERS, [{ labels: {}, subject: backup }]),
+  ];
+}
+
+const BACKUP_GAUGES: readonly Row<BackupStatus['logs'][number]>[] = [
+  [
+    'bluemarble_backup_timestamp_seconds',
+    'The Unix time up to which the backup can restore the log, or 0 before its first state.',
+    ({ moment, hasBase }) => (hasBase ? moment : 0),
+  ],
+];
+
+const BACKUP_COUNTERS: readonly Row<BackupStatus>[] = [
+  ['bluemarble_backup_bytes_total', 'Uploaded bytes of logs, before compression.', ({ shippedBytes }) => shippedBytes],
+  ['bluemarble_backup_gaps_total', "Times that the node dropped entries which it couldn't upload.", ({ gaps }) => gaps],
 ];
 
 const NODE_COUNTERS: readonly Row<NodeStatus>[] = [
@@ -424,4 +447,6 @@ export const METRICS: readonly ListedMetrics[] = [
     labels: ['log'],
     metrics: ARCHIVE_GAUGES,
   },
+  { reportedBy: 'the node that backs up a log', labels: ['log'], metrics: BACKUP_GAUGES },
+  { reportedBy: 'nodes of a world with a continuous backup', labels: [], metrics: BACKUP_COUNTERS },
 ];

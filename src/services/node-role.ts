@@ -149,6 +149,8 @@ export interface NodePorts {
   readonly openBucket?: ((address: string) => Bucket) | undefined;
   /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
+  /** Says why the bucket lacks audit lines, for `status`. */
+  readonly historyTrouble?: (() => string | undefined) | undefined;
   /** The cache that gateways share. Without it, each gateway keeps its own. */
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */

@@ -381,7 +381,7 @@ function statusOf(
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),
-    troubles: [...troublesOf(machine), ...troubles.list()],
+    troubles: [...troublesOf(ports), ...troubles.list()],
   };
 }
 
@@ -463,9 +463,10 @@ function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[
   return plan === undefined ? [] : holdersOf(plan);
 }
 
-function troublesOf({ trouble }: NodeSetting['ports']['machine']): NodeStatus['troubles'] {
-  const text = trouble?.();
-  return text === undefined ? [] : [{ about: 'machine', text, times: 1, lastsMs: 0 }];
+function troublesOf({ machine, historyTrouble }: NodeSetting['ports']): NodeStatus['troubles'] {
+  return Object.entries({ machine: machine.trouble?.(), 'backup history': historyTrouble?.() }).flatMap(
+    ([about, text]) => (text === undefined ? [] : [{ about, text, times: 1, lastsMs: 0 }]),
+  );
 }
 
 function pollUntilReady({ ports: { clock } }: NodeSetting, role: NodeRole): Promise<void> {

@@ -12,5 +12,8 @@ test("a combined node shows places for the gateways' token, and copies of logs o
   const { wordFor } = forSupervisors(node, key);
   const [shared, whole] = [supervisorToken(sharedHalfOf(key)), supervisorToken(key)];
   assert.notEqual(shared, whole);
-  assert.deepEqual(['/v1/share', '/v1/maps', '/v1/read'].map(wordFor), [shared, shared, whole]);
+  assert.deepEqual(
+    ['/v1/share', '/v1/maps', '/v1/read'].map((path) => wordFor(path)),
+    [shared, shared, whole],
+  );
 });

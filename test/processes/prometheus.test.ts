@@ -54,6 +54,7 @@ test('every shipped query has samples, a new node is found, and a dead one raise
   const samples = async (query: string) => (await ask('query', { query }))?.result ?? [];
   const added = await runCommand(['node', 'add', 'gate', '--kind', 'gateway', '--data', world.folder]);
   assert.equal(added.code, 0, added.err);
+  assert.equal((await runCommand(['backup', '--to', folderOf(t), '--data', world.folder])).code, 0);
   await waitUntil('Prometheus reads the new node', async () => (await samples('up{instance="gate"} == 1')).length > 0);
   for (const query of [...panelQueries, ...alerts.map(({ expr }) => measured(expr))]) {
     await waitUntil(`${query} has samples`, async () => (await samples(query)).some(({ value }) => value[1] !== 'NaN'));

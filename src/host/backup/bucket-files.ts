@@ -5,6 +5,7 @@
 import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
+import { FILES_FOLDER } from '../../services/backup/format.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
 import type { Span } from '../../wire/staff/audit-spans.ts';
 
@@ -16,7 +17,6 @@ export const KEYS = 'files/keys/';
 export const CODE = 'files/code/';
 /** Each file of the code has its SHA-256 as its name, so versions share it. */
 export const CODE_FILES = 'files/code-files/';
-export const TIMELINES = 'files/timelines/';
 const CODE_FILES_MAX = 100_000;
 
 /** Says whose backup a bucket holds. Each `backup --to` writes a new `probe`, which all nodes must then see. */
@@ -49,16 +49,16 @@ export const storedCode: Schema<StoredCode> = object({
 
 /** Each version of `world.json` has the name `TIME-HASH`. */
 export function factsFolder(timeline: string): string {
-  return `${TIMELINES}${timeline}/world/`;
+  return `${FILES_FOLDER}${timeline}/world/`;
 }
 
 export function skipsFolder(timeline: string): string {
-  return `${TIMELINES}${timeline}/skips/`;
+  return `${FILES_FOLDER}${timeline}/skips/`;
 }
 
 /** A log's name may have characters that a key can't have. */
 export function auditFolder(timeline: string, log: string): string {
-  return `${TIMELINES}${timeline}/audit/${log.replace(/[^a-z\d-]/g, (other) => `_${other.charCodeAt(0)}_`)}/`;
+  return `${FILES_FOLDER}${timeline}/audit/${log.replace(/[^a-z\d-]/g, (other) => `_${other.charCodeAt(0)}_`)}/`;
 }
 
 export function pieceKey(folder: string, { after, upTo }: Span, content: string): string {

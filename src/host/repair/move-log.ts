@@ -33,6 +33,8 @@ export async function beginLogMove(world: ChangeableWorld, name: string, to: Log
   if (unfinished !== undefined) return { done: false, text: `${unfinished}: try again when that is done.` };
   if (group.site !== undefined)
     return { done: false, text: `${name} must work while its site is cut off, so its log can't be in etcd.` };
+  if (to === 'etcd' && topology.backup !== undefined)
+    return { done: false, text: "The backup can't read a log in etcd. Run `bluemarble backup --stop` first." };
   if (topology.engines?.log === undefined) {
     return {
       done: false,

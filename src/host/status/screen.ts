@@ -6,6 +6,7 @@ import type { CrowdStats } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../../wire/status/troubles.ts';
 import { ageNote } from './audits.ts';
+import { backupLines } from './backup-watch.ts';
 import { formatDuration } from '../duration.ts';
 import {
   byteCount,
@@ -86,6 +87,7 @@ export function renderScreen(view: WorldView, events: readonly string[], size: S
     ...warningLines(NOTE, view.hasOlderShards === true ? [SWITCH_ADVICE] : [], size),
     ...warningLines(RISK, presentRisks(view), size),
     ...warningLines(FINDING, view.findings?.map(({ text, times }) => `${text} (runs: ${times})`) ?? [], size),
+    ...backupLines(view.backup),
     ...archiveLines(view),
     ...view.linkFaults.map((fault): Line => [piece('LINKS  ', 'faint'), piece(fault, 'bad')]),
     ...(view.inHand === undefined ? [] : [[piece('IN HAND  ', 'faint'), piece(view.inHand, 'warning')]]),

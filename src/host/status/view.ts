@@ -64,6 +64,7 @@ export interface SupervisorFacts {
   readonly inHand?: string | undefined;
   /** The problems that the supervisor has detected from outside the nodes. */
   readonly troubles?: readonly TroubleView[];
+  readonly backup?: WorldView['backup'];
   readonly crowd: CrowdStats | undefined;
 }
 
@@ -91,9 +92,7 @@ export function viewOf(
     nodes,
     groups: topology.groups.map((plan) => groupView(topology, plan.name, plan.members, now)),
     regions,
-    gateways: topology.nodes
-      .filter(({ id, kind }) => kind === 'region' && topology.regions.every(({ copies }) => copies[0] !== id))
-      .map(({ name }) => gatewayView(name, now, before)),
+    gateways: gatewayViews(topology, now, before),
     outcomesPerSecond: outcomeRates(now, before),
     ...answerTimes(now, before),
     leaderChanges: around.leaderChanges,
@@ -116,6 +115,7 @@ export function viewOf(
     ],
     findings: foundRules(now.statuses.values()),
     archive: [...now.statuses.values()].flatMap(({ archive }) => archive ?? []),
+    ...(around.backup && { backup: around.backup }),
     linkFaults: around.linkFaults,
     inHand: around.inHand,
     ...(revision === undefined ? {} : { revision, unfinished: unfinishedChanges(topology) }),
@@ -213,6 +213,12 @@ function regionView(
     ...(space?.instances && { instances: space.instances }),
     ...trafficOf(home, now, before),
   };
+}
+
+function gatewayViews({ nodes, regions }: Topology, now: Sample, before: Sample | undefined): readonly GatewayView[] {
+  return nodes
+    .filter(({ id, kind }) => kind === 'region' && regions.every(({ copies }) => copies[0] !== id))
+    .map(({ name }) => gatewayView(name, now, before));
 }
 
 function gatewayView(name: string, now: Sample, before: Sample | undefined): GatewayView {

@@ -11,6 +11,7 @@ import type { Happening } from '../../wire/page/watch.ts';
 import { awaitedTroubles, lostTroubles } from './awaited-members.ts';
 import { Agreement, type ReplicaStanding } from './agreement.ts';
 import { readJsonOf } from '../ask-node.ts';
+import { backupTroubles, BackupWatch } from './backup-watch.ts';
 import { Primaries } from './primaries.ts';
 import { leaderStatus, type NodeFacts, type Sample, viewOf, type WorldView } from './view.ts';
 import type { HoldingsTotals, TroubleView } from '../../wire/status/world-view.ts';
@@ -48,6 +49,7 @@ export class Watch {
   readonly #readyAtMs: number;
   readonly #leaders = new Leaders();
   readonly #primaries = new Primaries();
+  readonly #backup = new BackupWatch();
   readonly #agreement = new Agreement();
   /** Each group's members, as of the last poll in which it had a leader. */
   readonly #members = new Map<string, readonly NodeId[]>();
@@ -156,7 +158,7 @@ export class Watch {
   }
 
   #viewNow(): WorldView {
-    const { topology, facts, linkFaults, inHand, crowd } = this.#options;
+    const { topology, facts, linkFaults, inHand, crowd, clock } = this.#options;
     const { statuses } = this.#sample;
     const running = [...statuses.values()].map(({ node }) => node);
     const known = {
@@ -164,6 +166,7 @@ export class Watch {
       membersOf: (group: string) => this.#members.get(group),
       isUp: (node: NodeId) => running.includes(node),
     };
+    const backup = this.#backup.see(topology, [...statuses.values()], clock.wallMs());
     return viewOf(topology, this.#sample, this.#before, {
       upMs: this.#sample.atMs - this.#readyAtMs,
       nodes: facts(),
@@ -174,7 +177,9 @@ export class Watch {
         ...lostTroubles(topology),
         ...awaitedTroubles(topology, known, facts()),
         ...(this.#options.troubles?.() ?? []),
+        ...backupTroubles(backup),
       ],
+      backup,
       crowd: crowd(),
     });
   }

@@ -88,7 +88,7 @@ export class BaseUploads {
       const { log } = stretch.tail;
       // The store has no audit log, so nothing waits for its commit.
       const keepHistory = log.number === STORE ? undefined : this.#o.keepHistory;
-      if (stretch.isOpen && keepHistory !== undefined && log.committed() < base.index) continue;
+      if (stretch.isOpen && keepHistory !== undefined && (log.audited?.() ?? log.committed()) < base.index) continue;
       this.#uncommitted.delete(upload);
       if (keepHistory === undefined) stretch.baseStored(base, bytes);
       else if (stretch.isOpen) void keepHistory(log.name, base.index).then(() => stretch.baseStored(base, bytes));

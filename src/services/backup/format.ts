@@ -15,6 +15,8 @@ const LENGTH_MAX: number = 2 ** 27;
 export const FOLDER_BUNDLES = 1_000;
 export const INDEX_FOLDER = 'index/';
 const LOGS_FOLDER = 'logs/';
+/** The host keeps each timeline's `world.json`, skips and audit logs here. */
+export const FILES_FOLDER = 'files/timelines/';
 
 const count = integer(0, Number.MAX_SAFE_INTEGER);
 const node = integer(1, 65_535) as Schema<NodeId>;
@@ -91,7 +93,7 @@ export function horizonKey(timeline: string): string {
 }
 
 export function timelineFolders(timeline: string): readonly string[] {
-  return [`${LOGS_FOLDER}${timeline}/`, `${INDEX_FOLDER}${timeline}/`];
+  return [`${LOGS_FOLDER}${timeline}/`, `${FILES_FOLDER}${timeline}/`, `${INDEX_FOLDER}${timeline}/`];
 }
 
 export function shelfFolder({ timeline, node }: Shelf): string {

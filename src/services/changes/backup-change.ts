@@ -1,23 +1,43 @@
 // Writes the setting of `bluemarble backup --to`, `--keep` and `--stop` into a topology.
 //
 // The nodes begin or end their uploads as soon as they adopt it. The command itself waits for the first moment.
-import { nullable, object, oneOf } from '../../wire/schema.ts';
+import { nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
 import { type BackupPlan, backupPlan, isSameBackup, withBackup } from '../topology/backup-plan.ts';
-import type { ChangeKind } from './change-kind.ts';
+import { isSealed } from '../topology/rewind.ts';
+import type { Topology } from '../topology/topology.ts';
+import type { ChangeFacts, ChangeKind } from './change-kind.ts';
 
 export interface SetBackup {
   readonly kind: 'set-backup';
   /** `null` stops the backup. */
   readonly backup: BackupPlan | null;
+  /** The bucket was claimed under this ID. The first one becomes the world's `backupId`. */
+  readonly id?: string | null;
 }
 
+const schema = object({ kind: oneOf(['set-backup']), backup: nullable(backupPlan), id: nullable(text(1, 64)) });
+
 export const setBackup: ChangeKind<SetBackup> = {
-  schema: object({ kind: oneOf(['set-backup']), backup: nullable(backupPlan) }),
-  edit(now, { backup }, { isRevised }) {
-    if (backup !== null && now.backup === undefined && isRevised === false)
-      return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
-    return withBackup(now, backup ?? undefined);
+  schema: schema as Schema<SetBackup>,
+  edit(now, { backup, id }, facts) {
+    if (backup === null) return now.backup === undefined ? now : withBackup(now, undefined);
+    const refusal = refusalOf(now, facts);
+    if (refusal !== undefined) return refusal;
+    const backupId = now.backupId ?? id ?? undefined;
+    if (backupId !== (id ?? backupId)) return 'Another command has just started the backup. Run this one again.';
+    if (isSameBackup(now.backup, backup) && backupId === now.backupId) return now;
+    // Only another bucket begins another timeline.
+    const kept = now.backup?.to === backup.to ? now : withBackup(now, undefined);
+    return { ...kept, backup, ...(backupId && { backupId }) };
   },
   awaited: (now, { backup }) =>
     isSameBackup(now.backup, backup ?? undefined) ? [] : 'A later command has changed the backup again.',
 };
+
+function refusalOf(now: Topology, { isRevised }: ChangeFacts): string | undefined {
+  if (isSealed(now)) return 'This world is a trial copy, so it writes no backup. Run the command for the real world.';
+  if (now.backup === undefined && isRevised === false)
+    return "Some nodes may run an older release, so the backup wasn't started. `bluemarble status` names them.";
+  const outside = now.groups.find(({ log }) => log === 'etcd')?.name;
+  return outside && `A backup can't read the log of ${outside} in etcd. Move it with \`bluemarble move-log\` first.`;
+}

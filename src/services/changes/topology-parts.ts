@@ -64,9 +64,9 @@ export function withParts(now: Topology, changed: readonly TopologyPart[], revis
 
 function partsOf(topology: Topology): Map<string, Fields> {
   const { nodes, groups, regions, tiles = [], moves = [], retired = [], highest, drained } = topology;
-  const { store, storeWanted, storeChange, revoked = [], salts, besideData, timeline, backup } = topology;
+  const { store, storeWanted, storeChange, revoked = [], salts, besideData, timeline, backup, backupId } = topology;
   return new Map<string, Fields>([
-    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, timeline, backup }],
+    [WORLD, { retired, highest, drained, store, storeWanted, storeChange, besideData, timeline, backup, backupId }],
     ...(salts === undefined ? [] : [[SALTS_PART, { salts }] as const]),
     ...(topology.network === undefined ? [] : [[NETWORK, { network: topology.network }] as const]),
     ...nodes.map((node) => [`nodes ${node.id}`, { ...node }] as const),

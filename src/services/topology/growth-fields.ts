@@ -52,6 +52,7 @@ const OF_WORLD: Schemas = {
   backup: backupPlan,
   timeline: object({ id: text(1, 64, /^\d+-[\da-f]+$/, 'the name of a timeline'), rewind: nullable(text(1, 64)) }),
   network: networkSchema,
+  backupId: text(1, 64),
   store: nodes,
   storeWanted: nodes,
   storeChange: object({ node, awaited: nodes }),

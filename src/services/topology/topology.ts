@@ -217,6 +217,8 @@ export interface Topology {
   readonly backup?: BackupPlan;
   /** The timeline that the backup writes, for as long as the world has the rewind with this ID. Only nodes write it. */
   readonly timeline?: { readonly id: string; readonly rewind: string | null };
+  /** Tells this world's buckets from those of other worlds, which may have its name. It outlasts `backup`. */
+  readonly backupId?: string;
   /** The port at which the supervisors of several machines reach each other. The default is 7399. */
   readonly operatorPort?: number;
   /** Counts the changes of the topology. It's 1 after a world's first start. Leave it out of a topology file. */

@@ -29,6 +29,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^((rules|sessions) of |upgrade$)/, "An upgrade or a publish isn't finished"],
   [/^audit log$/, 'A disk is filling up'],
   [/^(clock$|store of )/, 'The clock is wrong'],
+  [/^backup/, 'The backup is behind'],
   [/^hang$/, 'A rule hangs'],
   [/^homes$/, 'A shard is away'],
   [/^sagas$/, 'A saga is stuck'],

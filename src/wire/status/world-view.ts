@@ -141,6 +141,8 @@ export interface WorldView {
   readonly troubles: readonly TroubleView[];
   /** The rules that zones or shards would break. It's absent if the supervisor runs a release before 0.3.0. */
   readonly findings?: readonly Finding[];
+  /** It's absent while the world has no continuous backup. */
+  readonly backup?: BackupView | undefined;
   /** How far the archive has each log; empty where the world has none, or nobody has said. */
   readonly archive?: readonly ArchivedStatus[];
   /** Faults that an operator laid on the links, by name. */
@@ -281,4 +283,19 @@ export interface CrowdStats {
   readonly crafted: number;
   /** All calls together first. */
   readonly calls: readonly CallSummary[];
+}
+
+/** The state of the continuous backup. */
+export interface BackupView {
+  readonly to: string;
+  readonly keepMs: number;
+  /** The newest moment that can be restored, in Unix ms. It's absent until the nodes have reported one. */
+  readonly newestAtMs?: number;
+  readonly ageMs?: number;
+  /** The backup has had no new moment for 30 seconds. */
+  readonly isBehind: boolean;
+  /** The bucket has nothing recent of these logs. */
+  readonly awaited: readonly string[];
+  /** A node that still runs has dropped entries that it couldn't upload. */
+  readonly hasGap: boolean;
 }

@@ -47,6 +47,12 @@ export function hasErasures(folder: string): boolean {
   );
 }
 
+/** Returns the erased players whose texts a log's full files no longer have. */
+export function forgottenPlayers(folder: string, log: string): readonly number[] {
+  const files = fullAuditFilesIn(folder).filter((file) => file.log === log);
+  return progressIn(files, forgottenIn(folder)[log]).players;
+}
+
 /** Starts over if older files have come from another node, which may not have erased them yet. */
 function progressIn(files: readonly FullAuditFile[], saved: Progress | undefined): Progress {
   const seen = new Set(saved?.files);

@@ -70,12 +70,12 @@ export interface HttpOptions {
 
 /** What is told to whoever knows the word, by path. */
 export interface SupervisorRoutes {
-  wordFor(path: string): string;
+  wordFor(path: string, query?: string): string;
   readonly answers: ReadonlyMap<string, SupervisorAnswer>;
 }
 
 /** Throws `InvalidInputError` for a query that it does not understand. */
-export type SupervisorAnswer = (query: string) => Uint8Array;
+export type SupervisorAnswer = (query: string) => Uint8Array | Promise<Uint8Array>;
 
 /**
  * Resolves once connections are accepted; rejects with `StartError` when the port can't be opened.
@@ -177,7 +177,7 @@ function answerer(
       const reported = supervisors?.answers.get(path);
       if (page !== undefined) send(isRead ? page(routes, query) : READ_ONLY);
       else if (reported !== undefined)
-        answer(request, response, describe(reported, { request, query, word: supervisors?.wordFor(path) ?? '' }));
+        send(describe(reported, { request, query, word: supervisors?.wordFor(path, query) ?? '' }));
       else if (path !== PLAYERS_PATH) answer(request, response, noSuchPath);
       else answer(request, response, hasPlayers ? PLAYERS_ONLY : NO_PLAYERS);
     } catch (cause) {
@@ -213,15 +213,15 @@ const NO_PLAYERS: Reply = refusal(404, 'players connect to region nodes, and thi
 const PLAYERS_ONLY: Reply = refusal(426, 'players connect here by WebSocket', { Upgrade: 'websocket' });
 
 /** Its path is not among those that strangers are told of. */
-function describe(
+async function describe(
   reported: SupervisorAnswer,
   { request, query, word }: { readonly request: IncomingMessage; readonly query: string; readonly word: string },
-): Reply {
+): Promise<Reply> {
   const { authorization } = request.headers;
   if (!isSameToken(authorization, word))
     return refusal(401, "only the world's supervisor is told this", challengeFor(authorization));
   try {
-    return { code: 200, body: reported(query), type: 'application/octet-stream' };
+    return { code: 200, body: await reported(query), type: 'application/octet-stream' };
   } catch (cause) {
     if (!(cause instanceof InvalidInputError)) throw cause;
     return refusal(400, cause.message);

@@ -1,0 +1,86 @@
+// `bluemarble backup`: the continuous backup, and a one-time copy. `bluemarble up --backup` is the way back.
+import { type Command, InvalidArgumentError, Option } from 'commander';
+import { bucketAddress } from '../adapters/buckets/address.ts';
+import { StartError } from '../adapters/node/start-error.ts';
+import { openTerminal } from '../adapters/node/terminal.ts';
+import { parseLongSpan } from '../host/duration.ts';
+import { KEEP_MS_MAX, KEEP_MS_MIN } from '../services/topology/backup-plan.ts';
+import { type AskOptions, duration, EXIT_HELP, folder, withData, withJson } from './options.ts';
+
+const WAIT_MS = 600_000;
+
+interface BackupOptions extends AskOptions {
+  readonly check: boolean;
+  readonly to?: string;
+  readonly keep?: number;
+  readonly stop?: boolean;
+  readonly list?: string | true;
+  readonly wait: number;
+}
+
+export function backupCommand(program: Command): void {
+  const command = withData(program.command('backup'))
+    .summary('back up the whole world while players play')
+    .description(
+      'Starts, changes or lists the continuous backup, which pauses nobody. With a folder instead, it copies the world once, and players wait a fraction of a second.',
+    )
+    .argument('[folder]', 'a new folder for a one-time copy', folder)
+    .option('--to <address>', 'back up continuously to s3://BUCKET/PREFIX, or to a folder that all machines share')
+    .option('--keep <span>', 'how far the world can go back, such as 12h or 30d (default at first: 7d)', retention)
+    .addOption(
+      new Option('--wait <span>', 'how long to wait for the first moment, or 0')
+        .argParser((text) => (text === '0' ? 0 : duration(text)))
+        .default(WAIT_MS, '10m'),
+    )
+    .addOption(new Option('--stop', 'stop the continuous backup, and leave its data').conflicts(['to', 'keep']))
+    .addOption(new Option('--list [address]', 'show the times that can be restored').conflicts(['to', 'keep', 'stop']))
+    .option('--check', 'check the one-time copy in that folder instead', false);
+  withJson(command)
+    .addHelpText(
+      'after',
+      `
+For S3, the nodes need a key in their environment, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+
+Examples:
+  bluemarble backup --to s3://my-bucket/my-game --keep 30d
+  bluemarble backup --list
+  bluemarble backup /backups/monday
+  bluemarble backup /backups/monday --check
+  bluemarble up --backup /backups/monday --data my-world   start a world from it
+${EXIT_HELP}`,
+    )
+    .action(async (into: string | undefined, options: BackupOptions) => {
+      const { to, keep, stop, list, check } = options;
+      const isContinuous = (to ?? keep ?? stop ?? list) !== undefined;
+      if (isContinuous ? into !== undefined || check : into === undefined)
+        throw new StartError('Either name a folder for a one-time copy, or use --to, --keep, --stop or --list.');
+      process.exitCode = await (into === undefined ? runContinuous(options) : runOnce(into, options));
+    });
+}
+
+/** Commander would quote a wrong address, which may hold a secret. So this function checks it. */
+async function runContinuous({ data, json: isJson, to, keep, stop, list, wait }: BackupOptions): Promise<number> {
+  const [terminal, asked] = [openTerminal(), { folder: data, isJson }];
+  if (list !== undefined) {
+    const { runListBackup } = await import('../host/backup/list-backup.ts');
+    return runListBackup(list === true ? undefined : bucketAddress(list), asked, terminal);
+  }
+  const wish = { to: to === undefined ? to : bucketAddress(to), keepMs: keep, stops: stop === true, waitMs: wait };
+  const { runSetBackup } = await import('../host/growth/set-backup.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  return runSetBackup({ ...asked, ...wish }, { clock, terminal });
+}
+
+async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {
+  const terminal = openTerminal();
+  if (check) return (await import('../host/backup/contents.ts')).checkBackup(into, { isJson, terminal });
+  const { takeBackup } = await import('../host/backup/take.ts');
+  const { systemClock: clock } = await import('../adapters/node/clock.ts');
+  return takeBackup({ folder: data, into, isJson }, { clock, terminal });
+}
+
+function retention(text: string): number {
+  const keepMs = parseLongSpan(text) ?? 0;
+  if (keepMs >= KEEP_MS_MIN && keepMs <= KEEP_MS_MAX) return keepMs;
+  throw new InvalidArgumentError('It must be a span from 1m to 3650d, such as 12h or 30d.');
+}

@@ -1,0 +1,98 @@
+// Carries the steps of `bluemarble backup` to a node, and answers them there.
+//
+// They go over HTTP, so they also reach nodes without a supervisor. An order could send the world's key elsewhere, and
+// that port has no TLS. So its token signs the whole order, and a change counts only at one revision.
+import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
+import { bearer } from '../../adapters/node/http/bearer.ts';
+import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
+import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
+import type { WorldNode } from '../../services/node.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import { askNode } from '../ask-node.ts';
+import { type BucketOwner, whyOf } from './bucket-files.ts';
+import { claimBucket, probeBucket } from './bucket-probe.ts';
+
+const PATH = '/v1/backup';
+/** A node closes a connection that is silent for longer. */
+const ANSWER_MS_MAX = 30_000;
+const LOOK_MS_MAX = 5_000;
+
+export type BackupOrder =
+  | { readonly kind: 'look' }
+  | { readonly kind: 'claim' | 'probe'; readonly to: string; readonly claim: BucketOwner }
+  | { readonly kind: 'set'; readonly change: SetBackup; readonly revision: number | undefined; readonly by: string };
+
+export type OrderAnswer =
+  | { readonly kind: 'seen'; readonly topology: Topology; readonly isSupervised: boolean }
+  | { readonly kind: 'done'; readonly isChanged: boolean }
+  | { readonly kind: 'refused'; readonly why: string };
+
+/** Signs orders with the whole `world.key`, and the salt of its tokens. */
+export interface OrderKey {
+  readonly key: Uint8Array;
+  readonly salt: string | undefined;
+}
+
+type OrderedNode = Pick<WorldNode, 'topology' | 'status' | 'changeTopology'>;
+
+/** Returns `undefined` if the node is down, runs an older release, or has another key. */
+export async function sendOrder(node: NodePlan, order: BackupOrder, key: OrderKey): Promise<OrderAnswer | undefined> {
+  const query = new URLSearchParams({ order: JSON.stringify(order) }).toString();
+  const answerMs = order.kind === 'look' ? LOOK_MS_MAX : ANSWER_MS_MAX;
+  const bytes = await askNode(node, `${PATH}?${query}`, bearer(tokenFor(query, key)), answerMs);
+  return bytes && (JSON.parse(new TextDecoder().decode(bytes)) as OrderAnswer);
+}
+
+/** A gateway's key signs no order, so a gateway answers none. */
+export function withBackupOrders(
+  routes: SupervisorRoutes,
+  node: OrderedNode,
+  { key, isSupervised }: { readonly key: Uint8Array; readonly isSupervised: boolean },
+): SupervisorRoutes {
+  if (staffHalfOf(key) === null) return routes;
+  const answer = async (query: string): Promise<Uint8Array> => {
+    const order = JSON.parse(new URLSearchParams(query).get('order') ?? '') as BackupOrder;
+    return new TextEncoder().encode(JSON.stringify(await carryOut(order, node, isSupervised)));
+  };
+  return {
+    wordFor: (path, query = '') =>
+      path === PATH ? tokenFor(query, { key, salt: node.topology().salts?.tokens }) : routes.wordFor(path),
+    answers: new Map([...routes.answers, [PATH, answer]]),
+  };
+}
+
+function tokenFor(query: string, { key, salt = '' }: OrderKey): string {
+  return supervisorToken(key, `${salt}\0${PATH}?${query}`);
+}
+
+async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boolean): Promise<OrderAnswer> {
+  // The answer travels in the clear, so it has neither passwords nor salts.
+  const { engines: _engines, salts: _salts, ...topology } = node.topology();
+  if (order.kind === 'look') return { kind: 'seen', topology, isSupervised };
+  if (order.kind === 'set') return change(order, node);
+  const bucket = openBucketInThread(order.to);
+  try {
+    if (order.kind === 'claim') await claimBucket(bucket, order.claim, topology.backup?.to === order.to);
+    else await probeBucket(bucket, order.claim);
+    return { kind: 'done', isChanged: false };
+  } catch (cause) {
+    if (!(cause instanceof StartError)) throw cause;
+    return { kind: 'refused', why: whyOf(cause) };
+  } finally {
+    await bucket.close();
+  }
+}
+
+async function change(order: Extract<BackupOrder, { kind: 'set' }>, node: OrderedNode): Promise<OrderAnswer> {
+  const facts = { running: [], isRevised: node.status().isRevised };
+  const edit = (now: Topology): Topology | string => {
+    const next = setBackup.edit(now, order.change, facts);
+    return next === now || now.revision === order.revision ? next : 'The topology has just changed. Try again.';
+  };
+  const result = await node.changeTopology(edit, { by: order.by, change: order.change.kind });
+  if (result.kind === 'done') return { kind: 'done', isChanged: result.isChanged };
+  const silent = "The group that keeps the topology doesn't answer. It's safe to run this command again.";
+  return { kind: 'refused', why: result.kind === 'refused' ? result.sentence : silent };
+}

@@ -1,0 +1,84 @@
+// `bluemarble backup --list`: shows the times that a continuous backup can restore, its gaps and its size.
+//
+// It reads only the bucket, so it works after the world is lost.
+import { openBucket } from '../../adapters/buckets/open.ts';
+import { hasFile } from '../../adapters/node/files/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { timeOfMoment } from '../../base/moment.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { BackupError } from '../../services/backup/backup-error.ts';
+import { listBackup, type Timeline } from '../../services/backup/reader.ts';
+import { type AskOptions, EXIT_NOT_DONE } from '../ask.ts';
+import { formatLongSpan } from '../duration.ts';
+import { byteCount, printResult } from '../lines.ts';
+import { readPlaces } from '../topology-file.ts';
+import { TOPOLOGY_FILE } from '../world-folder.ts';
+import { answered, BucketError } from './bucket-files.ts';
+
+interface Times {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+interface ListedTimeline extends Omit<Timeline, 'spans'> {
+  readonly spans: readonly Times[];
+  readonly gaps: readonly Times[];
+}
+
+/** Returns 1 if nothing can be restored, or if the bucket has a fault. Throws `StartError` without an address. */
+export async function runListBackup(
+  given: string | undefined,
+  { folder, isJson }: AskOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const address = given ?? addressIn(folder);
+  const bucket = openBucket(address);
+  try {
+    const [timelines, fileBytes] = [(await listBackup(bucket)).map(listed), await bytesOfFiles(bucket)];
+    const isEmpty = timelines.every(({ spans }) => spans.length === 0);
+    const end = isEmpty ? `${address} has nothing to restore.` : `Code and audit logs take ${byteCount(fileBytes)}.`;
+    printResult(terminal, isJson, { address, timelines, fileBytes }, [...timelines.flatMap(linesOf), end]);
+    return isEmpty || timelines.some(({ faults }) => faults.length > 0) ? EXIT_NOT_DONE : 0;
+  } catch (cause) {
+    if (!(cause instanceof BackupError || cause instanceof BucketError)) throw cause;
+    if (isJson) printResult(terminal, true, { address, fault: cause.message }, []);
+    terminal.note(`${cause.message}\n`);
+    return EXIT_NOT_DONE;
+  } finally {
+    await bucket.close();
+  }
+}
+
+function addressIn(folder: string): string {
+  const file = `${folder}/${TOPOLOGY_FILE}`;
+  const to = hasFile(file) ? readPlaces(file).backup?.to : undefined;
+  if (to !== undefined) return to;
+  throw new StartError(`${folder} names no continuous backup. Name its address: \`bluemarble backup --list ADDRESS\`.`);
+}
+
+async function bytesOfFiles(bucket: Bucket): Promise<number> {
+  return (await answered(bucket.list('files/'))).reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function listed({ id, world, keepMs, bytes, faults, spans: moments }: Timeline): ListedTimeline {
+  const spans = moments.map(({ from, to }) => ({ fromMs: timeOfMoment(from), toMs: timeOfMoment(to) }));
+  const gaps = spans.slice(1).map(({ fromMs }, at) => ({ fromMs: spans[at]?.toMs ?? 0, toMs: fromMs }));
+  return { id, world, keepMs, bytes, spans, gaps, faults };
+}
+
+function linesOf({ id, world, keepMs, bytes, spans, gaps, faults }: ListedTimeline): readonly string[] {
+  const row = (label: string, { fromMs, toMs }: Times): string => `  ${label}  ${timeOf(fromMs)} to ${timeOf(toMs)}`;
+  return [
+    `${world}, timeline ${id}: keeps ${formatLongSpan(keepMs)}, ${byteCount(bytes)} of logs before compression`,
+    ...spans.flatMap((span, at) => [
+      row('RESTORES', span),
+      ...gaps.slice(at, at + 1).map((gap) => row('GAP     ', gap)),
+    ]),
+    ...faults.map((fault) => `  FAULT     ${fault}`),
+  ];
+}
+
+function timeOf(atMs: number): string {
+  return new Date(atMs).toISOString().replace('.000', '');
+}

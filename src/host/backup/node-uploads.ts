@@ -1,0 +1,183 @@
+// Opens the bucket for a node's uploads, and sees that it also gets the world's files and audit logs.
+//
+// `cli/node.ts` has one, with or without a supervisor.
+// 1. A node uses only a bucket that `backup --to` has claimed for its world. So an unmounted share gets nothing.
+// 2. No entry reaches the bucket before the key and the code that it needs.
+// 3. A failing audit log never stops the backup of the logs. `status` reports it.
+import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
+import { forgottenPlayers } from '../../adapters/node/audit/audit-log-erasures.ts';
+import type { NodeId } from '../../base/id.ts';
+import type { AuditHistory, Bucket, Clock, EngineAnswer } from '../../runtime/ports.ts';
+import { timelineOf } from '../../services/backup/timeline.ts';
+import { logsOf } from '../../services/changes/unfinished-changes.ts';
+import type { NodePorts } from '../../services/node-role.ts';
+import type { WorldNode } from '../../services/node.ts';
+import { holdersOf } from '../../services/topology/growth.ts';
+import { type Wait, waitFor } from '../waits.ts';
+import { uploadAuditLog } from './audit-uploads.ts';
+import { auditFolder, BucketError, bucketOwner, getJson, OWNER, whyOf } from './bucket-files.ts';
+import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
+import { WorldUploads } from './world-uploads.ts';
+
+const OWNER_CHECK_MS = 60_000;
+/** A base waits this long for its audit log. A longer upload goes on in the background. */
+const HISTORY_WAIT_MS_MAX = 20_000;
+const RETRY_MS = 10_000;
+/** The node's own gaps fill within minutes, unless nobody has their lines. */
+const GAP_RETRY_MS = 300_000;
+/** A page takes a few milliseconds. */
+const REST_MS = 10;
+const NOT_CLAIMED =
+  "the bucket is empty, or isn't mounted here. If it was emptied, run `bluemarble backup --stop` and then `backup --to`";
+
+export interface NodeUploadsOptions extends NodeFactsOptions {
+  readonly clock: Clock;
+  readonly self: NodeId;
+  readonly key: Uint8Array;
+  readonly history: AuditHistory;
+  node(): Pick<WorldNode, 'topology' | 'status'>;
+}
+
+/** Returns the ports through which a node backs up. */
+export function backupPorts(
+  options: NodeUploadsOptions,
+): Pick<NodePorts, 'openBucket' | 'keepHistory' | 'historyTrouble'> {
+  const uploads = new NodeUploads(options);
+  return {
+    openBucket: (address) => uploads.open(address),
+    keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
+    historyTrouble: () => uploads.trouble(),
+  };
+}
+
+class NodeUploads {
+  readonly #o: NodeUploadsOptions;
+  readonly #facts: NodeFacts;
+  /** The bucket that is open now. */
+  #bucket: Bucket | undefined;
+  /** Each log has its latest upload here. A newer one ends the retries of the one before. */
+  readonly #uploads = new Map<string, { readonly ended: Promise<unknown>; cancel(): void }>();
+  readonly #troubles = new Map<string, string>();
+
+  constructor(options: NodeUploadsOptions) {
+    this.#o = options;
+    this.#facts = new NodeFacts(options);
+  }
+
+  /** Says why the bucket lacks a part of an audit log. */
+  trouble(): string | undefined {
+    return this.#troubles.values().next().value;
+  }
+
+  open(address: string): Bucket {
+    const bucket = openBucketInThread(address);
+    const [checkOwner, uploadFiles] = [this.#ownerCheck(bucket), this.#fileUpload(bucket)];
+    const guarded: Bucket = {
+      put: (key, bytes) => after(checkOwner().then(uploadFiles), () => bucket.put(key, bytes)),
+      get: (key) => after(checkOwner(), () => bucket.get(key)),
+      list: (prefix, range) => after(checkOwner(), () => bucket.list(prefix, range)),
+      remove: (keys) => after(checkOwner(), () => bucket.remove(keys)),
+      close: () => {
+        if (this.#bucket === guarded) this.#bucket = undefined;
+        this.#troubles.clear();
+        return bucket.close();
+      },
+    };
+    return (this.#bucket = guarded);
+  }
+
+  /** Uploads a log's audit lines up to a committed position. It never fails, and tries again by itself. */
+  async keepHistory(log: string, upTo: number): Promise<void> {
+    const [bucket, timeline] = [this.#bucket, this.#timeline()];
+    if (bucket === undefined || timeline === undefined) return;
+    const before = this.#uploads.get(log);
+    before?.cancel();
+    let [isCancelled, pause]: [boolean, Wait | undefined] = [false, undefined];
+    const isWanted = (): boolean => !isCancelled && bucket === this.#bucket && timeline === this.#timeline();
+    const limit = waitFor(this.#o.clock, HISTORY_WAIT_MS_MAX);
+    const work = async (): Promise<void> => {
+      await before?.ended;
+      while (isWanted() && this.#holds(log)) {
+        const retryMs = await this.#uploadHistory(bucket, timeline, log, upTo);
+        limit.cut();
+        if (retryMs === undefined || !isWanted()) break;
+        await (pause = waitFor(this.#o.clock, retryMs)).over;
+      }
+      limit.cut();
+      this.#troubles.delete(log);
+    };
+    const cancel = (): void => {
+      isCancelled = true;
+      pause?.cut();
+    };
+    this.#uploads.set(log, { ended: work(), cancel });
+    await limit.over;
+  }
+
+  /** Returns the pause before another try, if one is needed. */
+  async #uploadHistory(bucket: Bucket, timeline: string, log: string, upTo: number): Promise<number | undefined> {
+    const { clock, data, history: files } = this.#o;
+    const slow = `the backup is still uploading the audit history of ${log}. A restore would lack some of it`;
+    const cancel = clock.wakeAt(clock.monotonicMs() + HISTORY_WAIT_MS_MAX, () => this.#troubles.set(log, slow));
+    try {
+      const isWhole = await uploadAuditLog({
+        ...{ bucket, log, files, upTo },
+        folder: auditFolder(timeline, log),
+        forgotten: forgottenPlayers(data, log),
+        isHeld: () => this.#holds(log),
+        rest: () => waitFor(clock, REST_MS).over,
+      });
+      this.#troubles.delete(log);
+      return isWhole ? undefined : GAP_RETRY_MS;
+    } catch (cause) {
+      this.#troubles.set(log, `can't back up the audit history, and tries again: ${whyOf(cause)}`);
+      return RETRY_MS;
+    } finally {
+      cancel();
+    }
+  }
+
+  #ownerCheck(bucket: Bucket): () => Promise<void> {
+    const { clock, node } = this.#o;
+    let checkedAtMs = -Infinity;
+    return async () => {
+      if (clock.monotonicMs() < checkedAtMs + OWNER_CHECK_MS) return;
+      const owner = await getJson(bucket, OWNER, bucketOwner);
+      if (owner === undefined) throw new BucketError(NOT_CLAIMED);
+      if (owner.id !== node().topology().backupId) throw new BucketError("the bucket has another world's backup");
+      checkedAtMs = clock.monotonicMs();
+    };
+  }
+
+  #fileUpload(bucket: Bucket): () => Promise<void> {
+    const { key, node } = this.#o;
+    const ofNode = { topology: () => node().topology(), seesMajority: () => node().status().seesMajority };
+    let current: { readonly timeline: string; readonly uploads: WorldUploads } | undefined;
+    let turn: Promise<unknown> = Promise.resolve();
+    const upload = async (): Promise<void> => {
+      const timeline = this.#timeline();
+      if (timeline === undefined) throw new BucketError('the backup has no timeline yet');
+      if (current?.timeline !== timeline)
+        current = { timeline, uploads: new WorldUploads({ bucket, timeline, key, facts: this.#facts, ...ofNode }) };
+      await current.uploads.upload();
+    };
+    return () => {
+      const result = turn.then(upload);
+      turn = result.catch(() => undefined);
+      return result;
+    };
+  }
+
+  #timeline(): string | undefined {
+    return timelineOf(this.#o.node().topology());
+  }
+
+  #holds(log: string): boolean {
+    const { node, self } = this.#o;
+    return logsOf(node().topology()).some((plan) => plan.name === log && holdersOf(plan).includes(self));
+  }
+}
+
+function after<Value>(ready: Promise<void>, call: () => Promise<EngineAnswer<Value>>): Promise<EngineAnswer<Value>> {
+  return ready.then(call, (cause: unknown) => ({ kind: 'unavailable', why: whyOf(cause) }));
+}

@@ -1,0 +1,199 @@
+// `bluemarble backup --to`, `--keep` and `--stop`: starts, changes or stops the continuous backup of a running world.
+//
+// The nodes try the bucket before anything changes, so this process needs no key for it. Each step is safe to repeat.
+import { s3Address } from '../../adapters/buckets/address.ts';
+import { hasFile } from '../../adapters/node/files/process-files.ts';
+import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
+import { loadWholeKey } from '../../adapters/node/keys/world-key.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { userName } from '../../adapters/node/terminal.ts';
+import { toBase64Url } from '../../base/base64url.ts';
+import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
+import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
+import type { NodePlan, Topology } from '../../services/topology/topology.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import { readJsonOf } from '../ask-node.ts';
+import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { formatLongSpan } from '../duration.ts';
+import { makeChange } from './change-command.ts';
+import { printResult } from '../lines.ts';
+import { isOperatorsFolder } from '../machines/operators-folder.ts';
+import { BackupWatch } from '../status/backup-watch.ts';
+import { readPlaces } from '../topology-file.ts';
+import { waitFor } from '../waits.ts';
+import { KEY_FILE, TOPOLOGY_FILE } from '../world-folder.ts';
+import { type OrderKey, sendOrder } from '../backup/backup-orders.ts';
+
+const AGAIN_MS = 500;
+const STATUS_MS_MAX = 3_000;
+const ID_BYTES = 12;
+const NO_NODE =
+  'No node answers, so nothing was changed. The world must run this release: `bluemarble status` shows whether it does.';
+
+export interface BackupWish extends AskOptions {
+  /** The bucket's checked address. By default, the backup keeps its address. */
+  readonly to: string | undefined;
+  readonly keepMs: number | undefined;
+  readonly stops: boolean;
+  /** The command waits so long for the first moment that can be restored. */
+  readonly waitMs: number;
+}
+
+/** `--json` prints this. */
+interface BackupReport {
+  /** `starting` means that the backup is on, but has no recent moment yet. */
+  readonly state: 'on' | 'starting' | 'off' | 'refused' | 'unknown';
+  readonly isChanged: boolean;
+  readonly to?: string;
+  readonly keepMs?: number;
+  readonly newestAtMs?: number;
+  readonly text: string;
+}
+
+interface SeenWorld {
+  /** This node has answered. */
+  readonly node: NodePlan;
+  readonly topology: Topology;
+  readonly isSupervised: boolean;
+  readonly key: OrderKey;
+}
+
+/** Returns the exit code. Throws `StartError` for wrong usage. */
+export async function runSetBackup(wish: BackupWish, ports: CommandPorts): Promise<number> {
+  const report = await changeBackup(wish, ports);
+  const isDone = report.state === 'on' || report.state === 'off' || (report.state === 'starting' && wish.waitMs === 0);
+  if (wish.isJson || isDone) printResult(ports.terminal, wish.isJson, report, [report.text]);
+  if (!isDone) ports.terminal.note(`${report.text}\n`);
+  return isDone ? 0 : EXIT_NOT_DONE;
+}
+
+async function changeBackup(wish: BackupWish, ports: CommandPorts): Promise<BackupReport> {
+  const world = await lookAtWorld(wish.folder);
+  if (typeof world === 'string') return refused(world);
+  const change = changeFor(wish, world.topology);
+  const tried = setBackup.edit(world.topology, change, { running: [] });
+  const fault = typeof tried === 'string' ? tried : wish.to && (await probe(world, wish.to, change.id ?? '', ports));
+  if (fault !== undefined) return refused(fault);
+  const isChanged = await send(change, world, wish, ports);
+  if (typeof isChanged !== 'boolean') return isChanged;
+  if (change.backup === null) {
+    const left = world.topology.backup && ` ${world.topology.backup.to} keeps what it has, until you delete it.`;
+    return { state: 'off', isChanged, text: `The continuous backup is off.${left ?? ''}` };
+  }
+  const { to, keepMs } = change.backup;
+  const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
+  const newestAtMs = await awaitMoment(world, to, wish.waitMs, ports);
+  if (newestAtMs === undefined) {
+    const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.`;
+    return { state: 'starting', isChanged, to, keepMs, text };
+  }
+  const text = `${on} Its newest moment is ${new Date(newestAtMs).toISOString()}.`;
+  return { state: 'on', isChanged, to, keepMs, newestAtMs, text };
+}
+
+/** Asks a node for the topology, since a container's file may be years old. Returns a sentence if none answers. */
+async function lookAtWorld(folder: string): Promise<SeenWorld | string> {
+  if (isOperatorsFolder(folder))
+    throw new StartError(`This command needs ${KEY_FILE}. Run it in the world's folder on one of its machines.`);
+  if (!hasFile(`${folder}/${TOPOLOGY_FILE}`)) return noWorld(folder);
+  const file = readPlaces(`${folder}/${TOPOLOGY_FILE}`);
+  return lookAgain(storingNodes(file), { key: loadWholeKey(`${folder}/${KEY_FILE}`), salt: file.salts?.tokens });
+}
+
+async function lookAgain(nodes: readonly NodePlan[], key: OrderKey): Promise<SeenWorld | string> {
+  for (const node of nodes) {
+    const answer = await sendOrder(node, { kind: 'look' }, key);
+    if (answer?.kind === 'seen') return { ...answer, node, key };
+  }
+  return NO_NODE;
+}
+
+function changeFor(wish: BackupWish, { backup, backupId = newId() }: Topology): SetBackup {
+  if (wish.stops) return { kind: 'set-backup', backup: null };
+  const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS } = wish;
+  if (to === undefined) throw new StartError('This world has no continuous backup yet. Name its address with --to.');
+  const [inner = '', outer = ''] = [to, wish.folder].map((path) => `${path.replaceAll('\\', '/')}/`);
+  if (s3Address(to) === undefined && inner.startsWith(outer))
+    throw new StartError(`${to} is inside the world's folder, and would be lost with it. Name another disk, or S3.`);
+  return { kind: 'set-backup', backup: { to, keepMs }, id: backupId };
+}
+
+/** Returns a sentence if a node can't use the bucket. Nodes take turns, because each removes all probes that it finds. */
+async function probe(
+  { node: first, topology, key }: SeenWorld,
+  to: string,
+  id: string,
+  { terminal }: CommandPorts,
+): Promise<string | undefined> {
+  const claim = { id, world: topology.world, probe: newId() };
+  const steps = [['claim', first] as const, ...storingNodes(topology).map((node) => ['probe', node] as const)];
+  for (const [kind, node] of steps) {
+    const answer = await sendOrder(node, { kind, to, claim }, key);
+    if (answer?.kind === 'refused') return `Nothing was changed, because ${node.name} can't use ${to}: ${answer.why}.`;
+    if (answer !== undefined) continue;
+    if (kind === 'claim' || (await sendOrder(node, { kind: 'look' }, key)) !== undefined)
+      return `Nothing was changed, because ${to} didn't answer ${node.name} in time.`;
+    terminal.note(`${node.name} doesn't answer, so it hasn't tried the bucket. Check \`bluemarble status\` later.\n`);
+  }
+  return undefined;
+}
+
+/** Returns whether the topology has changed, or the report of a failure. Supervisors know of publishes and repairs. */
+async function send(
+  change: SetBackup,
+  { node, topology, key, isSupervised }: SeenWorld,
+  wish: BackupWish,
+  ports: CommandPorts,
+): Promise<boolean | BackupReport> {
+  if (isSupervised) {
+    const { state, isChanged, text } = (await makeChange(change, { ...wish, waitMs: 0, finished: '' }, ports)).report;
+    return state === 'refused' || state === 'unknown' ? { state, isChanged, text } : isChanged;
+  }
+  const answer = await sendOrder(node, { kind: 'set', change, revision: topology.revision, by: userName() }, key);
+  if (answer?.kind === 'done') return answer.isChanged;
+  if (answer?.kind === 'refused') return refused(answer.why);
+  const text = "No answer came, so the change may still take effect. It's safe to run this command again.";
+  return { state: 'unknown', isChanged: false, text };
+}
+
+/** Returns the time of the newest moment, once it's recent. It prints the nodes' troubles meanwhile. */
+async function awaitMoment(
+  { topology: first, key }: SeenWorld,
+  to: string,
+  waitMs: number,
+  { clock, terminal }: CommandPorts,
+): Promise<number | undefined> {
+  const [watch, shown, untilMs] = [new BackupWatch(), new Set<string>(), clock.monotonicMs() + waitMs];
+  for (;;) {
+    const world = await lookAgain(storingNodes(first), key);
+    if (typeof world !== 'string' && world.topology.backup?.to === to) {
+      const statuses = await statusesOf(world.topology);
+      const view = watch.see(world.topology, statuses, clock.wallMs());
+      if (view?.newestAtMs !== undefined && !view.isBehind) return view.newestAtMs;
+      for (const { name, backup } of statuses) {
+        const line = `${name}: ${backup?.trouble}\n`;
+        if (backup?.trouble !== undefined && !shown.has(line)) terminal.note(line);
+        shown.add(line);
+      }
+    }
+    if (clock.monotonicMs() >= untilMs) return undefined;
+    await waitFor(clock, AGAIN_MS).over;
+  }
+}
+
+async function statusesOf(topology: Topology): Promise<readonly NodeStatus[]> {
+  const all = await Promise.all(storingNodes(topology).map((node) => readJsonOf(node, '/v1/status', STATUS_MS_MAX)));
+  return all.filter((status) => status !== undefined) as NodeStatus[];
+}
+
+function storingNodes({ nodes, lost = [] }: Topology): readonly NodePlan[] {
+  return nodes.filter(({ id, isGateway }) => isGateway !== true && !lost.includes(id));
+}
+
+function newId(): string {
+  return toBase64Url(systemEntropy.bytes(ID_BYTES));
+}
+
+function refused(text: string): BackupReport {
+  return { state: 'refused', isChanged: false, text };
+}

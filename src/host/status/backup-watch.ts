@@ -1,0 +1,89 @@
+// Works out the age of the continuous backup from the nodes' reports.
+//
+// `watch.ts` and `backup --to` each have one. A moment counts once the bucket has it for every log, and for most copies
+// of the CRDT store. The watch remembers the reports, so the age keeps growing while nobody uploads a log.
+import { timeOfMoment } from '../../base/moment.ts';
+import { majority } from '../../base/quorum.ts';
+import { timelineOf } from '../../services/backup/timeline.ts';
+import { STORE_NAME, storeCopies } from '../../services/topology/store-plan.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { NodeStatus } from '../../wire/status/status.ts';
+import type { BackupView, TroubleView } from '../../wire/status/world-view.ts';
+import { formatDuration, formatLongSpan } from '../duration.ts';
+import { type Line, piece } from '../lines.ts';
+
+/** A healthy backup is under 10 s old. A failover between two of a supervisor's rare polls can look like more. */
+const BEHIND_MS = 30_000;
+const LOGS_NAMED_MAX = 5;
+
+type Report = Pick<NodeStatus, 'node' | 'backup'> & { readonly store?: unknown };
+
+export class BackupWatch {
+  #timeline: string | undefined;
+  #sinceMs: number | undefined;
+  /** The newest stored moment of each log by its name, and of each copy of the store by its node. */
+  readonly #moments = new Map<string | number, number>();
+  #newest = 0;
+  #hasStore = false;
+
+  /** `nowMs` is the Unix time of the reports. Returns `undefined` while the backup is off. */
+  see(topology: Topology, statuses: readonly Report[], nowMs: number): BackupView | undefined {
+    const { backup, groups, regions } = topology;
+    const timeline = timelineOf(topology);
+    if (backup === undefined || timeline !== this.#timeline) {
+      [this.#timeline, this.#sinceMs, this.#newest, this.#hasStore] = [timeline, undefined, 0, false];
+      this.#moments.clear();
+    }
+    if (backup === undefined) return undefined;
+    this.#sinceMs ??= nowMs;
+    this.#hasStore ||= statuses.some(({ store }) => store !== undefined);
+    const reports = statuses.filter((status) => timeline !== undefined && status.backup?.timeline === timeline);
+    for (const report of reports) this.#note(report);
+    const logs = [...groups, ...regions].map(({ name }) => ({ name, moment: this.#moments.get(name) ?? 0 }));
+    if (this.#hasStore) logs.push({ name: STORE_NAME, moment: this.#momentOfStore(topology) });
+    // A new log has no moment yet, and the earlier moments don't need it.
+    this.#newest = Math.max(this.#newest, Math.min(...logs.map(({ moment }) => moment)));
+    const newestAtMs = this.#newest === 0 ? undefined : timeOfMoment(this.#newest);
+    return {
+      to: backup.to,
+      keepMs: backup.keepMs,
+      ...(newestAtMs !== undefined && { newestAtMs, ageMs: Math.max(0, Math.round(nowMs - newestAtMs)) }),
+      isBehind: nowMs - (newestAtMs ?? this.#sinceMs) > BEHIND_MS,
+      awaited: logs.filter(({ moment }) => nowMs - timeOfMoment(moment) > BEHIND_MS).map(({ name }) => name),
+      hasGap: reports.some((report) => (report.backup?.gaps ?? 0) > 0),
+    };
+  }
+
+  #note({ node, backup }: Report): void {
+    for (const { log, moment, hasBase } of backup?.logs ?? []) {
+      const key = log === STORE_NAME ? node : log;
+      if (hasBase) this.#moments.set(key, Math.max(moment, this.#moments.get(key) ?? 0));
+    }
+  }
+
+  #momentOfStore(topology: Topology): number {
+    const moments = storeCopies(topology).map((node) => this.#moments.get(node) ?? 0);
+    return moments.toSorted((a, b) => b - a)[majority(moments.length) - 1] ?? 0;
+  }
+}
+
+/** The nodes say what is wrong with the bucket. This says what that could cost. */
+export function backupTroubles(backup: BackupView | undefined): readonly TroubleView[] {
+  if (backup?.isBehind !== true) return [];
+  const { newestAtMs, awaited, ageMs = 0 } = backup;
+  const logs = awaited.slice(0, LOGS_NAMED_MAX).join(', ') + (awaited.length > LOGS_NAMED_MAX ? ' and more' : '');
+  const lacks = newestAtMs === undefined ? 'recent play' : `all play since ${new Date(newestAtMs).toISOString()}`;
+  const text = `a restore would lack ${lacks}. It waits for ${logs}`;
+  return [{ node: 'backup', about: 'backup', text, times: 1, lastsMs: ageMs }];
+}
+
+export function backupLines(backup: BackupView | undefined): readonly Line[] {
+  if (backup === undefined) return [];
+  const { to, keepMs, ageMs, isBehind, hasGap } = backup;
+  const age = ageMs === undefined ? 'no recent moment yet' : `${formatDuration(ageMs)} old`;
+  const label = piece('BACKUP  ', 'faint');
+  return [
+    [label, piece(age, isBehind ? 'bad' : 'plain'), piece(`, keeps ${formatLongSpan(keepMs)} in ${to}`)],
+    ...(hasGap ? [[label, piece('has had a gap: see `bluemarble backup --list`', 'warning')]] : []),
+  ];
+}
