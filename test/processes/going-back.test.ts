@@ -12,7 +12,7 @@ import { withBackupAt } from '../../src/host/backup/past-world.ts';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { listBackup } from '../../src/services/backup/reader.ts';
 import { northOfEdge } from '../support/edge-world.ts';
-import type farmWorld from '../support/farm-world.ts';
+import type harvestWorld from '../support/harvest-world.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
@@ -22,7 +22,7 @@ import { RunbookCommands } from '../support/runbook-commands.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
 
-const GOOD = readFileSync(join(import.meta.dirname, '../support/farm-world.ts'), 'utf8');
+const GOOD = readFileSync(join(import.meta.dirname, '../support/harvest-world.ts'), 'utf8');
 const BAD = GOOD.replace('harvests: fields', 'harvests: 100').replace(
   'const refused = holdings.earn(player, 50);',
   "if (fields === 9) throw new Error('too many fields');\nconst refused = holdings.earn(player, 500);",
@@ -73,7 +73,7 @@ class Studio {
   }
 
   async player(world: Up, name: string) {
-    const me = await connect<typeof farmWorld>(urlOf(portOf(world)), patient).enter({ name, password: 'long enough' });
+    const me = await connect<typeof harvestWorld>(urlOf(portOf(world)), patient).enter({ name, password: 'long enough' });
     this.#t.after(() => me.session.close());
     return me;
   }
