@@ -188,6 +188,11 @@ export class TablePlans {
     return this.#of.map(({ plan }) => plan);
   }
 
+  /** Has the same plans, by the names that rules use. */
+  get byPart(): ReadonlyMap<string, Plan<Fields>> {
+    return new Map(this.#of.map(({ part, plan }) => [part, plan]));
+  }
+
   /** All but the record of goods, in the order in which they are saved. */
   get #otherPlans(): readonly Plan<Fields>[] {
     return [...this.authored, this.#reached, this.#again];
@@ -448,7 +453,7 @@ function followingOf(
   };
 }
 
-function tablePlan(name: string, { columns, found, compound, owner }: Table): Plan<Fields> {
+export function tablePlan(name: string, { columns, found, compound, owner }: Table): Plan<Fields> {
   const having = (...traits: readonly Trait[]): readonly string[] =>
     Object.keys(columns).filter((each) => traits.some((trait) => columns[each]?.['~column'].traits.includes(trait)));
   const facts = Object.entries(columns).map(([column, { '~column': fact }]) => [column, fact] as const);

@@ -26,7 +26,7 @@ import { withGates } from './maps/rule-doors.ts';
 import { pushesOf } from './push.ts';
 import { sightHooks } from './audiences/sight-rule.ts';
 import { asRequest } from './requests-feature.ts';
-import { editFaultIn, playersIn } from './row-edits.ts';
+import { correctable } from './row-edits.ts';
 import { rowKeeping } from './row-keeping.ts';
 import { rulesWithoutSpends, uncheckedRules } from './rules-without-spends.ts';
 import { reachOf, ShownParts } from './shown-parts.ts';
@@ -41,6 +41,10 @@ import { BAG_COUNT } from './bags/row-bags.ts';
 import { bagNumber } from '../wire/economy/bags.ts';
 import { forgetDeleted } from './region-goods/copied-bags.ts';
 import { listsGoods } from './region-goods/region-part.ts';
+import { CORRECT, RESTORE } from '../wire/staff/row-search.ts';
+import { correctCommand } from './corrections/correct-row.ts';
+import { restoreFaults } from './corrections/restore-faults.ts';
+import { restoreCommand } from './corrections/restore-rows.ts';
 
 const NONE: readonly Fact[] = [];
 
@@ -67,7 +71,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
   const tables = new TablePlans(name, plan, names);
   const shown = new ShownParts(name, parts);
   const removed = Object.keys(parts).flatMap((part) => (parts[part]?.kind === 'removed' ? [`${name}.${part}`] : []));
-  const looking = lookingRules(o);
+  const [looking, staff] = [lookingRules(o), forStaff(o, tables)];
   const ofState = ofTables<FeatureState>((needed) => {
     const state = tables.create(needed);
     return Object.assign(state, o.methods?.(state.reading as never));
@@ -88,6 +92,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     needs: needsOf(o),
     commands: {
       ...writtenCommands(o),
+      ...staff.commands,
       ...(looking === undefined ? {} : turnCommands(o)),
       ...hearing(plan, (at) => optionsOf(o, `${name} ${at}`)),
     },
@@ -104,8 +109,7 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
     uncheckedRules: () => uncheckedRules(name, plan),
     pushes: pushesOf(parts),
     shownTables: tablesShown(parts, 'operator', (table) => shown.columnsOf(`${name}.${table}`)),
-    editFault: (edit) => editFaultIn(parts, edit),
-    playersIn: (table, row) => playersIn(parts, table, row),
+    ...staff.rules,
     removed,
     ...timedWork(o),
     ...(guarantee === 'linearizable' ? { slots: tableSlots(name, tables.authored, removed) } : {}),
@@ -119,6 +123,19 @@ export function loggedFeature(o: Described): Feature<FeatureState> & Correctable
       return ofDeleted.length === 0 ? facts : [...facts, ...ofDeleted];
     },
   });
+}
+
+/** Staff change only a studio's tables. Stock features throw at rows that they could not have written. */
+function forStaff(o: Described, { byPart }: TablePlans) {
+  const common = correctable(o.plan.parts, byPart);
+  if (o.plan.isStock === true || o.name.startsWith('$')) return { rules: common, commands: {} };
+  const rules = { ...common, ...restoreFaults(o) };
+  const options = (call: string) => ({ ...optionsOf(o, `${o.name}.${call}`), findings: undefined });
+  const commands: Feature<FeatureState>['commands'] = {
+    [CORRECT]: correctCommand(rules, options(CORRECT)),
+    [RESTORE]: restoreCommand(o, rules, options(RESTORE)),
+  };
+  return { rules, commands: byPart.size === 0 ? {} : commands };
 }
 
 function timedWork(o: Described): Pick<Feature<FeatureState>, 'advance' | 'timers'> {

@@ -1,6 +1,6 @@
 // A feature whose copies are changed apart, `convergent` or `tunable`, over the convergent types.
 import { supports } from '../base/api-level.ts';
-import { type Decision, done, InvalidInputError } from '../base/errors.ts';
+import { type Decision, done, InvalidInputError, rejected } from '../base/errors.ts';
 import { playerId } from '../base/id.ts';
 import { Random } from '../base/random.ts';
 import { type AnyKind, type Fields, type Struct, structOf } from '../protocols/crdt/index.ts';
@@ -28,6 +28,17 @@ import { tablesShown } from './shown-tables.ts';
 import type { Table } from './table.ts';
 import { watchedQueries } from './watched.ts';
 import { sanctionsLentTo } from '../world/player-status.ts';
+import {
+  CORRECT,
+  correctRow,
+  FIND_ROWS,
+  findRows,
+  type RowCorrection,
+  type RowSearch,
+} from '../wire/staff/row-search.ts';
+import { correctMerged, searchMerged } from './corrections/correct-row.ts';
+import { tablePlan } from './feature-state.ts';
+import { correctable } from './row-edits.ts';
 
 /** What changes or reads a copy: the view of its type. */
 interface View {
@@ -42,25 +53,55 @@ export function mergingFeature(name: string, promise: ConvergentPromise, plan: F
   // A copy counts whatever changes any of its features.
   const parts = new Map(Object.keys(plan.parts).map((part) => [part, { undoLog: undefined, readsTables: false }]));
   const watched = watchedQueries<View>({ name, plan, reading: (view) => opened(view), partsOf: () => parts });
+  const staff = forStaff(place);
   const feature = convergentFeature<View>({
     name,
     promise,
     version: 1,
     type,
-    commands: { ...(Object.fromEntries(commands) as Record<string, Command<View>>), [ERASE_PLAYER]: erasing(personal) },
+    commands: {
+      ...(Object.fromEntries(commands) as Record<string, Command<View>>),
+      [ERASE_PLAYER]: erasing(personal),
+      ...staff.commands,
+    },
     queries: {
       ...(Object.fromEntries(queries) as Record<string, Query<View>>),
       ...watched,
+      ...staff.queries,
       [FIND_PERSONAL]: finding(name, personal),
     },
     events: plan.taken.map((taken) => takerOf(place, taken)),
   });
   return {
     ...feature,
+    ...staff.rules,
     pushes: pushesOf(plan.parts),
     shownTables: tablesShown(plan.parts, 'nobody'),
     rowsIn: (view, table) => (opened(view)[table] as MergedTable).all(),
   };
+}
+
+/** Returns the calls by which staff find and correct the rows of merged tables. */
+function forStaff({ name, plan: { parts, isStock }, opened }: OpenedFeature) {
+  const plans = new Map(
+    Object.entries(parts).flatMap(([part, each]) =>
+      each.kind === 'table' ? [[part, tablePlan(`${name}.${part}`, each)] as const] : [],
+    ),
+  );
+  const rules = correctable(parts, plans);
+  const correct = (view: View, edit: RowCorrection, context: UpdateContext) =>
+    correctMerged({ ...rules, parts }, opened(view, context)[edit.table] as MergedTable, edit, context.nowMs);
+  const find = (view: View, search: RowSearch) => {
+    const part = search.of.slice(name.length + 1);
+    const plan = plans.get(part);
+    return plan === undefined
+      ? rejected('unknown-call')
+      : searchMerged(plan, opened(view)[part] as MergedTable, search);
+  };
+  const [commands, queries]: [Record<string, Command<View>>, Record<string, Query<View>>] = [{}, {}];
+  if (plans.size > 0) queries[FIND_ROWS] = query('service', findRows, find as never);
+  if (plans.size > 0 && isStock !== true) commands[CORRECT] = update('operator', correctRow, correct as never);
+  return { rules, commands, queries };
 }
 
 /** Nobody else's copy has to come to the same by itself: what was changed travels. */

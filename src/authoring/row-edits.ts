@@ -4,12 +4,20 @@
 import { InvalidInputError } from '../base/errors.ts';
 import { personalMarks } from '../wire/columns.ts';
 import type { PersonalMark } from '../wire/personal-marks.ts';
-import type { Correction } from '../world/corrections.ts';
+import type { Correctable, Correction } from '../world/corrections.ts';
 import type { Parts } from './context.ts';
 import type { Table } from './table.ts';
 
+export function correctable(parts: Parts, plans: Correctable['plans']): Correctable {
+  return {
+    plans,
+    editFault: (edit) => editFaultIn(parts, edit),
+    playersIn: (table, row) => playersIn(parts, table, row),
+  };
+}
+
 /** Why it can't be changed so, in a sentence; `undefined` if it can. */
-export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: Correction): string | undefined {
+function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: Correction): string | undefined {
   const table = tableIn(parts, name);
   if (table === undefined) return `there is no table ${name}`;
   // What stands there now is compared with it. So a column that is left out could have any value.
@@ -47,7 +55,7 @@ export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: C
 }
 
 /** Whom a row is about, by its columns. */
-export function playersIn(parts: Parts, table: string, row: Correction['before']): readonly number[] {
+function playersIn(parts: Parts, table: string, row: Correction['before']): readonly number[] {
   const marks = Object.entries(personalMarks(tableIn(parts, table)?.columns ?? {}));
   return marks
     .flatMap(([name, mark]) => playersBy(mark, row[name]))
@@ -64,7 +72,7 @@ function playersBy(mark: PersonalMark | undefined, value: unknown): readonly unk
   );
 }
 
-function tableIn(parts: Parts, name: string): Table | undefined {
+export function tableIn(parts: Parts, name: string): Table | undefined {
   const part = Object.hasOwn(parts, name) ? parts[name] : undefined;
   return part?.kind === 'table' ? part : undefined;
 }

@@ -249,9 +249,14 @@ export class WrittenRows extends ReadRows {
     this.#following = following;
   }
 
-  /** Leaves out the first `count` numbers of `t.id`, if the table hasn't passed them. Only stock features use it. */
+  /** Leaves out the first `count` numbers of `t.id`, if the table hasn't passed them. No studio's rule uses it. */
   static skipIds(rows: object, count: number): void {
     (rows as WrittenRows).#following.skipIds?.(count);
+  }
+
+  /** Inserts a row with the `t.id` that it once had. It gets new bags. */
+  static insertAsIs(rows: WrittenRows, row: Row): Row {
+    return rows.#written(undefined, rows.table.insert(rows.#following.bags?.filled(row, undefined) ?? row));
   }
 
   /** Rows within so many metres, the nearest first. */

@@ -32,6 +32,8 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   readonly compound: CompoundIndexes;
   /** The check for corrections by staff, which `checkedBy` sets. */
   readonly check: Check | undefined;
+  /** The check for deleted rows that a restore brings back, which `checkedBy` sets. */
+  readonly returning?: ((row: never) => string | void) | undefined;
   /** The column that decides which zone has a row, which `zonedBy` sets. */
   readonly zoned?: { readonly column: string; readonly of: string | undefined };
   /** The column with the player who owns a row, which `ownedBy` sets. */
@@ -58,10 +60,12 @@ export interface Table<Row = unknown, Key = unknown, Free = unknown, Found = unk
   /**
    * Adds a check for rows that staff correct by hand. Return an explanation to refuse a change, for example if gold is
    * set aside for the row. `after` is `undefined` if the row is being deleted. If the feature uses `holdings`, staff
-   * can only correct tables that have a check.
+   * can only correct tables that have a check. `bluemarble rows restore` asks it too. That command brings a deleted row
+   * back only if you pass `returning`, which refuses in the same way. The row has no bags yet.
    */
   checkedBy(
     check: (before: Readonly<Row>, after: Readonly<Row> | undefined) => string | void,
+    returning?: (row: Readonly<Row>) => string | void,
   ): Table<Row, Key, Free, Found, Marks>;
   /**
    * Says which zone has a row once its region is split. Name a `t.place` column if rows live where they stand, and each
@@ -112,7 +116,10 @@ export function table<C extends Columns>(
 }
 
 function described(
-  facts: Pick<Table, 'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'zoned' | 'owner' | 'audience'>,
+  facts: Pick<
+    Table,
+    'columns' | 'formerly' | 'found' | 'compound' | 'check' | 'returning' | 'zoned' | 'owner' | 'audience'
+  >,
 ): Table<never, never, never, never, never> {
   return {
     kind: 'table',
@@ -120,8 +127,12 @@ function described(
     was: (formerly) => described({ ...facts, formerly }),
     index: (more) => described({ ...facts, compound: { ...facts.compound, ...mustBeIndexes(more, facts.columns) } }),
     foundBy: (found) => described({ ...facts, found: budgeted(found) }),
-    checkedBy: (check) =>
-      described({ ...facts, check: (before, after) => withinBudget('checkedBy', () => check(before, after)) }),
+    checkedBy: (check, returning) =>
+      described({
+        ...facts,
+        check: (before, after) => withinBudget('checkedBy', () => check(before, after)),
+        returning: returning && ((row) => withinBudget('checkedBy', returning, row)),
+      }),
     shownTo: (audience) => described({ ...facts, audience: String(audience) }),
     ownedBy: (owner) => described({ ...facts, owner: String(owner) }),
     zonedBy: (column, options) => described({ ...facts, zoned: { column, of: options?.of } }),

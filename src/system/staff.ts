@@ -51,6 +51,11 @@ import {
   ownedAmong,
 } from './staff-callers.ts';
 import { keepReceipt, outcomeInReceipt, receiptParts } from './staff-receipts.ts';
+import { RESTORE } from '../wire/staff/row-search.ts';
+import { runningFeaturesOf } from '../world/log-features.ts';
+import { isRevised } from '../world/revision.ts';
+import { isOwnFeature } from '../world/stock-mark.ts';
+import { erasureList } from './erasures.ts';
 
 const DAY_MS = 86_400_000;
 /** The log remembers a call's idempotency key for this long. */
@@ -167,6 +172,7 @@ function recording(room: Room) {
         : reject('key-reused');
     const recalled = room.recall?.(state, { ...asked, argsSum });
     if (recalled !== undefined) return recalled === 'key-reused' ? reject(recalled) : recalled;
+    if (restoresErased(state, asked)) return reject('already-erased');
     if (!room.toRecord(state, asked)) return reject('too-many-calls');
     const isTooMuch = spend(state, asked);
     if (typeof isTooMuch === 'object') return isTooMuch;
@@ -191,6 +197,15 @@ function recording(room: Room) {
     waiting.insert({ staffCall: row.staffCall, args });
     return row;
   });
+}
+
+/** An erasure that begins after this entry waits for the call's answer. So no restore brings erased data back. */
+function restoresErased({ here }: Office, { call: name, players }: WantedCall): boolean {
+  if (!name.endsWith(`.${RESTORE}`) || !isRevised(here)) return false;
+  const part = runningFeaturesOf({ here }).find(
+    (each) => each.feature.name === erasureList.of && !isOwnFeature(each.feature),
+  );
+  return part !== undefined && players.some((player) => erasureList.look(part.state).has?.(player));
 }
 
 /** The first version refuses a repeat, and doesn't ask whether the author still has a key. */

@@ -82,7 +82,7 @@ const BYTES = '~bytes';
 const TABLE_NAME_MAX = 256;
 
 /** Travels as the text of its JSON, with bytes in it. `parse` checks what callers send; answers need none. */
-function jsonText<Value>(max: number, parse: Schema<Value>['parse'] = (input) => input as Value): Schema<Value> {
+export function jsonText<Value>(max: number, parse: Schema<Value>['parse'] = (input) => input as Value): Schema<Value> {
   return {
     form: { kind: 'any', isText: true },
     parse,

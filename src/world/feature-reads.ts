@@ -35,6 +35,8 @@ import { beginRun, duringCall, endRun, enterCall } from '../base/running-rule.ts
 import { noteCall } from '../base/rule-call.ts';
 import { undoOutput } from '../base/rule-output.ts';
 import { homeHooksOf } from './homes/home-hooks.ts';
+import { FIND_ROWS } from '../wire/staff/row-search.ts';
+import { searchReply } from './rows/search-rows.ts';
 
 /** The longest wait for a command, if a feature doesn't say when its next work is due. */
 const UNSAID_DUE_MS = 1_000;
@@ -108,6 +110,7 @@ export class FeatureReads {
     if (query.call === PREVIEW)
       return previewOf(query, { work, parts, scopes: this.#o.scopes().all, index: index + 1, timeMs });
     if (query.call === FIND_PERSONAL) return personalReply(query, holdersIn(parts, this.#o.rules), index);
+    if (query.call === FIND_ROWS) return searchReply(query, parts.all, index);
     if (query.call === FIND_PLAYED) return playedReply(query, holdersIn(parts, this.#o.rules), index);
     if (query.call === HELD_GOODS && query.player === 0)
       return valueReply(heldGoods.value, done(goodsOfRemoved(parts, this.#o.rules)), index);

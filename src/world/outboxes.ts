@@ -102,6 +102,13 @@ export class Outboxes {
     return always.size > 0 && (always.at(0) as Pending).number < (sinceMs + 1) * NUMBERS_PER_MS;
   }
 
+  /** Lists the events that must arrive, and that this log still lacks if it has taken all up to `upTo`. */
+  after(to: number, upTo: number): readonly Uint8Array[] {
+    const { always } = this.#boxes.get(to) ?? EMPTY;
+    const all = Array.from({ length: always.size }, (_, at) => always.at(at) as Pending);
+    return all.filter(({ number }) => number > upTo).map(({ body }) => body);
+  }
+
   /** Counts those of the events that must arrive which wait for this log and match. */
   count(to: number, matches: (body: Uint8Array) => boolean): number {
     const { always } = this.#boxes.get(to) ?? EMPTY;

@@ -11,6 +11,9 @@ import { answersOf } from '../support/asked-copies.ts';
 import { type Answer, AskedGroup, reasonOf, START_MS } from '../support/asked-group.ts';
 import { entryContext } from '../support/entry-context.ts';
 import { OF_ALL_TABLES } from '../support/seen-refusals.ts';
+import { erasures } from '../../src/system/erasures.ts';
+import { ErasureOutbox } from '../../src/services/erasures/erasure-outbox.ts';
+import { VirtualClock } from '../support/virtual-clock.ts';
 
 const wanted = {
   key: 'operator/shop.grant/1',
@@ -444,6 +447,28 @@ test('a restore pauses each key until an operator renews it, and the paused key 
     assert.deepEqual([asks(next), paused()], ['done', []]);
   }
   assert.equal(asks(77), 'wrong-key');
+});
+
+test('a restore of rows is refused after an erasure of its player, or else holds that erasure up', async () => {
+  const group = new AskedGroup([accounts, staff, erasures] as readonly Feature[]);
+  groups.push(group);
+  const record = (key: string) =>
+    reasonOf(group.serve('staff.record', { ...wanted, key, call: 'farm.$restore', players: [6, 7] }));
+  assert.equal(record('before'), 'done');
+  group.serve('erasures.erase', { player: 7, by: 'mara', days: 0 });
+  assert.deepEqual([record('after'), record('before')], ['already-erased', 'done']);
+  const asked: number[] = [];
+  const log = { number: 1, read: (query: Uint8Array) => group.machine.query(query, group.index, group.timeMs) };
+  const outbox = new ErasureOutbox(log as never, {
+    ...{ clock: new VirtualClock(), groups: [2], regions: [], features: () => [] },
+    route: { ask: ({ group: to, answer }) => (asked.push(to), answer({ kind: 'uncertain' })) },
+  });
+  const erase = () => new Promise((end) => outbox.send({ to: 2, upTo: 0, from: 0, last: 1 }, end));
+  await erase();
+  assert.equal(asked.length, 0);
+  group.serve('staff.answer', done(1));
+  await erase();
+  assert.deepEqual(asked, [2]);
 });
 
 function shownCallers(group: AskedGroup): readonly unknown[] {

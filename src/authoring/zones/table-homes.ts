@@ -127,6 +127,6 @@ function playersOf({ columns }: Table): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].personal?.kind === 'player');
 }
 
-function having({ columns }: Table, trait: Trait): readonly string[] {
+export function having({ columns }: Table, trait: Trait): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }

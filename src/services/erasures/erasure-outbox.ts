@@ -24,8 +24,12 @@ import { forgetIdentities, proofs, proofsOf } from '../../system/proofs.ts';
 import type { Feature } from '../../world/feature.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
 import { type AskLog, eraseInLog } from './erase-in-log.ts';
+import type { StepToDo } from '../../wire/calls/saga-calls.ts';
+import { RESTORE } from '../../wire/staff/row-search.ts';
+import { STAFF, staffSteps } from '../../wire/staff/staff-calls.ts';
 
 const FIND = { name: FIND_PERSONAL, shape: findPersonal };
+const STEPS = { name: `${STAFF}.steps`, shape: staffSteps };
 const STANDING = { name: `${erasures.name}.standing`, shape: erasuresStanding };
 const AFTER = { name: `${erasures.name}.after`, shape: erasureAfter };
 const DONE = { name: `${erasures.name}.erased`, shape: logErased };
@@ -148,6 +152,7 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
       if (upTo === undefined) return undefined;
       const next = serviceValue(AFTER, this.log.read(serviceQuery(AFTER, { after: upTo }))) ?? null;
       if (next === null || next.number > last) return upTo;
+      if (this.#isRestoring(to)) return undefined;
       if (to === this.log.number && !(await this.#signOut(next.player, ask))) return undefined;
       if (to === this.log.number && !(await this.#forgetIdentities(next.player, ask))) return undefined;
       const isDone =
@@ -158,6 +163,16 @@ export class ErasureOutbox implements LogOutbox<Erasing, Through> {
       upTo = next.number;
       if (isRegion && (await ask('command', serviceCommand(NOTE, { upTo }))) === undefined) return undefined;
     }
+  }
+
+  /** Returns whether rows from the past are on their way to this log. They may be older than the erasure. */
+  #isRestoring(log: number): boolean {
+    for (let after: number | undefined = 0; after !== undefined;) {
+      const steps: readonly StepToDo[] = serviceValue(STEPS, this.log.read(serviceQuery(STEPS, { after }))) ?? [];
+      if (steps.some(({ home, call }) => home === log && call.endsWith(`.${RESTORE}`))) return true;
+      after = steps.at(-1)?.ticket;
+    }
+    return false;
   }
 
   /** Whoever has a token of the player would write on. */

@@ -42,6 +42,7 @@ import type { Salts } from '../topology/salts.ts';
 import { NOTE_KEY } from '../../wire/staff/issued-keys.ts';
 import type { IssuedKeys } from './issued-keys.ts';
 import { readOwnedRows } from './owned-rows.ts';
+import { FIND_ROWS, findRows, RESTORE, type RowSearch } from '../../wire/staff/row-search.ts';
 
 /** Beside the first bytes of everything else that is signed with the world's key. */
 const COMMAND_ID = 6;
@@ -54,6 +55,8 @@ const AGAIN_MS = 250;
 const HOLDINGS = 'holdings.of';
 /** Which gateways answer themselves. */
 export const WHEREABOUTS = 'position.of';
+/** Stands for a call in a refusal. It has no row in the table of roles, so only operators may make it. */
+const WIDE_SEARCH = 'a search of a whole table, a stock table or hidden columns';
 const WAITING = 'staff.waiting';
 const DECLINE = 'staff.decline';
 const ERASURE = 'erasures.mine';
@@ -161,6 +164,7 @@ export class OutsideCalls {
     const { by } = caller;
     if (asked.confirms !== undefined) return this.#confirm(asked.confirms, caller, asked);
     if (asked.call === WHEREABOUTS) return (await this.#barred(caller, asked)) ?? this.#whereabouts(asked);
+    if (asked.call === FIND_ROWS && this.#o.rows !== undefined) return this.#search(this.#o.rows, asked, caller);
     // Calls on rows need the feature `staff`, which a world from before 0.2.0 may still lack.
     const found =
       this.#o.calls.find(asked.call) ??
@@ -199,6 +203,30 @@ export class OutsideCalls {
     if (gift !== undefined && outcome.kind === 'done')
       await this.#askedByStaff({ ...asked, call: 'gifts.withdraw', args: { gift } }, caller);
     return outcome;
+  }
+
+  /** A lead sees rows only after the log has noted whom they are about. */
+  async #search(rows: RowCalls, asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
+    const barred = await this.#barred(caller, { key: asked.key, id: asked.id, args: null, call: FIND_ROWS });
+    if (barred !== undefined) return barred;
+    let search: RowSearch;
+    try {
+      search = parseArgs(findRows.args, asked.args, FIND_ROWS, 0);
+    } catch (cause) {
+      if (!(cause instanceof InvalidInputError)) throw cause;
+      return refused('bad-arguments', cause.message);
+    }
+    const isWide = rows.isWide(search);
+    const tooLow = isWide
+      ? await this.#barred(caller, { key: asked.key, id: asked.id, args: null, call: WIDE_SEARCH })
+      : undefined;
+    if (tooLow !== undefined) return tooLow;
+    const max = isWide ? search.max : Math.min(search.max ?? PLAYERS_MAX, PLAYERS_MAX);
+    const found = await rows.search({ ...search, max }, asked.region, (...sent) => this.#send(...sent));
+    if (found.kind !== 'done') return found;
+    const { players, ...page } = found.value;
+    const notes = isWide ? [] : players.map((player) => this.#unnoted([player], asked, caller.by));
+    return (await Promise.all(notes)).find((unnoted) => unnoted !== undefined) ?? done(page);
   }
 
   async #confirm(staffCall: number, caller: StaffCaller, asked: OutsideCall): Promise<StaffAnswer> {
@@ -331,7 +359,7 @@ export class OutsideCalls {
         log,
         args: encodeWith(call.args, parsed),
         ...countedAgainstLimits(parsed, this.#hasStacks()),
-        players: this.#o.rows?.playersIn(call.name, parsed) ?? playersIn(parsed),
+        players: this.#o.rows?.playersIn(call, parsed) ?? playersIn(parsed),
       };
     } catch (cause) {
       if (!(cause instanceof InvalidInputError)) throw cause;
@@ -376,6 +404,9 @@ export class OutsideCalls {
     const { scope, args, ...rest } = o;
     if (args.length > STAFF_BYTES_MAX)
       return refused('bad-arguments', `args have ${args.length} bytes, and ${STAFF_BYTES_MAX} are the most`);
+    // The log checks only the recorded players for erasures, and only now.
+    if (call.name.endsWith(`.${RESTORE}`) && rest.players.length > PLAYERS_MAX)
+      return refused('bad-arguments', `these rows name over ${PLAYERS_MAX} players. Split the call`);
     const players = await this.#recordedPlayers(rest.players, call.name);
     if (players.kind !== 'done') return players;
     const shownArgs = shownArgsOf(asked.args);

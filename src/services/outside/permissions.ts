@@ -12,20 +12,22 @@ import { isEngineCall, type NamedCall } from '../../world/named-calls.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';
 import { AS_PLAYER, rightNamed } from './staff-roles.ts';
+import { CORRECT } from '../../wire/staff/row-search.ts';
 
 /** What the world's key opens. People with keys of their own get a part of it. */
 export const OPERATOR: Pick<ServiceKey, 'name' | 'calls'> = { name: 'operator', calls: undefined };
 
 /** A studio's service may make what its key names, an operator that and what only operators may. */
 export function mayMake({ calls }: Pick<ServiceKey, 'calls'>, call: NamedCall): boolean {
-  if (isOfStore(call) && call.name !== FIND_PERSONAL && call.name !== FIND_PLAYED) return false;
+  const isAboutRows = call.name === FIND_PERSONAL || call.name === FIND_PLAYED || call.name.endsWith(`.${CORRECT}`);
+  if (isOfStore(call) && !isAboutRows) return false;
   if (call.by === 'operator') return calls === undefined;
   return call.by === 'service' && isStudios(call) && (calls === undefined || calls.includes(call.name));
 }
 
 /** What the key of a program may name: calls of the studio's own features, and stock ones for people who are no operators. */
 export function isForPrograms(call: NamedCall): boolean {
-  if (isOfStore(call) || (call.by !== 'operator' && call.by !== 'service')) return false;
+  if (isOfStore(call) || isEngineCall(call.name) || (call.by !== 'operator' && call.by !== 'service')) return false;
   return (
     isStudios(call) ||
     (call.by === 'operator' && call.mode === 'command' && call.role !== undefined && call.role !== 'operator')

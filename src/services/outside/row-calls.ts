@@ -12,11 +12,24 @@ import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/e
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
-import type { GroupCall } from '../calls/group-calls.ts';
+import { type GroupCall, isOfStore } from '../calls/group-calls.ts';
 import type { Topology } from '../topology/topology.ts';
+import type { Outcome } from '../../base/errors.ts';
+import { serviceQuery } from '../../wire/calls/command.ts';
+import {
+  CORRECT,
+  FIND_ROWS,
+  findRows,
+  type LogRows,
+  RESTORE,
+  type RowCorrection,
+  type RowSearch,
+  type RowsRestore,
+} from '../../wire/staff/row-search.ts';
+import { searchTable } from './table-search.ts';
 
 export interface RowCallsOptions {
-  readonly topology: Pick<Topology, 'groups'>;
+  readonly topology: Pick<Topology, 'groups' | 'regions'>;
   readonly features: () => readonly Feature[];
   readonly clock: Clock;
 }
@@ -25,6 +38,7 @@ const common = { feature: { name: '$rows', promise: 'linearizable' }, by: 'opera
 const CALLS: ReadonlyMap<string, Omit<GroupCall, 'group'>> = new Map([
   [FIND_PERSONAL, { ...common, ...findPersonal, name: FIND_PERSONAL, mode: 'query' }],
   [FIND_PLAYED, { ...common, ...findPlayed, name: FIND_PLAYED, mode: 'query' }],
+  [FIND_ROWS, { ...common, ...findRows, name: FIND_ROWS, mode: 'query' }],
   [EDIT_ROWS, { ...common, ...editRows, name: EDIT_ROWS, mode: 'command' }],
   [RELEASE_GOODS, { ...common, ...releaseGoods, name: RELEASE_GOODS, mode: 'command' }],
   [RETRY_EVENTS, { ...common, ...retryEvents, name: RETRY_EVENTS, mode: 'command' }],
@@ -51,6 +65,35 @@ export class RowCalls {
     return call && { ...call, group: this.#o.topology.groups.find((group) => group.name === log)?.number };
   }
 
+  /** Returns whether a search shows as much as `rows-of` does, which only operators may ask. */
+  isWide({ of, where, hidden }: RowSearch): boolean {
+    const feature = this.#featureOf(of);
+    return (
+      hidden === true || Object.keys(where ?? {}).length === 0 || (feature !== undefined && !isOwnFeature(feature))
+    );
+  }
+
+  /** `send` asks one log. */
+  search(
+    search: RowSearch,
+    region: string | undefined,
+    send: (call: GroupCall, log: number, body: Uint8Array) => Promise<Outcome<unknown>>,
+  ): ReturnType<typeof searchTable> {
+    const { topology, clock } = this.#o;
+    const feature = this.#featureOf(search.of);
+    const ask = (log: number) => {
+      const name = log === STORE ? `${feature?.name}.${FIND_ROWS}` : FIND_ROWS;
+      const logName = log === STORE ? STORE_AS_LOG : topology.groups.find(({ number }) => number === log)?.name;
+      const body = serviceQuery({ name, shape: findRows }, search);
+      return send(this.find(FIND_ROWS, logName) as GroupCall, log, body) as Promise<Outcome<LogRows>>;
+    };
+    return searchTable(search, { topology, feature, region, clock, ask });
+  }
+
+  #featureOf(of: string): Feature | undefined {
+    return this.#o.features().find(({ name }) => of.startsWith(`${name}.`));
+  }
+
   /** Why staff can't make such a correction; `undefined` for all other calls. */
   faultIn(name: string, args: unknown): string | undefined {
     if (name !== EDIT_ROWS) return undefined;
@@ -63,7 +106,13 @@ export class RowCalls {
   }
 
   /** Whom corrected rows are about; `undefined` for all other calls. */
-  playersIn(name: string, args: unknown): readonly number[] | undefined {
+  playersIn({ name, feature: called }: GroupCall, args: unknown): readonly number[] | undefined {
+    if (name.endsWith(`.${CORRECT}`) || name.endsWith(`.${RESTORE}`)) {
+      const given = args as RowCorrection | RowsRestore;
+      const rows = ('rows' in given ? given.rows : [given]).flatMap(({ was, set }) => [was ?? {}, set ?? {}]);
+      const feature = called as Partial<Correctable>;
+      return [...new Set(rows.flatMap((row) => feature.playersIn?.(given.table, row) ?? []))];
+    }
     if (name !== EDIT_ROWS || !areEdits(args)) return undefined;
     const features = this.#o.features();
     return [
@@ -92,6 +141,7 @@ function located(
   const [name = '', table = ''] = of.split('.', 2);
   const feature = features.find((each) => each.name === name);
   // A stock feature throws at rows that it could not have written.
-  const isCorrectable = feature !== undefined && isOwnFeature(feature) && 'editFault' in feature;
+  const isCorrectable =
+    feature !== undefined && isOwnFeature(feature) && !isOfStore({ feature }) && 'editFault' in feature;
   return { feature: isCorrectable ? (feature as Feature & Correctable) : undefined, table };
 }

@@ -3,6 +3,8 @@
 // `host/page/open-page.ts` answers.
 import type { StaffAnswer } from '../staff/outside-call.ts';
 import type { WorldDescription } from '../calls/world-description.ts';
+import type { RowValues } from '../personal.ts';
+import type { FoundRows } from '../staff/row-search.ts';
 
 /** A table of designers' data in the code that the world runs. */
 export interface ShownDataTable {
@@ -16,13 +18,19 @@ export interface ShownDataTable {
 export type TablesQuestion =
   | { readonly kind: 'describe' }
   | { readonly kind: 'data-tables' }
-  /** `table`: as `feature.table`. `after`: the key of the last row that is known. */
-  | { readonly kind: 'rows'; readonly table: string; readonly region?: string; readonly after?: unknown };
+  /** `table`: as `feature.table`. `after`: `next` of the page before. Without `region`, all regions answer. */
+  | {
+      readonly kind: 'rows';
+      readonly table: string;
+      readonly region?: string;
+      readonly where?: RowValues;
+      readonly after?: unknown;
+    };
 
 export type TablesAnswer =
   /** `undefined` while no gateway answers. */
   | { readonly kind: 'described'; readonly world: WorldDescription | undefined }
   /** `trouble` says why they can't be listed. */
   | { readonly kind: 'data-tables'; readonly tables: readonly ShownDataTable[]; readonly trouble?: string }
-  /** `done` with a list of rows. */
-  | { readonly kind: 'rows'; readonly outcome: StaffAnswer };
+  /** `done` with a list of rows. `found` says where they are. */
+  | { readonly kind: 'rows'; readonly outcome: StaffAnswer; readonly found?: FoundRows };

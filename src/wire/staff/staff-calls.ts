@@ -92,6 +92,7 @@ const callerRefusals = ['wrong-key', 'not-in-key', 'role-too-low'] as const;
 const recordRefusals = [
   ...callerRefusals,
   'own-player',
+  'already-erased',
   'key-reused',
   'too-many-calls',
   'over-limit',

@@ -34,6 +34,9 @@ const EXAMPLES: Readonly<Record<string, Partial<OutsideCall>>> = {
   'land.assign': { args: { at: PLACE, player: null } },
   $played: { args: { guests: [1], from: null }, region: 'economy' },
   $personal: { args: { player: 1, from: null }, region: 'economy' },
+  '$find-rows': { args: { of: 'vault.secrets', where: { id: 1 } } },
+  '*.$correct': { call: 'vault.$correct', args: { table: 'secrets', was: { id: 1 }, set: null } },
+  '*.$restore': { call: 'vault.$restore', args: { table: 'secrets', at: '', rows: [] } },
   '$edit-rows': { args: [], region: 'economy' },
 };
 
@@ -106,6 +109,19 @@ function cellOf(answer: StaffAnswer): string {
   const isStopped = ['not-allowed', 'bad-arguments', 'unknown-call', 'wrong-key'].includes(answer.reason);
   return isStopped && answer.staffCall === undefined ? `${answer.reason}: ${answer.detail}` : 'yes';
 }
+
+test('only operators search whole tables, stock tables or hidden columns', async () => {
+  const { ask } = await openOffice();
+  const of = 'vault.secrets';
+  for (const args of [
+    { of },
+    { of, where: { id: 1 }, hidden: true },
+    { of: 'staff.callers', where: { role: 'lead' } },
+  ]) {
+    const cells = [await ask('lead', '$find-rows', args), await ask('operator', '$find-rows', args)].map(cellOf);
+    assert.deepEqual(cells, ['no', 'yes']);
+  }
+});
 
 test('the table of roles has every stock call for staff', () => {
   assert.deepEqual(
