@@ -76,6 +76,7 @@ const HOST_FOLDERS = [
   'staff',
   'staff/gift',
   'staff/undo',
+  'staff/rows',
   'page',
   'load',
 ];

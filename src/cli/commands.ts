@@ -29,6 +29,7 @@ import { auditCommand, callCommands, locksCommand, sagasCommand } from './player
 import { checkpointCommands, memberCommands, nodeActions } from './repair-commands.ts';
 import { appealsCommand, reportsCommand } from './report-commands.ts';
 import { resetCommand } from './reset-command.ts';
+import { rowsCommand } from './rows-command.ts';
 import { unlinkCommand } from './unlink-command.ts';
 import { simCommand } from './sim.ts';
 import { skipCommand } from './skip-command.ts';
@@ -115,6 +116,7 @@ function featureCommands(program: Command): void {
 function staffCommands(program: Command): void {
   program.commandsGroup('To look after players:');
   whoCommand(program);
+  rowsCommand(program);
   callCommands(program);
   banCommands(program);
   keysCommand(program);

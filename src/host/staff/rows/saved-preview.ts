@@ -1,0 +1,108 @@
+// Keeps the preview of a restore, and how far the restore has got, in the world's folder.
+//
+// The files have digests in place of rows, so an erasure has no row to blank there.
+// Invariant: one preview changes each row at most once, even if a player has undone the change since.
+import { makeWithParents, namesIn, publishJson, readJson } from '../../../adapters/node/files/process-files.ts';
+import { digest, systemEntropy } from '../../../adapters/node/keys/secrets.ts';
+import { StartError } from '../../../adapters/node/start-error.ts';
+import type { RowValues } from '../../../wire/personal.ts';
+import type { Difference } from './row-differences.ts';
+
+const PREVIEWS = 'row-previews';
+const PREVIEW_FILE = 'preview.json';
+/** This holds about five million rows. */
+const FILE_BYTES_MAX: number = 256 * 1024 * 1024;
+/** These are 96 bits. */
+const DIGEST_LENGTH = 16;
+
+export interface RestoreScope {
+  /** Names the table as `feature.table`. */
+  readonly table: string;
+  readonly where: RowValues;
+  readonly region: string | undefined;
+  readonly address: string | undefined;
+  readonly atMs: number | undefined;
+}
+
+interface Previewed extends RestoreScope {
+  /** Has the digest of each change, by the digest of its row's name. */
+  readonly changes: Readonly<Record<string, string>>;
+}
+
+interface CallNote {
+  readonly state: 'sent' | 'done';
+  readonly rows: readonly string[];
+}
+
+export class SavedPreview {
+  readonly scope: RestoreScope;
+  readonly #changes: ReadonlyMap<string, string>;
+  readonly #folder: string;
+  readonly #states = new Map<string, CallNote['state']>();
+
+  /** Returns the preview's ID. */
+  static save(worldFolder: string, scope: RestoreScope, rows: readonly Difference[]): string {
+    const id = newId(4);
+    const changes = Object.fromEntries(rows.map((row) => [short(row.name), changeDigest(row)]));
+    makeWithParents(`${worldFolder}/${PREVIEWS}/${id}`);
+    publishJson(`${worldFolder}/${PREVIEWS}/${id}`, PREVIEW_FILE, { ...scope, changes });
+    return id;
+  }
+
+  /** Throws `StartError` if the folder has no such preview. */
+  constructor(worldFolder: string, id: string) {
+    this.#folder = `${worldFolder}/${PREVIEWS}/${encodeURIComponent(id)}`;
+    const { changes, ...scope } = this.#read(PREVIEW_FILE) as Previewed;
+    [this.scope, this.#changes] = [scope, new Map(Object.entries(changes))];
+    for (const name of namesIn(this.#folder).filter((each) => /^call-\w+\.json$/.test(each))) {
+      const { state, rows } = this.#read(name) as CallNote;
+      for (const row of rows) this.#states.set(row, state);
+    }
+  }
+
+  get size(): number {
+    return this.#changes.size;
+  }
+
+  get doneCount(): number {
+    return [...this.#states.values()].filter((state) => state === 'done').length;
+  }
+
+  /** `sent` means that an earlier run got no answer. `other` is a row that the preview didn't offer to change. */
+  stateOf(row: Difference): CallNote['state'] | 'open' | 'changed' | 'other' {
+    const name = short(row.name);
+    const change = this.#changes.get(name);
+    return change === undefined
+      ? 'other'
+      : (this.#states.get(name) ?? (change === changeDigest(row) ? 'open' : 'changed'));
+  }
+
+  /** Notes that these rows may change. Its result then notes those that have. */
+  begin(rows: readonly Difference[]): (done: readonly Difference[]) => void {
+    const file = `call-${newId(8)}.json`;
+    publishJson(this.#folder, file, { state: 'sent', rows: rows.map(({ name }) => short(name)) });
+    return (done) => {
+      const names = done.map(({ name }) => short(name));
+      publishJson(this.#folder, file, { state: 'done', rows: names });
+      for (const name of names) this.#states.set(name, 'done');
+    };
+  }
+
+  #read(name: string): unknown {
+    const found = readJson(this.#folder, name, FILE_BYTES_MAX);
+    if ('value' in found) return found.value;
+    throw new StartError(`${this.#folder}/${name} can't be read, so nothing was changed. Make a preview with --at.`);
+  }
+}
+
+function newId(bytes: number): string {
+  return Array.from(systemEntropy.bytes(bytes), (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+function changeDigest({ edit }: Difference): string {
+  return short(JSON.stringify(edit));
+}
+
+function short(text: string): string {
+  return digest(text).slice(0, DIGEST_LENGTH);
+}

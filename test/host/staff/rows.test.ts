@@ -1,0 +1,128 @@
+// `bluemarble rows` against the gateway of a whole world.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { PastTable } from '../../../src/host/staff/rows/past-table.ts';
+import { correctRow, findRows } from '../../../src/host/staff/rows/row-commands.ts';
+import { restoredTable } from '../../../src/host/staff/rows/row-differences.ts';
+import { SavedPreview } from '../../../src/host/staff/rows/saved-preview.ts';
+import { TableRestore } from '../../../src/host/staff/rows/table-restore.ts';
+import { findWorld } from '../../../src/host/world-folder.ts';
+import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
+import { untilNight } from '../../support/nightly.ts';
+import game, { steps } from '../../support/rows-game.ts';
+import { type StaffCommand, StaffedWorld } from '../../support/staffed-world.ts';
+
+function commandsOf(world: StaffedWorld) {
+  const run = async (command: StaffCommand): Promise<Loose> => {
+    const { code, out, err } = await world.run(command);
+    return { code, err, ...JSON.parse(out || '{}') };
+  };
+  const then = new LinkedHomes(game, 1).hub;
+  const restore = (table: string, act: (restore: TableRestore) => Promise<number>) =>
+    run((_options, ports) => {
+      const restored = restoredTable(game, table);
+      const past = new PastTable(restored.feature, restored.table);
+      past.add(null, [{ number: then.number, parts: then.current.versioned.parts() }]);
+      const scope = { table, where: {}, region: undefined, address: undefined, atMs: 0 };
+      const found = findWorld(world.folder) ?? assert.fail();
+      return act(new TableRestore({ ...restored, ...ports, world: found, scope, past, isJson: true }));
+    });
+  return {
+    past: then,
+    find: (table: string, where: string[], more = {}) =>
+      run((...rest) => findRows({ table, where, max: 100, ...more }, ...rest)),
+    set: (table: string, where: string[], to: string[] | null, more = {}) =>
+      run((...rest) => correctRow({ table, where, to, why: 'ticket 812', ...more }, ...rest)),
+    preview: (table: string) => restore(table, (each) => each.preview()),
+    carryOut: (table: string, id: string, saved = new SavedPreview(world.folder, id)) =>
+      restore(table, (each) => each.carryOut(saved, 'bad publish')),
+  };
+}
+
+const rowsIn = ({ rows }: Loose): Loose[] => rows.map(({ row }: Loose) => row);
+
+test('staff find, correct and restore rows without naming a log', async (t) => {
+  const world = await StaffedWorld.open(t, game);
+  const { past, find, set, preview, carryOut } = commandsOf(world);
+  const ann = await world.enter();
+
+  await t.test('pages follow each other by a key of several columns, and a text stays a text', async () => {
+    await world.valueOf(
+      'farm.write',
+      steps(...[1, 2, 3].map((field) => ['crops', 'put', { player: 1, field, kind: 'rye' }])),
+    );
+    assert.match((await set('farm.crops', ['player=1'], ['kind=12'])).err, /Several rows match/);
+    assert.match((await set('farm.crops', ['field=3'], ['kind=12'], { why: '' })).err, /needs a reason/);
+    assert.match((await set('farm.crops', ['field=3'], ['field=4'])).err, /tells rows apart/);
+    assert.equal((await set('farm.crops', ['player=1', 'field=3'], ['kind=12'])).code, 0);
+    const { next: after } = await find('farm.crops', ['player=1'], { max: 2 });
+    assert.deepEqual(rowsIn(await find('farm.crops', ['player=1'], { after })), [{ player: 1, field: 3, kind: '12' }]);
+    assert.match((await find('farm.crops', ['player=ann'])).err, /bad-arguments/);
+    assert.match((await find('farm.corps', [])).err, /has crops, scores, ovens/);
+    const records = rowsIn(await find('staff.calls', ['call=farm.$correct', 'state=done']));
+    assert.partialDeepStrictEqual(records, [{ why: 'ticket 812', players: [1] }]);
+    assert.notDeepEqual(rowsIn(await find('looks.looks', ['player=1'])), []);
+  });
+
+  await t.test('a convergent row is corrected, but not its counter', async () => {
+    await ann.play('wall.post');
+    await world.seed.clock.live(500);
+    assert.partialDeepStrictEqual(await set('wall.posts', ['text=rude'], ['text=kind']), { code: 0, err: '' });
+    assert.match((await set('wall.posts', ['player=1'], ['likes=5'])).err, /is a counter/);
+    assert.deepEqual(rowsIn(await find('wall.posts', ['player=1'])), [{ player: 1, text: 'kind', likes: 0 }]);
+  });
+
+  await t.test('one key may have a row in each region', async () => {
+    for (const region of ['eu', 'asia'])
+      await world.ask('camp.write', steps(['guests', 'put', { player: 1, nights: 2 }]), { region });
+    assert.equal((await find('camp.guests', ['player=1'], { max: 1 })).rows.length, 2);
+    assert.equal((await set('camp.guests', ['player=1'], null, { region: 'eu' })).code, 0);
+    assert.equal((await set('camp.guests', ['player=1'], ['nights=3'])).log, 'asia');
+  });
+
+  await t.test('a restore goes on after a stop, and spares later changes and erased players', async () => {
+    const points = async (player: number) => rowsIn(await find('farm.scores', [`player=${player}`]))[0]?.points;
+    const fill = (from: number, to: number, value: number) => world.valueOf('farm.fill', { from, to, points: value });
+    past.serve('farm.fill', { from: 1, to: 150, points: 5 });
+    await fill(3, 151, 0);
+    const shown = await preview('farm.scores');
+    assert.deepEqual([shown.added.length, shown.changed.length, shown.removed.length, await points(3)], [2, 148, 1, 0]);
+    await fill(140, 140, 9);
+    await world.confirm(
+      (await world.ask('erasures.erase', { player: ann.player, days: 0 }, { by: 'mara' })).staffCall ?? 0,
+    );
+    const stopping = new SavedPreview(world.folder, shown.preview);
+    const begin = stopping.begin.bind(stopping);
+    stopping.begin = (rows) => (begin(rows), () => assert.fail('stopped before the answer was noted'));
+    await assert.rejects(carryOut('farm.scores', shown.preview, stopping), /stopped/);
+    await fill(3, 3, 0);
+    const second = await carryOut('farm.scores', shown.preview);
+    assert.partialDeepStrictEqual(second, { code: 1, restored: 49, erased: 1, left: [{ key: 3 }, { key: 140 }] });
+    await fill(150, 150, 0);
+    assert.equal((await carryOut('farm.scores', shown.preview)).restored, 0);
+    const now = await Promise.all([1, 2, 3, 4, 140, 149, 150, 151].map(points));
+    assert.deepEqual(now, [undefined, 5, 0, 5, 9, 5, 0, undefined]);
+    const rows = [{ was: null, set: { player: ann.player, season: 1, points: 5, note: '' }, ran: [] }];
+    assert.partialDeepStrictEqual(await world.ask('farm.$restore', { table: 'scores', at: '', rows }), {
+      reason: 'already-erased',
+    });
+  });
+
+  await t.test('hidden columns are neither shown nor searched unless an operator asks', async () => {
+    assert.deepEqual(rowsIn(await find('farm.scores', ['player=2'])), [{ player: 2, season: 0, points: 5 }]);
+    assert.match((await find('farm.scores', ['note=x'])).err, /hidden column/);
+    assert.equal(rowsIn(await find('farm.scores', ['player=2'], { hidden: true }))[0].note, '');
+  });
+});
+
+test('a restore sets 100,000 rows back', { skip: untilNight }, async (t) => {
+  const world = await StaffedWorld.open(t, game);
+  const { past, find, preview, carryOut } = commandsOf(world);
+  for (let from = 1; from < 100_000; from += 5_000) {
+    past.serve('farm.fill', { from, to: from + 4_999, points: 5 });
+    await world.valueOf('farm.fill', { from, to: from + 4_999, points: 0 });
+  }
+  const shown = await preview('farm.scores');
+  assert.partialDeepStrictEqual(await carryOut('farm.scores', shown.preview), { code: 0, restored: 100_000 });
+  assert.deepEqual(rowsIn(await find('farm.scores', ['points=0'])), []);
+});
