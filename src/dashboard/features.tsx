@@ -7,7 +7,22 @@ import type { Outcome } from '../base/errors.ts';
 import type { ShownCall, ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
 import { Input, typedIn } from './ask.tsx';
 import { fieldsOf, valueOf } from './forms.ts';
-import { type DataTables, keyOf, placeAfter, type Row, ROWS_SHOWN, type Tables, timeIn } from './tables.ts';
+import {
+  type DataTables,
+  countText,
+  fullestRegion,
+  IN_LOG,
+  keyOf,
+  noRowsText,
+  type Row,
+  type RowsPlace,
+  type Tables,
+  timeIn,
+} from './tables.ts';
+import type { FoundRow } from '../wire/staff/row-search.ts';
+import { RowFinder } from './row-finder.tsx';
+import { RowForm } from './row-form.tsx';
+import type { Asking } from './support-words.ts';
 
 const CELL_CHARACTERS_MAX = 80;
 /** Shorter ones need no room of their own. */
@@ -22,6 +37,7 @@ export interface FeaturesProps {
   readonly counts: ReadonlyMap<string, number>;
   /** Who makes the calls; empty before the first. */
   readonly caller: string;
+  readonly ask: Asking;
   onCall(call: string, args: unknown): Promise<Outcome<unknown>>;
 }
 
@@ -100,60 +116,57 @@ interface TableProps extends OfFeature {
   readonly shown: ShownTable;
 }
 
-function TableView({ name, feature, table, shown, tables, regions, counts }: TableProps): JSX.Element {
+function TableView({ name, feature, table, shown, tables, regions, counts, ask }: TableProps): JSX.Element {
   const isRegional = feature.guarantee === 'regional';
-  const [region, setRegion] = useState(regions[0] ?? '');
-  const [after, setAfter] = useState<unknown>(undefined);
+  /** It's `undefined` until somebody chooses, or a region has rows. */
+  const [place, setPlace] = useState<RowsPlace | undefined>(undefined);
+  const [picked, setPicked] = useState<FoundRow | undefined>(undefined);
   const full = `${name}.${table}`;
-  const isReadable = shown.readBy === 'operator';
   useEffect(() => {
-    if (isReadable) tables.watch(full, { ...(isRegional && { region }), ...(after !== undefined && { after }) });
+    tables.watch(full, place ?? {});
     return () => tables.watch(full, undefined);
-  }, [tables, full, isReadable, isRegional, region, after]);
+  }, [tables, full, place]);
   const read = tables.rowsOf(full);
-  const { rows = [], fresh, trouble } = read ?? {};
-  // Nodes count now and then, and what is read here is newer.
-  const count =
-    after === undefined && trouble === undefined && rows.length < ROWS_SHOWN && isReadable
-      ? read?.rows.length
-      : counts.get(full);
+  const { rows = [], fresh, trouble, found } = read ?? {};
+  useEffect(() => {
+    const region = place === undefined ? fullestRegion(found) : undefined;
+    if (region !== undefined) setPlace({ region });
+  }, [place, found]);
+  const logs = isRegional ? [IN_LOG] : [];
   return (
     <figure class="table">
       <figcaption>
-        <b>{table}</b>{' '}
-        <span class="soft">
-          {count === undefined ? '' : `${count.toLocaleString('en')} ${count === 1 ? 'row' : 'rows'}`}
-        </span>
-        {isRegional && isReadable && (
-          <select aria-label="Region" value={region} onChange={({ currentTarget }) => setRegion(currentTarget.value)}>
-            {regions.map((each) => (
-              <option key={each}>{each}</option>
-            ))}
-          </select>
-        )}
-        {after !== undefined && (
-          <button type="button" onClick={() => setAfter(undefined)}>
-            First rows
-          </button>
-        )}
-        {rows.length === ROWS_SHOWN && (
-          <button type="button" onClick={() => setAfter(placeAfter(rows, shown))}>
-            Next rows
-          </button>
-        )}
-      </figcaption>
-      {isReadable ? (
-        <Rows
-          rows={rows}
-          fresh={fresh}
-          columns={Object.keys(shown.columns)}
-          keys={shown.key}
-          none={read === undefined ? 'Reading …' : 'No rows yet'}
+        <b>{table}</b> <span class="soft">{countText(read, place, counts.get(full))}</span>
+        <RowFinder
+          table={shown}
+          regions={isRegional ? regions : []}
+          place={place ?? {}}
+          next={found?.next}
+          onPlace={setPlace}
         />
-      ) : (
-        <p class="soft">Its copies differ for moments, so rows are shown by queries alone.</p>
-      )}
+      </figcaption>
+      <Rows
+        rows={rows}
+        fresh={fresh}
+        columns={[...Object.keys(shown.columns), ...logs]}
+        keys={[...shown.key, ...logs]}
+        none={noRowsText(read, place)}
+        onPick={(at) => setPicked(found?.rows[at])}
+      />
       {trouble !== undefined && <p class="bad">{trouble}</p>}
+      {picked !== undefined && (
+        <>
+          <RowForm
+            key={JSON.stringify(picked)}
+            shown={{ ...picked, of: full, isCorrectable: true }}
+            ask={ask}
+            onDone={() => setPicked(undefined)}
+          />
+          <button type="button" onClick={() => setPicked(undefined)}>
+            Close
+          </button>
+        </>
+      )}
     </figure>
   );
 }
@@ -166,9 +179,11 @@ interface RowsProps {
   readonly keys: readonly string[];
   /** What stands in place of rows. */
   readonly none: string;
+  /** With it, each row has a button to correct it. */
+  readonly onPick?: (at: number) => void;
 }
 
-export function Rows({ rows, fresh, columns, keys, none }: RowsProps): JSX.Element {
+export function Rows({ rows, fresh, columns, keys, none, onPick }: RowsProps): JSX.Element {
   return (
     <div class="rows" tabIndex={0}>
       <table>
@@ -182,13 +197,20 @@ export function Rows({ rows, fresh, columns, keys, none }: RowsProps): JSX.Eleme
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => {
+          {rows.map((row, at) => {
             const key = keyOf(row, { key: keys });
             return (
               <tr key={key} class={fresh?.has(key) === true ? 'fresh' : ''}>
                 {columns.map((column) => (
                   <Cell key={column} name={column} value={row[column]} />
                 ))}
+                {onPick !== undefined && (
+                  <td class="number">
+                    <button type="button" onClick={() => onPick(at)}>
+                      Correct
+                    </button>
+                  </td>
+                )}
               </tr>
             );
           })}

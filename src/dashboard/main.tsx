@@ -333,6 +333,7 @@ function featuresShown(regions: readonly string[]): FeaturesProps {
     mayLook: operator.mayOrder,
     regions,
     counts,
+    ask: askSupport,
     caller: player.isIn ? player.name : '',
     onCall: callAsPlayer,
   };
@@ -431,7 +432,7 @@ function draw(into: Element): void {
       maps={mapsShown()}
       growth={growthShown()}
       changes={changes}
-      features={featuresShown([...regions, ...(facts?.zones ?? []).map(({ name }) => name)])}
+      features={featuresShown(regions)}
       support={supportShown()}
       play={playShown()}
       onTab={(next) => {

@@ -5,10 +5,11 @@ import type { StaffAnswer } from '../wire/staff/outside-call.ts';
 import type { TablesAnswer, TablesQuestion } from '../wire/page/table-questions.ts';
 import type { AuditFact } from '../wire/page/watch.ts';
 import type { ShownFeature, ShownTable } from '../wire/calls/world-description.ts';
+import { absentText, type FoundRows, typedValues } from '../wire/staff/row-search.ts';
 
 const EVERY_MS = 500;
-/** As many as `rows-of` gives at once. */
-export const ROWS_SHOWN = 100;
+/** This column shows the region or zone that has a row. */
+export const IN_LOG = 'in log';
 /** No date is later. */
 const LAST_MS = 8.64e15;
 
@@ -16,7 +17,11 @@ export type Row = Readonly<Record<string, unknown>>;
 
 export type DataTables = Extract<TablesAnswer, { kind: 'data-tables' }>;
 
+export type RowsPlace = Omit<Extract<TablesQuestion, { kind: 'rows' }>, 'kind' | 'table'>;
+
 export interface Rows {
+  /** Has the same rows with their logs. */
+  readonly found?: FoundRows;
   readonly rows: readonly Row[];
   /** Keys, as `keyOf` has them, of rows that came or changed with the last answer. */
   readonly fresh: ReadonlySet<string>;
@@ -37,7 +42,7 @@ export class Tables {
   #features: ReadonlyMap<string, ShownFeature> = new Map();
   readonly #rows = new Map<string, Rows>();
   /** What is looked at, as `feature.table`, with the region and the page. */
-  readonly #watched = new Map<string, Omit<Extract<TablesQuestion, { kind: 'rows' }>, 'kind' | 'table'>>();
+  readonly #watched = new Map<string, RowsPlace>();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isShown = false;
   #own: readonly string[] = [];
@@ -97,7 +102,7 @@ export class Tables {
   }
 
   /** From now on these rows are shown; `undefined` for none. */
-  watch(table: string, place: { readonly region?: string; readonly after?: unknown } | undefined): void {
+  watch(table: string, place: RowsPlace | undefined): void {
     if (place === undefined) {
       this.#watched.delete(table);
       return;
@@ -129,7 +134,8 @@ export class Tables {
     if (answer?.kind !== 'rows' || this.#watched.get(table) !== place) return;
     const [feature = '', name = ''] = table.split('.');
     const shown = this.#features.get(feature)?.tables?.[name];
-    const next = shown && rowsAfter(this.#rows.get(table), answer.outcome, shown);
+    const [before, { found, outcome }] = [this.#rows.get(table), answer];
+    const next = shown && (found ? foundAfter(before, found, shown) : rowsAfter(before, outcome, shown));
     if (next === undefined) return;
     this.#rows.set(table, next);
     this.#o.changed();
@@ -165,11 +171,44 @@ export function timeIn(column: string, value: unknown): string | undefined {
   return isTime ? new Date(value).toISOString().slice(0, 16).replace('T', ' ') : undefined;
 }
 
-/** Where the next page begins: behind the last row. */
-export function placeAfter(rows: readonly Row[], { key }: ShownTable): unknown {
-  const last = rows.at(-1);
-  const [only = ''] = key;
-  return key.length === 1 ? last?.[only] : Object.fromEntries(key.map((column) => [column, last?.[column]]));
+/** Adds each row's log, and names the logs whose rows are missing. */
+export function foundAfter(before: Rows | undefined, found: FoundRows, table: ShownTable): Rows {
+  const isRegional = found.rows.some(({ region }) => region !== null);
+  const value = found.rows.map(({ row, log }) => (isRegional ? { ...row, [IN_LOG]: log } : row));
+  const key = isRegional ? [...table.key, IN_LOG] : table.key;
+  return {
+    ...rowsAfter(before, { kind: 'done', value }, { ...table, key }),
+    found,
+    trouble: absentText(found) || undefined,
+  };
+}
+
+/** Returns the region with most rows of a page, which the table then opens on. */
+export function fullestRegion(found: FoundRows | undefined): string | undefined {
+  const byRegion = [...Map.groupBy(found?.rows ?? [], ({ region }) => region)];
+  return byRegion.sort(([, one], [, other]) => other.length - one.length)[0]?.[0] ?? undefined;
+}
+
+/** Reads a search such as `player=7 name=Old Tom`. A value without a column is one of the key's first column. */
+export function searchIn(text: string, { key: [first] }: ShownTable): Row {
+  const words = text.trim().split(/\s+(?=[^\s=:]+:?=)/);
+  return typedValues(words.filter(Boolean).map((word) => (/^[^\s=:]+:?=/.test(word) ? word : `${first}=${word}`)));
+}
+
+/** Nodes count all rows now and then. A page that has all wanted rows is newer. */
+export function countText(read: Rows | undefined, place: RowsPlace | undefined, total: number | undefined): string {
+  const isWhole = read?.found?.next === null && read.trouble === undefined && place?.after === undefined;
+  const count = isWhole ? read.rows.length : total;
+  return count === undefined
+    ? ''
+    : `${count.toLocaleString('en')} ${count === 1 ? 'row' : 'rows'}${isWhole ? '' : ' in all'}`;
+}
+
+export function noRowsText(read: Rows | undefined, place: RowsPlace | undefined): string {
+  if (read === undefined) return 'Reading …';
+  if (read.trouble !== undefined) return '';
+  if (read.found?.next !== null) return 'None so far. Next rows searches on';
+  return Object.keys(place?.where ?? {}).length === 0 ? 'No rows yet' : 'No such row';
 }
 
 /** How many rows there are, by `feature.table`, as nodes have counted them. */

@@ -1,7 +1,7 @@
 // What the page shows of a feature's tables.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { countsIn, keyOf, placeAfter, rowsAfter, timeIn } from '../../src/dashboard/tables.ts';
+import { countsIn, foundAfter, fullestRegion, keyOf, rowsAfter, searchIn, timeIn } from '../../src/dashboard/tables.ts';
 import type { ShownTable } from '../../src/wire/calls/world-description.ts';
 
 const number = { kind: 'integer', min: 0, max: 9 } as const;
@@ -45,18 +45,16 @@ test('times are readable, and a time that never comes is a number', () => {
   );
 });
 
-test('the next page begins behind the last row, by all columns of its key', () => {
-  assert.equal(
-    placeAfter(
-      [
-        { player: 3, count: 1 },
-        { player: 7, count: 1 },
-      ],
-      counts,
-    ),
-    7,
-  );
-  assert.deepEqual(placeAfter([{ room: 1, seat: 2, player: 9 }], seats), { room: 1, seat: 2 });
+test('a search names columns, or gives a value of the key', () => {
+  assert.deepEqual(searchIn(' 7 name=Old Tom seat:=null', seats), { room: '7', name: 'Old Tom', seat: null });
+  assert.deepEqual(searchIn(' ', seats), {});
+});
+
+test('a table opens on the region that has the rows, and names a silent log', () => {
+  const rows = ['eu', 'asia', 'asia'].map((region, key) => ({ key, row: { player: key }, region, log: region }));
+  const found = { rows, next: null, absent: [{ log: 'af', why: 'it sleeps' }], isMoving: false, texts: [] };
+  assert.deepEqual([fullestRegion(found), fullestRegion({ ...found, rows: [] })], ['asia', undefined]);
+  assert.equal(foundAfter(undefined, found, counts).trouble, 'Rows of af are missing, because it sleeps.');
 });
 
 test('rows of all regions are counted together', () => {

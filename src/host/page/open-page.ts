@@ -31,6 +31,7 @@ import { readLines } from '../../adapters/node/files/drill-files.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { readHead } from '../../wire/page/story.ts';
+import { FIND_ROWS, type FoundRows } from '../../wire/staff/row-search.ts';
 
 const LINE_BYTES_MAX: number = 64 * 1024 * 1024;
 const OPERATOR_KEY_FILE = 'operator.key';
@@ -127,18 +128,18 @@ interface TablesSource {
 /** `undefined` for a question that is about something else. Never rejects. */
 function answerTables(question: unknown, { world, clock }: TablesSource): Promise<TablesAnswer> | undefined {
   if (typeof question !== 'object' || question === null) return undefined;
-  const { kind, table, region, after = null }: Readonly<Record<string, unknown>> = { ...question };
+  const { kind, table, region, where, after }: Readonly<Record<string, unknown>> = { ...question };
   if (kind === 'describe')
     return readDescription(world()).then((described) => ({ kind: 'described', world: described }));
   if (kind === 'data-tables') return Promise.resolve(dataTablesOf(world()));
   if (kind !== 'rows' || typeof table !== 'string') return undefined;
-  const [feature = '', name = ''] = table.split('.', 2);
-  const args = JSON.stringify({ table: name, after, max: null });
-  return callAsOperator(
-    world(),
-    { call: `${feature}.rows-of`, args, region: typeof region === 'string' ? region : undefined },
-    clock,
-  ).then((outcome) => ({ kind: 'rows', outcome }));
+  const args = JSON.stringify({ of: table, where, after, hidden: true });
+  const asked = { call: FIND_ROWS, args, region: typeof region === 'string' ? region : undefined };
+  return callAsOperator(world(), asked, clock).then((outcome) => {
+    if (outcome.kind !== 'done') return { kind: 'rows', outcome };
+    const found = outcome.value as FoundRows;
+    return { kind: 'rows', outcome: { ...outcome, value: found.rows.map(({ row }) => row) }, found };
+  });
 }
 
 // `bluemarble replay`: the page with a story in it and no world behind it, until Ctrl-C.

@@ -1,12 +1,11 @@
 // Answers what the page asks for people who support players: who somebody is, what staff may do to them, and what came of it.
 //
 // `open-page.ts` hands in questions of whoever has the operator's key. Each call is recorded with its reason, as from the command line.
-import { rejected } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { groupCalls } from '../../services/calls/group-calls.ts';
 import { withRight } from '../../services/outside/permissions.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
-import { EDIT_ROWS, FIND_PERSONAL, type PersonalPage, type PersonalPlace, type RowEdit } from '../../wire/personal.ts';
+import { FIND_PERSONAL, type PersonalPage, type PersonalPlace } from '../../wire/personal.ts';
 import type { Preview } from '../../wire/calls/preview.ts';
 import { placesFor } from '../../wire/calls/parcel-arguments.ts';
 import { type Form, formOf } from '../../wire/schema.ts';
@@ -22,6 +21,7 @@ import { hasStockFeature } from '../stock-in-world.ts';
 import type { World } from '../world-folder.ts';
 import { historyShown } from './history-desk.ts';
 import { caseShown, reportsShown } from './report-desk.ts';
+import { correctionOf } from '../staff/rows/row-commands.ts';
 
 /** For each log. A page of a table without an index of players covers 5,000 rows, so this covers a million. */
 const PAGES_MAX = 250;
@@ -100,18 +100,9 @@ async function correctRow(
   { row, set, why, id }: Extract<SupportQuestion, { kind: 'correct-row' }>,
   { world, clock }: SupportDesk,
 ): Promise<SupportAnswer> {
-  const edit: RowEdit = { of: row.of, key: row.key, was: row.row, set };
-  const outcome = await callAsOperator(
-    world(),
-    { call: EDIT_ROWS, args: JSON.stringify([edit]), region: row.log, why: String(why), id: String(id) },
-    clock,
-  );
-  const isUnchanged = outcome.kind === 'done' && (outcome.value as { readonly edited?: number } | null)?.edited === 0;
-  return {
-    kind: 'staff-call',
-    outcome: isUnchanged ? rejected('changed-since', 'The row is not as it was seen any more.') : outcome,
-    changes: [],
-  };
+  const { args, ...call } = correctionOf(String(row.of), row, set);
+  const asked = { ...call, args: JSON.stringify(args), why: String(why), id: String(id) };
+  return { kind: 'staff-call', outcome: await callAsOperator(world(), asked, clock), changes: [] };
 }
 
 /** Those that name a player, in the order of the features. */
