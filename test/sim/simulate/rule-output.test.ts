@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { simulate } from '../../../src/sim/simulate/index.ts';
 import world from '../../support/faulty-world.ts';
+import { untilNight } from '../../support/nightly.ts';
 
 const PARIS = { lat: 488_566_000, lon: 23_522_000 };
 const BERLIN = { lat: 525_200_000, lon: 134_050_000 };
@@ -45,21 +46,25 @@ test('each rule prints once, with three copies, shards, a zone, a restart and a 
   );
 });
 
-test("a rule's exception names its player, its arguments and its entry, and its output stays", async (t) => {
-  const { game, ann, printed } = await divided(t);
-  const { player } = ann.session;
-  const fails = async (work: () => PromiseLike<unknown>, rule: string, rest: string): Promise<void> => {
-    const stack = new RegExp(`\\n${rule} ran for player ${player} with ${rest}:\\d+\\. To stop in it`);
-    await assert.rejects(async () => void [await work(), await game.pass('3 s')], { stack });
-  };
-  const unlucky = { count: 13 };
-  const bought = '{ count: 13, giftCode: <hidden>, note: "for mum" } in entry economy';
-  await fails(() => ann.shop.buy({ ...unlucky, ...GIFT }), 'shop.buy', bought);
-  await fails(() => ann.shop.price(unlucky), 'shop.price', '{ count: 13 } after entry economy');
-  await fails(() => ann.likes.like(unlucky), 'likes.like', '{ count: 13 } after entry store@\\S+');
-  await fails(() => ann.shop.order(unlucky), 'shop.orders.dueAt', '{ id: .*count: 13.* in entry economy');
-  await fails(() => ann.field.dig(unlucky), 'field.dug', '{ digger: \\d+, count: 13 } in entry economy');
-  const mole = { ...unlucky, owner: player, place: PARIS };
-  await fails(() => ann.field.release(mole), 'field.moles.turnsAt', '{ id: .*count: 13.* in entry eu-\\d+');
-  assert.equal(printed.join(', '), 'buy 13 <hidden>, price 13, like 13, deliver 13, dig 13, pay 13, turn 13');
-});
+test(
+  "a rule's exception names its player, its arguments and its entry, and its output stays",
+  { skip: untilNight },
+  async (t) => {
+    const { game, ann, printed } = await divided(t);
+    const { player } = ann.session;
+    const fails = async (work: () => PromiseLike<unknown>, rule: string, rest: string): Promise<void> => {
+      const stack = new RegExp(`\\n${rule} ran for player ${player} with ${rest}:\\d+\\. To stop in it`);
+      await assert.rejects(async () => void [await work(), await game.pass('3 s')], { stack });
+    };
+    const unlucky = { count: 13 };
+    const bought = '{ count: 13, giftCode: <hidden>, note: "for mum" } in entry economy';
+    await fails(() => ann.shop.buy({ ...unlucky, ...GIFT }), 'shop.buy', bought);
+    await fails(() => ann.shop.price(unlucky), 'shop.price', '{ count: 13 } after entry economy');
+    await fails(() => ann.likes.like(unlucky), 'likes.like', '{ count: 13 } after entry store@\\S+');
+    await fails(() => ann.shop.order(unlucky), 'shop.orders.dueAt', '{ id: .*count: 13.* in entry economy');
+    await fails(() => ann.field.dig(unlucky), 'field.dug', '{ digger: \\d+, count: 13 } in entry economy');
+    const mole = { ...unlucky, owner: player, place: PARIS };
+    await fails(() => ann.field.release(mole), 'field.moles.turnsAt', '{ id: .*count: 13.* in entry eu-\\d+');
+    assert.equal(printed.join(', '), 'buy 13 <hidden>, price 13, like 13, deliver 13, dig 13, pay 13, turn 13');
+  },
+);
