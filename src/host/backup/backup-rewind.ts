@@ -5,7 +5,9 @@
 import { systemClock } from '../../adapters/node/clock.ts';
 import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
+import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
+import { editedOffline } from '../logged-topology.ts';
 import { findWorld, TOPOLOGY_FILE, WORLD_FILE } from '../world-folder.ts';
 
 /** Earlier versions of `accounts` promised that keys stay valid after a restore. Their backups keep that promise. */
@@ -20,7 +22,8 @@ export function noteRewind(folder: string, takenAtMs: number): void {
   }
   const keepsKeys = (world.stock?.['accounts'] ?? 1) < FIRST_PAUSING_VERSION;
   const topology = {
-    ...world.topology,
+    // This may be a copy for tests. Its moments would hide the real world's in their common bucket.
+    ...editedOffline(world.topology, withBackup(world.topology, undefined)),
     rewind: { ...rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind), keepsKeys },
   };
   publishJson(folder, TOPOLOGY_FILE, topology);

@@ -15,6 +15,7 @@ import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { majority } from '../../base/quorum.ts';
+import { shellWord } from '../../base/shell-word.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { FORMER_MAX, INCARNATION_BYTES, type KnownNode, knownNodes } from '../../wire/peers/incarnation.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
@@ -161,6 +162,9 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
     finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
+  const to = findWorld(backup)?.topology.backup?.to;
+  if (to !== undefined)
+    return `This world has NO continuous backup. If it replaces the old one, run \`bluemarble backup --to ${shellWord(to)}\`.`;
   return findWorld(folder)?.topology.rewind?.keepsKeys === true ? KEYS_GO_ON : undefined;
 }
 
