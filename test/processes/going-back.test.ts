@@ -100,6 +100,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   await until(live, allUp);
   await studio.run(['backup', '--to', studio.bucket]);
   const at = `${IN_ZONE.lat / 1e7},${IN_ZONE.lon / 1e7}`;
+  await studio.run(['node', 'add', 'eu-2', '--kind', 'region']);
   await studio.run(['zone', 'split', 'eu', '--at', at, '--km', '1', '--no-simulation']);
   const [ann, bob] = [await studio.player(live, 'ann'), await studio.player(live, 'bob')];
   for (const [me, motto] of [
@@ -115,7 +116,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   studio.save(BAD);
   await studio.run(['publish', 'world.ts', '--no-simulation']);
   assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), 102);
-  assert.equal((await ann.farm.harvest({ fields: 9 })).kind, 'rejected');
+  await assert.rejects(ann.farm.harvest({ fields: 9 }).orThrow(), { reason: 'faulty-call' });
   for (const me of [ann, bob]) me.session.close();
   const [, call] = /confirm (\d+)/.exec(await studio.run(['erase', 'bob', '--in', '0', '--why', 'asked'])) ?? [];
   const key = (await studio.start(['key', 'ole', '--all']).out).trim();
@@ -129,7 +130,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
 async function assertRestored(studio: Studio, world: Up, harvests: number): Promise<void> {
   await until(world, allUp);
   const ann = await studio.player(world, 'ann');
-  assert.equal(await ann.cards.of({ owner: 2 }).orThrow(), '');
+  assert.equal(await ann.cards.of({ owner: 2 }).orThrow(), '-');
   const mottoes = async (player: string) =>
     (await studio.run(['export', player, '--why', 'a test', '--data', world.folder])).match(/\w+ was here/g) ?? [];
   assert.deepEqual(await mottoes('2'), []);
@@ -149,6 +150,23 @@ async function lookAtCopy(studio: Studio, live: Up): Promise<void> {
   assert.equal((await withBackupAt(studio.bucket, listBackup)).length, 1);
 }
 
+async function repair(studio: Studio, live: Up): Promise<void> {
+  const { names } = studio;
+  const status = await studio.start(studio.words('status')).out;
+  names['economy:812'] = /replay\s+([\w-]+:\d+)/.exec(status)?.[1] ?? assert.fail(status);
+  assert.match(await studio.run(studio.words('replay economy:812'), 1), /too many fields/);
+  studio.save(GOOD);
+  assert.match(await studio.run(studio.words('replay economy:812 --world world.ts')), /done: 111/);
+  await studio.run([...studio.words('publish world.ts'), '--no-simulation']);
+  assert.match(await studio.run(studio.words('undo farm.harvest --from 14:05 --rightful 50')), /450/);
+  const preview = await studio.run(studio.words('rows restore farm.crops --at 14:05'));
+  names['5f3a9c01'] = /--do (\w+)/.exec(preview)?.[1] ?? assert.fail(preview);
+  await studio.run(studio.words('rows restore farm.crops --do 5f3a9c01 --why "bad publish"'));
+  const ann = await studio.player(live, 'ann');
+  assert.equal(await ann.farm.mine().orThrow(), 2);
+  ann.session.close();
+}
+
 async function assertRefusals(studio: Studio): Promise<void> {
   const refused = (...words: string[]) => studio.run(['up', '--data', 'restored', '--backup', ...words], 2);
   assert.match(await refused(studio.bucket), /A world still writes to this backup/);
@@ -161,7 +179,7 @@ async function assertRefusals(studio: Studio): Promise<void> {
 }
 
 async function goBackWholly(studio: Studio): Promise<Up> {
-  await studio.run(studio.words('down --all'));
+  await studio.run(studio.words('down'));
   // A service file names the bad code, and repeats the command at each start.
   studio.save(BAD);
   const words = [
@@ -197,13 +215,14 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
   assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
   // The exit code says that all goods add up, and that all copies agree.
   assert.equal(await end(back, 'SIGTERM'), 0, await back.out);
-  console.log(await back.err, await back.out);
 }
 
 test('the runbook takes a bad publish back, and brings a lost world back', { skip: untilNight }, async (t) => {
   const studio = new Studio(t);
   const live = await playUntilBadPublish(studio);
   await lookAtCopy(studio, live);
+  await repair(studio, live);
   await assertRefusals(studio);
   await loseAllDisks(studio, await goBackWholly(studio));
+  assert.deepEqual(studio.runbook.unused, []);
 });

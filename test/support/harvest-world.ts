@@ -5,7 +5,7 @@ const motto = { motto: t.visibleText(40) };
 
 const farm = feature('linearizable', {
   holdings,
-  crops: table({ player: t.player.key, harvests: t.counter }).ownedBy('player'),
+  crops: table({ player: t.player.key, harvests: t.counter }).ownedBy('player').checkedBy(() => undefined),
 })
   .commands({
     harvest: takes({ fields: t.int(1, 9) }, ({ holdings, crops, player }, { fields }) => {

@@ -119,7 +119,7 @@ async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts):
     await waitFor(clock, MOMENT_EVERY_MS).over;
     if ((await newest()) <= first) continue;
     throw new StartError(
-      'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down --all`. ' +
+      'A world still writes to this backup, so nothing was restored. Stop it with `bluemarble down` on each of its machines. ' +
         'To try a restore beside it, add --trial.',
     );
   }
