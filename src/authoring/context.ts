@@ -9,6 +9,7 @@ import type { Event, Push, ToldValue } from './push.ts';
 import type { Ask } from './request-types.ts';
 import type { OwnSight, Sight } from './sight.ts';
 import type { Impossible, Merged, Removed, Rows, Table, ToRead } from './table.ts';
+import type { Effect, EffectStarter } from './effects/effect.ts';
 
 /**
  * The consistency that a feature keeps through crashes and network splits. It decides where the feature lives.
@@ -29,7 +30,7 @@ export interface Other<K = string, P = unknown> {
   readonly guarantee: K;
   readonly parts: P;
 }
-export type Part = Table | Layer | Push | Event | Capability<unknown, string> | Crdt | Other | Positions | Removed;
+export type Part = Table | Layer | Push | Event | Effect | Capability<unknown, string> | Crdt | Other | Positions | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
 
@@ -91,7 +92,7 @@ type Written<K, P> =
           ? { readonly [Name in PartsThatAre<Parts, 'table' | 'layer'>]: Written<K, Parts[Name]> }
           : P extends Layer<infer Tile>
             ? Tiles<Tile>
-            : never;
+            : P extends Effect<infer Given> ? EffectStarter<Given> : never;
 /** The members of a capability that only read. */
 type Reader =
   | 'get'
@@ -177,14 +178,14 @@ type Younger<K, P, Sees> = K extends Merging
  * sets `sees` and so can call `near`.
  */
 export type DueContext<K, P, Sees = false> = Shown<
-  { readonly [Name in PartsThatAre<P, InContext>]: Written<K, P[Name]> } & Changing<P> & Younger<K, P, Sees>
+  { readonly [Name in PartsThatAre<P, InContext | 'effect'>]: Written<K, P[Name]> } & Changing<P> & Younger<K, P, Sees>
 >;
 /**
  * The first argument of a player's command: the feature's parts, `player`, `now`, `random`, `tell` and `send`. `player`
  * is the number of the calling player.
  */
 export type CommandContext<K, P> = Shown<
-  { readonly [Name in PartsThatAre<P, InContext>]: Written<K, P[Name]> } & { readonly player: number } & Changing<P> &
+  { readonly [Name in PartsThatAre<P, InContext | 'effect'>]: Written<K, P[Name]> } & { readonly player: number } & Changing<P> &
     Younger<K, P, false> &
     Standing<K, P>
 >;

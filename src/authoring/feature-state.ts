@@ -60,6 +60,7 @@ import type { Plots } from '../world/maps/plots.ts';
 import { PLOTS } from '../world/maps/terrain.ts';
 import { ORDERS } from '../wire/economy/orders.ts';
 import type { OrdersState } from './region-goods/orders-state.ts';
+import { starterOf } from './effects/effect-rules.ts';
 
 type Context = Readonly<Record<string, unknown>>;
 
@@ -276,6 +277,8 @@ export class TablePlans {
         Object.assign(reading, { [part]: each.look(needed.get(each.of)) });
         const { undoLog } = needed.get(each.of) as Partial<TablesState>;
         watched.set(part, { undoLog, readsTables: each.readsTables === true });
+      } else if (each.kind === 'effect') {
+        Object.assign(parts, { [part]: starterOf(`${this.#name}.${part}`, each['~effect'], call) });
       } else if (each.kind === 'feature') {
         const other = needed.get(this.#names.of(each as never, this.#name)) as FeatureState;
         Object.assign(parts, { [part]: other.lent ?? other.beside });

@@ -29,6 +29,7 @@ import { mirroredIn } from './mirrors/mirror-source.ts';
 import type {
   DueRun,
   FeaturePlan,
+  FinishedRun,
   OpenedRun,
   OutsideCaller,
   RepliedRun,
@@ -48,6 +49,8 @@ import { allWithPerZone, type PerZone, withPerZone } from './zones/per-zone.ts';
 import { checkStatus, type playerStatus } from './player-status.ts';
 import type { Columns, ObjectOf } from '../wire/columns.ts';
 import type { Order } from './region-goods/order-types.ts';
+import { withFinished } from './effects/effect-rules.ts';
+import type { InputOfEffect, OutcomeOfEffect } from './effects/effect.ts';
 
 /**
  * The functions that you pass to `.commands()` or `.queries()`, by the name of the call.
@@ -190,6 +193,15 @@ export interface Feature<
     name: K extends 'regional' ? string : 'only a regional feature orders goods',
     values: Values,
     run: (context: DueContext<K, P>, outcome: Replied<Order['~asked']>, values: ObjectOf<Values>) => Answer,
+    options?: PerZone,
+  ): Feature<K, P, C, Q>;
+  /**
+   * Adds the rule that gets the outcome of each start of an effect, exactly once. If the rule throws, the log keeps the
+   * outcome as a skipped event. If it rejects, nothing changes, and the outcome doesn't come again.
+   */
+  finished<Name extends PartsThatAre<P, 'effect'>>(
+    effect: Name,
+    run: (context: DueContext<K, P>, outcome: OutcomeOfEffect<P[Name]>, input: InputOfEffect<P[Name]>) => Answer,
     options?: PerZone,
   ): Feature<K, P, C, Q>;
   /**
@@ -375,6 +387,7 @@ interface Steps extends SomeFeature {
   requests(more: Runs): Steps;
   replied(from: SomeFeature, request: string, run: RepliedRun['run'], options?: PerZone): Steps;
   reported(name: string, values: Columns, run: ReportedRun['run'], options?: PerZone): Steps;
+  finished(effect: string, run: FinishedRun, options?: PerZone): Steps;
   commandsBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
   queriesBy(caller: OutsideCaller, more: Runs, options?: PerZone): Steps;
   joined(run: Run, options?: PerZone): Steps;
@@ -433,6 +446,7 @@ function built(plan: FeaturePlan): Steps {
       built({ ...plan, replied: [...(plan.replied ?? []), { from, request, run: withPerZone(run, options) }] }),
     reported: (name, values, run, options) =>
       built({ ...plan, reported: [...(plan.reported ?? []), { name, values, run: withPerZone(run, options) }] }),
+    finished: (effect, run, options) => built(withFinished(plan, effect, withPerZone(run, options))),
     commandsBy: (caller, more, options) =>
       built({ ...plan, ...by(caller, more), commands: { ...commands, ...allWithPerZone(more, options) } }),
     queriesBy: (caller, more, options) =>
@@ -473,7 +487,7 @@ export type ContextOf<F> = F extends { readonly guarantee: infer K; readonly par
   ? CommandContext<K, P>
   : never;
 
-const KINDS = ['table', 'layer', 'push', 'event', 'capability', 'crdt', 'feature', 'positions', 'removed'];
+const KINDS = ['table', 'layer', 'push', 'event', 'effect', 'capability', 'crdt', 'feature', 'positions', 'removed'];
 /** A dot stands between the names of a feature, a table and a column; tables that no author sees begin with a dollar. */
 const NAME = /^[^.$][^.]*$/;
 

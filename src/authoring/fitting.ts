@@ -42,6 +42,7 @@ type ShownFault<K extends Guarantee, Part> = K extends 'regional'
       : never;
 type MergingFault<K extends Merging, Part> = Part extends Other
   ? `a ${K} feature reads its own tables alone`
+  : Part extends { readonly kind: 'effect' } ? `a ${K} feature has no log that could start effects`
   : Part extends Event
     ? `a ${K} feature has no log that could send events`
     : Part extends Table<unknown, unknown, unknown, unknown, infer Marks>

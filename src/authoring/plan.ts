@@ -71,6 +71,9 @@ export interface ReportedRun {
   run(context: object, outcome: unknown, values: unknown): unknown;
 }
 
+/** A rule for the outcomes of one effect. */
+export type FinishedRun = (context: object, outcome: unknown, input: unknown) => unknown;
+
 /** A rule for each map or instance that opens. */
 export type OpenedRun = (context: object, map: object) => unknown;
 
@@ -129,6 +132,7 @@ export interface FeaturePlan {
   readonly replied?: readonly RepliedRun[];
   readonly changed?: readonly ChangedRun[];
   readonly reported?: readonly ReportedRun[];
+  readonly finished?: ReadonlyMap<string, FinishedRun>;
   readonly opened?: readonly OpenedRun[];
   /** It holds the rules of `.sight`. `world()` refuses more than one. */
   readonly sight?: readonly Run[];

@@ -30,6 +30,8 @@ import { refuseBags } from './bags/refuse-bags.ts';
 import { bagStaff } from './bags/bag-staff.ts';
 import { changedFeatures } from './changed/changed-feature.ts';
 import { regionGoodsFeatures } from './region-goods/region-goods.ts';
+import { effectsOf, withOutcomeHandlers } from './effects/effect-rules.ts';
+import { effectsFeature } from './effects/effects-feature.ts';
 
 type Features = Readonly<Record<string, SomeFeature>>;
 /** Names the API level of a world that has all stock features of release 0.1.0. */
@@ -79,10 +81,12 @@ function worldFrom(features: Features, options: unknown, others: readonly Featur
   const requests = Requests.of(features, names);
   const { copies, senders } = mirrorFeatures(features, names);
   const maps = worldMapsOf(features);
+  const effects = effectsOf(features);
   const whole = { features, names, requests, maps };
   const all = Object.entries(features).map(([name, feature]) => featureOf(name, feature, whole));
   all.push(...Object.entries(features).flatMap(([name, each]) => changedFeatures(describedIn(name, each, whole))));
   if (requests !== undefined) all.push(...carriersOf(requests, whole));
+  if (effects.size > 0) all.push(effectsFeature(effects) as Feature);
   if (all.some(({ bags }) => bags !== undefined)) all.push(bagStaff());
   const plans = Object.values(features).map(({ '~plan': plan }) => plan);
   const added = [...visitFeatures(plans, maps !== undefined), ...(maps === undefined ? [] : [plotsOf(maps, whole)])];
@@ -148,7 +152,7 @@ function describedIn(name: string, { '~plan': plan }: SomeFeature, o: WholeWorld
       return handler ? [{ name: taker, guarantee, isOnMaps: o.maps !== undefined, owner: handler.owner }] : [];
     });
   const placed = o.maps !== undefined && plan.guarantee === 'regional' ? { ...plan, maps: o.maps } : plan;
-  return { name, plan: placed, names: o.names, requests: o.requests, takersOf };
+  return { name, plan: withOutcomeHandlers(name, placed, o.features), names: o.names, requests: o.requests, takersOf };
 }
 
 /** A client has its own `session` and `position`, and `await` would call a `then`. */

@@ -45,6 +45,8 @@ export type Limit =
   | 'stored-reason'
   | 'chat-history'
   | 'ended-sagas'
+  | 'open-effects'
+  | 'effect-tries'
   | 'appointments'
   | 'staff-calls'
   | 'case-reports'

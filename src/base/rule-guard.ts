@@ -30,7 +30,7 @@ export interface Guard {
 const TIME = 'take `now` from the context';
 const DATE = `${TIME}: new Date(now)`;
 const WORK = 'a rule decides at once: put the time into a column, and what happens then into .at()';
-const OUTSIDE = 'ask other services with a saga';
+const OUTSIDE = 'ask other services with an effect';
 const CHANCE = 'take `random` from the context, such as random.int(1, 6)';
 
 /** Of the rule that runs; empty between rules. */

@@ -12,6 +12,8 @@ export const STEPS_MAX = 20_000_000;
 export const REDUCED_STEPS_MAX = 100_000;
 /** The steps that BlueMarble's own work adds to a rule. Each listed row or item adds one more. */
 export const STEPS_OF = { read: 10, write: 20, message: 50, path: 1_000, tileRead: 50, tileWrite: 1_000 } as const;
+/** No decision of a log depends on this figure: see `checkFreeSteps`. */
+export const FREE_STEPS = 100_000;
 /** It's the largest number that engines store without an allocation. */
 const UNLIMITED: number = 2 ** 30 - 1;
 
@@ -41,6 +43,7 @@ let stepsLeft = UNLIMITED;
 let runningRule = '';
 let runningLimit: number | undefined;
 let overrun: Error | undefined;
+let freeStepsCheck: (() => void) | undefined;
 
 /** Counts one step. After the limit, each further step throws again, so a rule can't catch the error and go on. */
 export function countStep(): void {
@@ -127,9 +130,17 @@ export function isWithinBudget(): boolean {
   return runningRule !== '';
 }
 
+/** Calls `check` after each `FREE_STEPS` steps outside rules. If it throws, the next step calls it again. */
+export function checkFreeSteps(check: () => void): void {
+  freeStepsCheck = check;
+  if (!isWithinBudget()) stepsLeft = FREE_STEPS;
+}
+
 function runOut(): void {
   if (runningLimit === undefined) {
-    stepsLeft = UNLIMITED;
+    const check = isWithinBudget() ? undefined : freeStepsCheck;
+    check?.();
+    stepsLeft = check === undefined ? UNLIMITED : FREE_STEPS;
     return;
   }
   if (overrun === undefined) {

@@ -35,6 +35,7 @@ import type { DrilledGroup, DrilledRegion } from './schedule.ts';
 import { canHoldGroups } from '../wire/topology/node-kinds.ts';
 import type { TopologyName } from '../wire/topology/topology-names.ts';
 import { withSmallHub } from './stopped-hub.ts';
+import { WITHOUT_EFFECTS } from '../adapters/node/processes/effect-host.ts';
 
 export interface ClusterOptions {
   readonly folder: string;
@@ -382,7 +383,7 @@ export class Cluster {
         script: ports.script,
         args: [...nodeCommand(this.world, name), ...tap],
         stderrFile: `${this.world.folder}/${name}.stderr`,
-        environment: this.shims.environmentOf(name),
+        environment: { ...this.shims.environmentOf(name), ...WITHOUT_EFFECTS },
       },
       listener,
     );

@@ -89,7 +89,8 @@ import { linkKeyOf } from '../adapters/node/keys/world-key.ts';
 import { validGeneration } from '../services/topology/revocations.ts';
 import { NodeSkips } from '../host/hangs/node-skips.ts';
 import { CodeLoader, type LoadOrder } from '../host/publish/code-loader.ts';
-import { whereOf } from '../services/gateway/identities.ts';
+import { whereOf } from '../base/where-of.ts';
+import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 
 /** In order, within so long, or not at all: whoever waits for this process kills it after five. */
 const STOP_MS_MAX = 3_000;
@@ -181,6 +182,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     peers,
     incarnations,
     secrets: openSecrets(proofs.key),
+    effects: openEffectHost(),
     issuers: openIssuers({ clock: systemClock }),
     machine: machineOf(options, proofs),
     ...foldersOf({ folder: options.data, world: topology.world, logger }, plan, history),

@@ -169,7 +169,7 @@ async function audit(request: AuditRequest, { data, json: isJson }: AskOptions):
 export function sagasCommand(program: Command): void {
   const command = withData(program.command('sagas'))
     .summary('list sagas, and undo stuck ones')
-    .description('Lists running and recent sagas, stuck ones first, or shows the steps of one.')
+    .description('Lists open effects and recent sagas, stuck ones first, or shows the steps of one.')
     .argument('[saga]', 'its name in the list: shop/74')
     .option('--skip-undo <why>', 'mark a failing undo step as done by hand, and say how');
   withJson(command, 'print one line of JSON')
@@ -177,6 +177,7 @@ export function sagasCommand(program: Command): void {
       'after',
       `
 A stuck saga retries its undo step every minute. If you have undone the step by hand, use \`--skip-undo\`.
+For a stuck effect, such as effect:12, that option gives up at once.
 Your text is stored in its log.
 
 Examples:

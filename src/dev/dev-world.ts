@@ -31,7 +31,7 @@ import { contentOf, type DevFolder, devTopology, type Save } from './dev-folder.
 
 const LOOK_MS = 5;
 
-export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'loadLand' | 'parcelOf' | 'fail'> {
+export interface DevWorldOptions extends Pick<NodePorts, 'secrets' | 'effects' | 'loadLand' | 'parcelOf' | 'fail'> {
   readonly clock: Clock;
   readonly entropy: Entropy;
   readonly version: string;
@@ -204,6 +204,7 @@ export class DevWorld {
 
   readonly #logger: Logger = {
     log: (_level, event, facts = {}) => {
+      if (event === 'effect-failed') this.#o.threw({ log: '', at: String(facts['at']), cause: facts['stack'] });
       if (event === 'limit-reached') this.#o.reachedLimit?.(String(facts['text']));
       if (event === 'store-log-in-threw')
         this.#o.threw({ log: '', at: `logIns.${String(facts['service'])}`, cause: facts['where'] });

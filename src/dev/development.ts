@@ -30,6 +30,7 @@ import type { NodePlan } from '../services/topology/topology.ts';
 import { hearFindings, withWayOut } from '../world/findings/findings.ts';
 import { DevFolder, devTopology, GATEWAY } from './dev-folder.ts';
 import { DevWorld } from './dev-world.ts';
+import { openEffectHost } from '../adapters/node/processes/effect-host.ts';
 
 const TICK_MS = 20;
 /** Any timer may be so late. */
@@ -171,6 +172,7 @@ export class Development {
       clock: nodesClock,
       entropy,
       secrets: openSecrets(folder.key),
+      effects: openEffectHost({ logsMessages: true }),
       parcelOf: (place) => cellOf(place, PARCEL_RESOLUTION),
       loadLand: () => isLand,
       threw: (fault, keep) => this.#threw(fault, keep),

@@ -13,6 +13,7 @@ import type { Answer, Question } from './operator.ts';
 import { idOf, type NamedSaga, type ShardView } from './status/audits.ts';
 import { renderScreen } from './status/screen.ts';
 import { toType } from './refusals.ts';
+import { EFFECTS } from '../world/sagas/effects.ts';
 
 export const EXIT_NOT_DONE = 1;
 export const EXIT_USAGE = 2;
@@ -158,9 +159,10 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
 
 function sagaLine(saga: NamedSaga): string {
   const { name, version, player, state, reason, startedAtMs } = saga;
-  const who = player === 0 ? 'a service' : `player ${player}`;
+  const who = player > 0 ? `player ${player}` : saga.feature === EFFECTS ? 'no player' : 'a service';
+  const what = saga.feature === EFFECTS ? name : `${name} version ${version}`;
   const why = reason === '' ? '' : ` (${reason})`;
-  return `${idOf(saga)}  ${state}${why}  ${name} version ${version}, for ${who}, since ${timeOf(startedAtMs)}`;
+  return `${idOf(saga)}  ${state}${why}  ${what}, for ${who}, since ${timeOf(startedAtMs)}`;
 }
 
 function storyLines({ steps, history = [] }: NamedSaga): readonly string[] {

@@ -29,6 +29,7 @@ import type { LookOptions } from './status/watch.ts';
 import { missingStock } from './stock-in-world.ts';
 import { pauseUntil } from './waits.ts';
 import type { SkipAnswer, SkipQuestion } from './hangs/skipping.ts';
+import { EFFECTS } from '../world/sagas/effects.ts';
 
 /** For a leader to decide it. */
 const SKIP_MS_MAX = 5_000;
@@ -247,7 +248,7 @@ async function skip(world: Operated, { saga, why }: Asked): Promise<Answer> {
   if (found.state !== 'stuck') return refused(`${saga} is ${found.state}, not stuck, so there is nothing to skip.`);
   await notifyNodes(world, { kind: 'skip-undo', feature: found.feature, saga: found.saga, why });
   await pauseUntil(world.clock, SKIP_MS_MAX, async () => (await find())?.state !== 'stuck');
-  const now = (await find())?.state ?? 'undone';
+  const now = (await find())?.state ?? (found.feature === EFFECTS ? 'over' : 'undone');
   if (now === 'stuck')
     return refused(`${saga} is still stuck, because its group has no leader or another undo step fails.`);
   return acted(saga, { done: true, text: `${saga} is ${now}` });

@@ -489,6 +489,16 @@ export interface Logger {
   log(level: LogLevel, event: string, facts?: Readonly<Record<string, unknown>>): void;
 }
 
+/** Lets a node run the functions of a studio's effects. */
+export interface EffectHost {
+  /** An error's message may hold secrets, so only `dev` and tests set this. */
+  readonly logsMessages: boolean;
+  /** Returns the value of an environment variable. */
+  secret(name: string): string | undefined;
+  /** Runs a studio's function, so that no work which it leaves behind can end the process. */
+  contain<Result>(run: () => Result): Result;
+}
+
 /** A node's audit logs, as nodes copy them to each other. */
 export interface AuditHistory {
   /** Returns the names of the logs that have files here. */

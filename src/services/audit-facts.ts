@@ -11,6 +11,7 @@ import type { Feature, Query } from '../world/feature.ts';
 import { isSagaFeature } from '../world/sagas/feature.ts';
 import { SagaStates } from '../world/sagas/saga-states.ts';
 import type { SlowQueries } from './slow-queries.ts';
+import { hasEffects } from '../world/sagas/effects.ts';
 
 /** The manual has always said that a query named `audit` is public. The engine adds `row-counts`. */
 const PUBLIC_NAMES: readonly string[] = ['audit', 'row-counts'];
@@ -48,7 +49,7 @@ export function* countFacts(
   const counts: (readonly [string, Counting<unknown>])[] = [];
   for (const { feature, state } of parts) {
     // `status` needs the current list of stuck sagas.
-    const limiter = isOwnFeature(feature) && !(state instanceof SagaStates) ? slow : undefined;
+    const limiter = isOwnFeature(feature) && !(state instanceof SagaStates) && !hasEffects(feature) ? slow : undefined;
     for (const [call, query] of publishedQueries(feature)) {
       const run = (): unknown => read(asked, call, query);
       if (!isCounted(query)) add(facts, call, limiter === undefined ? run() : limiter.answer(call, query, run));

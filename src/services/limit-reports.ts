@@ -72,6 +72,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     'Players took very many rows to another zone at once, so a staff edit may not find some. Nothing is lost. Look the row up again, and repeat the edit',
   'stored-reason': "The reason of a saga's step or of a refused staff call was cut to 256 characters. Shorten it",
   'chat-history': 'A chat channel keeps its newest 100 messages, and now forgets older ones',
+  'open-effects': 'The effect has 10,000 open starts, so further ones are rejected. See `bluemarble sagas`',
+  'effect-tries': "The effect was given up, and its rule got `uncertain`. Search the nodes' logs for effect-failed",
   'ended-sagas': 'A feature keeps its last 1,000 ended sagas, and now forgets older ones. Store results that you need',
   appointments: "A region keeps its last 8 changes of primary, and now forgets older ones. The nodes' logs have them",
   'staff-calls': 'The world keeps 300,000 staff calls, and now forgets older ones. The audit log has them',
@@ -90,7 +92,7 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
 };
 
 /** These cost records, safety or land. Ordinary play reaches the others, so they don't count against a world's health. */
-const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks', 'failed-tiles']);
+const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks', 'failed-tiles', 'open-effects', 'effect-tries']);
 
 /** These histories stay full in a healthy world, so a node logs each only once after its start. */
 const HISTORIES: ReadonlySet<Limit> = new Set(['chat-history', 'ended-sagas', 'appointments', 'staff-calls']);

@@ -26,6 +26,7 @@ import type {
   Logger,
   Peers,
   PlayerListener,
+  EffectHost,
   Secrets,
   Streams,
   Tap,
@@ -155,6 +156,8 @@ export interface NodePorts {
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
   readonly issuers?: Issuers | undefined;
+  /** Runs the studio's effects. Without it, each effect is rejected as `effects-off`. */
+  readonly effects?: EffectHost | undefined;
   /** The servers that carry events between regions. Without them, events use the connections between nodes. */
   readonly streams?: Streams | undefined;
   /** Writes to the archive. It's absent if the world has no archive. */

@@ -105,7 +105,8 @@ function readableValue(mark: PersonalMark, value: unknown, whose: Whose): unknow
     : value;
 }
 
-function ownerOf(marks: PersonalMarks, row: Values): number | undefined {
+/** Returns the first player whom the row names. That player owns its texts. */
+export function ownerOf(marks: PersonalMarks, row: Values): number | undefined {
   for (const [name, { kind }] of Object.entries(marks))
     if (kind === 'player' && typeof row[name] === 'number') return row[name];
   return undefined;

@@ -18,6 +18,7 @@ import type { Report } from '../status/report.ts';
 import { pauseUntil } from '../waits.ts';
 import { LoadError, type ServersSample } from './load-report.ts';
 import type { LoadedServers } from './load-steps.ts';
+import { WITHOUT_EFFECTS } from '../../adapters/node/processes/effect-host.ts';
 
 const START_MS_MAX = 180_000;
 const ANSWER_MS_MAX = 15_000;
@@ -54,7 +55,7 @@ export class TemporaryWorld implements LoadedServers {
     this.#clock = clock;
     const options = Object.entries({ data: this.folder, world, port, topology, shards, bots });
     const words = options.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
-    this.#up = startSideProcess({ words: [...program, 'up', '--json', ...words] });
+    this.#up = startSideProcess({ words: [...program, 'up', '--json', ...words], environment: WITHOUT_EFFECTS });
     void this.#up.ended.then(() => (this.#hasEnded = true));
   }
 

@@ -14,6 +14,7 @@ import { inAllShards } from '../../world/shards/feature.ts';
 import { type ShardStacks, stacksInAllShards } from '../../world/shards/stack-totals.ts';
 import type { CopyReader } from '../ask-node.ts';
 import { HOMES_AUDIT } from '../../wire/economy/homes.ts';
+import { EFFECTS } from '../../world/sagas/effects.ts';
 
 /** These operator queries return the counts. */
 const HOLDINGS_AUDIT = 'holdings.audit';
@@ -198,27 +199,29 @@ export function sagasIn(audits: readonly GroupAudit[]): readonly NamedSaga[] {
   return all.sort(compareByNeed);
 }
 
-/** Reports the sagas that wait for a person. They never resolve by themselves. */
+/** Reports the sagas that wait for a person, and the effects that keep failing. */
 export function stuckSagas(audits: readonly GroupAudit[]): readonly TroubleView[] {
-  const stuck = sagasIn(audits)
-    .filter(({ state }) => state === 'stuck')
-    .map(idOf);
-  if (stuck.length === 0) return [];
-  const more = stuck.length > NAMED_MAX ? ` and ${stuck.length - NAMED_MAX} more` : '';
-  const text = `${stuck.slice(0, NAMED_MAX).join(', ')}${more} can't be undone: see \`bluemarble sagas ${stuck[0] ?? ''}\``;
-  return [{ node: 'sagas', about: 'sagas', text, times: 1, lastsMs: 0 }];
+  const all = sagasIn(audits).filter(({ state }) => state === 'stuck');
+  const kinds = Map.groupBy(all, ({ feature }) => (feature === EFFECTS ? 'effects' : 'sagas'));
+  return Array.from(kinds, ([about, ofKind]) => {
+    const stuck = ofKind.map(idOf);
+    const more = stuck.length > NAMED_MAX ? ` and ${stuck.length - NAMED_MAX} more` : '';
+    const fault = about === 'sagas' ? "can't be undone" : "can't finish";
+    const text = `${stuck.slice(0, NAMED_MAX).join(', ')}${more} ${fault}: see \`bluemarble sagas ${stuck[0] ?? ''}\``;
+    return { node: about, about, text, times: 1, lastsMs: 0 };
+  });
 }
 
 /** Returns a saga with its history, or `undefined` once its feature has dropped it. */
 export async function findSaga({ counted, copies }: SagaSources, id: string): Promise<NamedSaga | undefined> {
-  const [, feature, saga] = SAGA_ID.exec(id) ?? [];
+  const [, feature, saga] = SAGA_ID.exec(id.replace(/^effect:(?=\d+$)/, () => `${EFFECTS}/`)) ?? [];
   if (feature === undefined) return undefined;
   const [found] =
     (await copies?.read(`${feature}.story`, describeSaga, [{ player: 0, args: { saga: Number(saga) } }])) ?? [];
   return found === undefined ? sagasIn(await counted()).find((each) => idOf(each) === id) : { feature, ...found };
 }
 
-/** Returns the ID by which an operator names the saga. */
+/** Returns the ID by which an operator names the saga. A shell would swallow the dollar of `$effects`. */
 export function idOf({ feature, saga }: NamedSaga): string {
-  return `${feature}/${saga}`;
+  return feature === EFFECTS ? `effect:${saga}` : `${feature}/${saga}`;
 }

@@ -3,6 +3,7 @@
 // `accounts.ts` hands in what the game got from the service. An issuer's token is checked here by its keys, a store's ticket by the
 // studio's function. Invariant: a service that is slow, away or wrong costs nothing but its own log-ins, and what it said is in no log:
 // tickets and a studio's keys are secrets.
+import { whereOf } from '../../base/where-of.ts';
 import { done, type Outcome, rejected } from '../../base/errors.ts';
 import { withinBudget } from '../../base/step-budget.ts';
 import { shortened } from '../../base/shortened.ts';
@@ -19,7 +20,6 @@ const SUBJECT_MAX = 255;
 /** An operator is told so long of a store that failed, unless it works again before. */
 const TOLD_MS = 300_000;
 const DETAIL_MAX = 400;
-const STACK_MAX = 1_000;
 
 /** What a game got from a service. */
 export interface Ticket {
@@ -150,11 +150,3 @@ export class Identities {
  * The kind of error, and where it was thrown. Its message stays out: an error of a request often has the address in it, and that
  * the studio's key.
  */
-export function whereOf(cause: unknown): string {
-  if (!(cause instanceof Error)) return 'something that is no error';
-  const frames = (cause.stack ?? '')
-    .replaceAll(cause.message, '')
-    .split('\n')
-    .filter((line) => /^ +at /.test(line));
-  return [`${cause.name}${frames[0]?.replace(/^ +/, ' ') ?? ''}`, ...frames.slice(1)].join('\n').slice(0, STACK_MAX);
-}

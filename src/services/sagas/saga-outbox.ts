@@ -28,7 +28,8 @@ import type { Feature } from '../../world/feature.ts';
 import { isSagaFeature, type SagaFeature } from '../../world/sagas/feature.ts';
 import { ASK_DEADLINE_MS, type Route } from '../calls/route.ts';
 import type { LedLog, LogOutbox, Recording, Task } from '../dispatcher.ts';
-import { type Answer, type AskOutside, done, failed, refused } from './outside.ts';
+import type { AskOutside } from './outside.ts';
+import { type Answer, done, failed, refused } from './step-answer.ts';
 
 /** One with sagas, or any other that asks logs. */
 export type AskingFeature = Pick<Feature, 'name' | 'asksLogs'>;

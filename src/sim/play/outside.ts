@@ -6,13 +6,16 @@
 import { ByteReader } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Random } from '../../base/random.ts';
-import { type Answer, type AskOutside, done, failed, refused, shapeOf } from '../../services/sagas/outside.ts';
+import { type AskOutside, shapeOf } from '../../services/sagas/outside.ts';
+import { type Answer, done, failed, refused } from '../../services/sagas/step-answer.ts';
 import type { StepToDo } from '../../wire/calls/saga-calls.ts';
 import { encodeWith, type Schema } from '../../wire/schema.ts';
 import type { SagaFeature } from '../../world/sagas/feature.ts';
 import type { Network } from '../machine/network.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { EventQueue } from '../machine/queue.ts';
+import { argsFor } from '../../world/drawn-calls.ts';
+import { type HasEffects, hasEffects, type KnownEffect, RESULT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
 
 const ANSWER_US = 3_000;
 const SILENCE_US = 300_000;
@@ -29,6 +32,8 @@ const LIKELY: readonly (readonly number[])[] = [
 const SAMPLES_MAX = 200;
 const SAMPLE_PARTS = 20;
 
+export type StandIn = (step: StepToDo, answer: (said: Answer) => void) => void;
+
 interface Surroundings {
   readonly queue: EventQueue;
   readonly network: Network;
@@ -36,6 +41,8 @@ interface Surroundings {
 }
 
 export class Outside {
+  /** Returns the function that answers for an effect, if a test has given one. */
+  standInFor: ((feature: HasEffects, effect: string) => StandIn | undefined) | undefined;
   readonly #o: Surroundings;
   readonly #said = new Map<string, Answer>();
   readonly #silences = new Map<string, number>();
@@ -57,6 +64,9 @@ export class Outside {
     const { network, queue, random } = this.#o;
     return (feature, step, answer) => {
       life.touch();
+      const standIn = hasEffects(feature) ? this.standInFor?.(feature, step.call) : undefined;
+      if (standIn !== undefined)
+        return standIn(step, (said) => queue.after(ANSWER_US, () => life.take('frames', () => answer(said))));
       const silences = this.#silences.get(step.key) ?? 0;
       const isHeard = network.isCalm || silences >= SILENCES_MAX || random.chance(3, 4);
       if (!isHeard) this.#silences.set(step.key, silences + 1);
@@ -70,6 +80,11 @@ export class Outside {
     const before = this.#said.get(key);
     if (before !== undefined) return before;
     const { random } = this.#o;
+    if (hasEffects(feature)) {
+      const drawn = drawnAnswer(feature.effects.get(call), random);
+      if (drawn.outcome !== 'failed') this.#said.set(key, drawn);
+      return drawn;
+    }
     const name = `${feature.name}.${call}`;
     if (!this.#values.has(name)) this.#values.set(name, someOf(shapeOf(feature, call)?.value, random));
     const value = this.#values.get(name);
@@ -77,6 +92,18 @@ export class Outside {
     const said = isRefused ? refused('not-today') : done(value);
     this.#said.set(key, said);
     return said;
+  }
+}
+
+/** Draws one of the effect's refusals, or a result that fits. */
+function drawnAnswer(effect: KnownEffect | undefined, random: Random): Answer {
+  if (effect === undefined) return failed('the code has no such effect');
+  if (effect.refuses.length > 0 && random.chance(1, 5)) return refused(random.pick(effect.refuses) ?? '');
+  try {
+    return done(toJsonBytes(argsFor(effect.result, random, new Map())), RESULT_BYTES_MAX);
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return failed('the simulator found no result that fits');
+    throw cause;
   }
 }
 

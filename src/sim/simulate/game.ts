@@ -66,6 +66,7 @@ import { isVisitRule, WatchedRules } from './watched-rules.ts';
 import { ZoneCheck, type ZoningReport } from './zone-check.ts';
 import { readOwnedRows } from '../../services/outside/owned-rows.ts';
 import { openHomes } from '../../services/topology/homes.ts';
+import { type AnyStandIns, useStandIns } from './effect-stand-ins.ts';
 
 /** Long after even a region has its first primary. */
 const SERVE_MS_MAX = 30_000;
@@ -93,6 +94,7 @@ export interface GameOptions {
   readonly isDrawn?: boolean;
   /** Whether players use the shipped client and the nodes' own spaces. */
   readonly walking?: boolean;
+  readonly effects?: AnyStandIns | undefined;
   readonly copy?: CopiedWorld | undefined;
   /** Changes the calm clocks, links and disks of a game. Only our own tests set it. */
   readonly plan?: Partial<Plan>;
@@ -235,6 +237,7 @@ export class SimulatedGame implements Growth {
   }
 
   async start(): Promise<void> {
+    useStandIns(this.#options.effects ?? {}, { judged: this.#judged, time: this.#time, story: this.#story });
     this.#judged.cluster.startAll();
     await this.#untilServed('start');
     // The zones of a copied world may still have to get their tiles.

@@ -20,8 +20,10 @@ import type { PublishOptions } from './published-code.ts';
 import type { Span } from './virtual-time.ts';
 import { atTestEnd } from './this-process.ts';
 import type { ZoningReport } from './zone-check.ts';
+import type { AnyStandIns, EffectStandIns } from './effect-stand-ins.ts';
 
 export type { TwinDifference, TwinReport, TwinRule } from '../twin/twin-report.ts';
+export type { EffectStandIns } from './effect-stand-ins.ts';
 export { ChangeError } from './change-error.ts';
 export type { TwinOptions } from './game-twin.ts';
 export type { Growth, NodeOptions, SeenTopology, ShardOptions, SplitOptions } from './growth.ts';
@@ -120,6 +122,12 @@ export interface SimulateOptions {
   readonly twin?: boolean | TwinOptions;
 }
 
+/** The option of `simulate` for a world with effects. */
+export interface WithEffects<World> {
+  /** Answers for effects, by `feature.part`. The seed draws the outcomes of all others, and their functions never run. */
+  readonly effects?: EffectStandIns<World>;
+}
+
 /** The options of a simulated world in which players walk. */
 export interface WalkingOptions extends SimulateOptions {
   /** Gives each player the `position` of `bluemarble/client`. Walls, speed and sight then work as in a real world. */
@@ -129,12 +137,12 @@ export interface WalkingOptions extends SimulateOptions {
 /** Starts a simulated world for a test. With `walking`, its players walk as the shipped client does. */
 export function simulate<World extends readonly Feature[]>(
   world: World,
-  options: WalkingOptions,
+  options: WalkingOptions & WithEffects<NoInfer<World>>,
 ): Promise<Game<World, ClientPosition>>;
 /** Starts a simulated world in which players walk, runs your test in `play`, and then ends the world. */
 export function simulate<World extends readonly Feature[], Result>(
   world: World,
-  options: WalkingOptions,
+  options: WalkingOptions & WithEffects<NoInfer<World>>,
   play: (game: Game<World, ClientPosition>) => Promise<Result>,
 ): Promise<Result>;
 /**
@@ -143,7 +151,7 @@ export function simulate<World extends readonly Feature[], Result>(
  */
 export function simulate<World extends readonly Feature[]>(
   world: World,
-  options?: SimulateOptions,
+  options?: SimulateOptions & WithEffects<NoInfer<World>>,
 ): Promise<Game<World>>;
 /**
  * Starts a simulated world of nine nodes, runs your test in `play`, and then ends the world. Virtual time passes while
@@ -152,7 +160,7 @@ export function simulate<World extends readonly Feature[]>(
  */
 export function simulate<World extends readonly Feature[], Result>(
   world: World,
-  options: SimulateOptions,
+  options: SimulateOptions & WithEffects<NoInfer<World>>,
   play: (game: Game<World>) => Promise<Result>,
 ): Promise<Result>;
 export async function simulate<World extends readonly Feature[], Result>(
@@ -164,14 +172,15 @@ export async function simulate<World extends readonly Feature[], Result>(
     zones,
     twin = false,
     walking,
+    effects,
     hasOlderShards,
-  }: Partial<WalkingOptions> & { readonly hasOlderShards?: boolean } = {},
+  }: Partial<WalkingOptions> & { readonly effects?: unknown } & { readonly hasOlderShards?: boolean } = {},
   play?: (game: Game<World, never>) => Promise<Result>,
 ): Promise<Game<World, never> | Result> {
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
   const divided = { shards, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
-  const simulated = new SimulatedGame(world, { seed, regions, ...divided, walking: walking === true });
+  const simulated = new SimulatedGame(world, { seed, regions, ...divided, walking: walking === true, effects: effects as AnyStandIns | undefined });
   await simulated.start();
   // What players can call is known to the world's type alone.
   const game = simulated as unknown as Game<World, never>;

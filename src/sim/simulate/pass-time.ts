@@ -21,6 +21,7 @@ import type { MachineClock } from '../machine/queue.ts';
 import type { ErasureWatch } from './erasure-watch.ts';
 import { TurnBudget } from './turn-budget.ts';
 import type { VirtualTime } from './virtual-time.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 
 /** The last of any span passes without a jump: what was due has then reached everybody. */
 const WHOLE_MS = 1_000;
@@ -225,9 +226,10 @@ function tooMuchWork(leftMs: number): InvalidInputError {
   );
 }
 
-/** Names the steps of sagas that wait for an answer. */
+/** Names the steps of sagas and effects that wait for an answer. */
 function openSteps(cluster: Cluster, nowMs: number): readonly string[] {
-  return cluster.world.features.filter(isSagaFeature).flatMap(({ name }) => {
+  const asking = cluster.world.features.filter((each) => isSagaFeature(each) || hasEffects(each));
+  return asking.flatMap(({ name }) => {
     const call = { name: `${name}.steps`, shape: stepsToDo };
     const asked = serviceQuery(call, { after: 0 });
     const steps = leadersOf(cluster).flatMap((machine) => serviceValue(call, machine.query(asked, 0, nowMs)) ?? []);

@@ -5,6 +5,7 @@
 /* oxlint-disable eslint/no-restricted-globals -- a test's own code runs in real time */
 import { duringRule, guardsOf } from '../../base/rule-guard.ts';
 import { outputGuards, withoutOutput } from '../../base/rule-output.ts';
+import type { StepClock } from '../../services/sagas/step-answer.ts';
 
 type Later = (run: () => void) => unknown;
 
@@ -25,6 +26,15 @@ export function atTestEnd(run: (thrown: unknown) => unknown): void {
   if (test === undefined || !('after' in test)) return;
   test.after(() => run(test.error?.cause ?? test.error ?? undefined));
 }
+
+/** Limits the work that a test does in real time. */
+export const realClock: StepClock = {
+  monotonicMs: () => performance.now(),
+  wakeAt(atMs, run) {
+    const timer = setTimeout(run, Math.max(0, atMs - performance.now()));
+    return () => clearTimeout(timer);
+  },
+};
 
 /** Prints a warning where every test runner shows it. */
 export function warn(sentence: string): void {

@@ -35,6 +35,7 @@ export class VirtualTime {
   #failsOverUntilUs = 0;
   #isTurning = false;
   #isNews = false;
+  #holds = 0;
 
   /** `whyEnded` says what becomes of those who wait once the world has stopped. */
   constructor(judged: Pick<JudgedWorld, 'queue' | 'verdicts'>, whyEnded: () => Error) {
@@ -118,8 +119,17 @@ export class VirtualTime {
     this.#isNews = true;
   }
 
+  /** Stops the time for work in real time, until the caller calls the result. */
+  hold(): () => void {
+    this.#holds += 1;
+    return () => {
+      this.#holds -= 1;
+      this.#turn();
+    };
+  }
+
   #turn(): void {
-    if (this.#isTurning) return;
+    if (this.#isTurning || this.#holds > 0) return;
     this.#isTurning = true;
     onceIdle(() => void this.#takeTurn());
   }
@@ -128,7 +138,7 @@ export class VirtualTime {
     this.#isTurning = false;
     this.#isNews = false;
     let steps = 0;
-    const isTurnOver = (): boolean => this.#isNews || steps >= STEPS_PER_TURN;
+    const isTurnOver = (): boolean => this.#isNews || this.#holds > 0 || steps >= STEPS_PER_TURN;
     await takeSteps(() => {
       steps += 1;
       return !isTurnOver() && this.#withLimits(() => this.#step());

@@ -33,6 +33,7 @@ const ENTRIES: readonly (readonly [about: RegExp, entry: string])[] = [
   [/^hang$/, 'A rule hangs'],
   [/^homes$/, 'A shard is away'],
   [/^sagas$/, 'A saga is stuck'],
+  [/^effects$/, 'An effect is stuck'],
   [/^(undo$|gifts$|erasures)/, "Work on players isn't finished"],
   [/^keys$/, 'Keys are paused'],
   [/^replacement$/, 'A machine is gone'],

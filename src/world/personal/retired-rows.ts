@@ -15,6 +15,7 @@ import { isOwnFeature } from '../stock-mark.ts';
 import { editRow, erasuresIn, holderOf } from './edit-rows.ts';
 import { RETIRED } from './find-rows.ts';
 import type { HeldFeature } from './declared-rows.ts';
+import { hasEffects } from '../sagas/effects.ts';
 
 type Rules = Pick<FeatureRegistry, 'find'>;
 
@@ -82,7 +83,7 @@ function retiredIn({ all, disabled }: Pick<RunningFeatures, 'all' | 'disabled'>,
     const { name, code } = sleeper.featureVersion;
     const feature = sleeper.codeIn(rules);
     if (feature === undefined && code !== '') throw new ForeignDataError(lackOf(name, code));
-    if (feature === undefined || (isOwnFeature(feature) && feature.renaming === undefined)) return [];
+    if (feature === undefined || (isOwnFeature(feature) && feature.renaming === undefined && !hasEffects(feature))) return [];
     // No rule runs here, so an empty object can stand in for a feature that was removed, too.
     const stateOf = (need: string): unknown => all.find(({ feature: each }) => each.name === need)?.state ?? {};
     return [{ sleeper, feature, needed: new Map(feature.needs.map((need) => [need, stateOf(need)])) }];

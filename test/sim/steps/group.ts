@@ -17,7 +17,8 @@ import type { VirtualProcess } from '../../../src/sim/machine/process.ts';
 import type { Harness } from './harness.ts';
 import { Dispatcher, type LedLog, type LogOutbox } from '../../../src/services/dispatcher.ts';
 import { EventOutbox, PeerEvents, toShards } from '../../../src/services/events/event-outbox.ts';
-import { type AskOutside, failed } from '../../../src/services/sagas/outside.ts';
+import type { AskOutside } from '../../../src/services/sagas/outside.ts';
+import { failed } from '../../../src/services/sagas/step-answer.ts';
 import { type AskingFeature, SagaOutbox } from '../../../src/services/sagas/saga-outbox.ts';
 
 /** Before whoever asked is told that nobody knows. */

@@ -2,7 +2,8 @@
 //
 // The shipped dispatcher and the logs' shipped machines play. In the end each purchase is done whole or undone whole,
 // nothing was done twice, and nothing is held.
-import { type Answer, type AskOutside, done, failed, refused, shapeOf } from '../../../src/services/sagas/outside.ts';
+import { type AskOutside, shapeOf } from '../../../src/services/sagas/outside.ts';
+import { type Answer, done, failed, refused } from '../../../src/services/sagas/step-answer.ts';
 import { encodeCommand } from '../../../src/wire/calls/command.ts';
 import { listSagas, type SagaView, stepsToDo, type StepToDo } from '../../../src/wire/calls/saga-calls.ts';
 import { decodeWith, encodeExactly, encodeWith } from '../../../src/wire/schema.ts';

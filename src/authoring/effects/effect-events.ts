@@ -1,0 +1,62 @@
+// Describes the two events of an effect: its start goes to `$effects`, and its outcome returns to the log that started it.
+//
+// Both carry JSON, so they outlast a publish. Their marks let exports and erasures read that JSON.
+import { InvalidInputError } from '../../base/errors.ts';
+import { type Columns, personalMarks } from '../../wire/columns.ts';
+import type { EventShape } from '../../wire/events/events.ts';
+import { markOfFields, type PersonalMark, type PersonalMarks } from '../../wire/personal-marks.ts';
+import type { Schema } from '../../wire/schema.ts';
+import { type EffectOutcome, EFFECTS } from '../../world/sagas/effects.ts';
+import { anything } from '../answer.ts';
+import type { DescribedEffect } from './effect.ts';
+
+export type Effects = ReadonlyMap<string, DescribedEffect>;
+export type Values = Readonly<Record<string, unknown>>;
+/** The value stands under its effect's name, so that one mark describes the values of all effects. */
+export type ByEffect<Value> = Readonly<Record<string, Value>>;
+
+export interface Started {
+  readonly effect: string;
+  readonly key: string;
+  readonly input: ByEffect<Values>;
+}
+
+/** The input's fields stand beside the outcome, so that the input's player owns the result's texts. */
+export type Finished = Values & { readonly $outcome: EffectOutcome };
+
+export const started: EventShape<Started> = {
+  name: `${EFFECTS}.started`,
+  args: anything as Schema<Started>,
+  isShared: true,
+};
+
+export function finished(effect: string): EventShape<Finished> {
+  return { name: effect, args: anything as Schema<Finished>, isShared: true };
+}
+
+export function marksOf(columns: Columns): PersonalMarks {
+  const mark = markOfFields(personalMarks(columns));
+  return mark?.kind === 'fields' ? mark.of : {};
+}
+
+export function inputMark({ takes }: DescribedEffect): PersonalMark {
+  return { kind: 'fields', of: marksOf(takes) };
+}
+
+export function outcomeMark({ returns }: DescribedEffect): PersonalMark {
+  return { kind: 'fields', of: { value: { kind: 'fields', of: marksOf(returns) } } };
+}
+
+export function markByEffect(effects: Effects, markOf: (effect: DescribedEffect) => PersonalMark): PersonalMark {
+  return { kind: 'fields', of: Object.fromEntries(Array.from(effects, ([name, each]) => [name, markOf(each)])) };
+}
+
+/** Returns whether this code can read a value. If only the published code can, the event waits for that code. */
+export function canRead(read: () => unknown): boolean {
+  try {
+    return read() !== undefined;
+  } catch (cause) {
+    if (cause instanceof InvalidInputError) return false;
+    throw cause;
+  }
+}

@@ -1,0 +1,99 @@
+// Runs one try of a studio's effect, and turns whatever its function does into one answer.
+//
+// `outside.ts` calls it on the leader of the effects' log.
+// Invariant: a failure's reason has only our own words, because logs keep it and `/v1/audit` shows it to everybody.
+// The node's own log gets the error's place and codes. Its message could hold a secret in any encoding.
+import { withinBudget } from '../../base/step-budget.ts';
+import { whereOf } from '../../base/where-of.ts';
+import type { EffectHost, Logger } from '../../runtime/ports.ts';
+import type { StepToDo } from '../../wire/calls/saga-calls.ts';
+import {
+  EFFECTS_OFF,
+  fromJsonBytes,
+  type KnownEffect,
+  RESULT_BYTES_MAX,
+  type RetryAfter,
+  toJsonBytes,
+} from '../../world/sagas/effects.ts';
+import { type Answer, answerWithin, done, failed, refused, type StepClock } from './step-answer.ts';
+
+/** A shorter value may stand in a result by chance. */
+const SECRET_LENGTH_MIN = 16;
+/** Matches an HTTP status, or a code such as `ECONNREFUSED` or `CERT_HAS_EXPIRED`. */
+const CODE = /^(?:\d{3}|[A-Z_]{4,40})$/;
+
+export interface TryPorts {
+  readonly clock: StepClock;
+  readonly effects?: EffectHost | undefined;
+  readonly logger?: Logger | undefined;
+}
+
+/** Calls `answer` exactly once. `effect` is `undefined` if a publish has removed it. */
+export function tryEffect(
+  effect: KnownEffect | undefined,
+  { call, key, args }: Pick<StepToDo, 'call' | 'key' | 'args'>,
+  { clock, effects: host, logger }: TryPorts,
+  answer: (said: Answer) => void,
+): void {
+  if (host === undefined) return answer(refused(EFFECTS_OFF));
+  if (effect === undefined) return answer(failed('the code has no such effect'));
+  const secrets = Object.fromEntries(effect.secrets.map((name) => [name, host.secret(name) ?? '']));
+  const controller = new AbortController();
+  let [fault, message] = ['its input no longer fits `takes`', ''];
+  const end = answerWithin(clock, effect.tryMs, (said) => {
+    if (said.outcome === 'failed' && said.value.length === 0) {
+      logger?.log('warn', 'effect-failed', { at: call, key, stack: said.reason + message });
+      host.contain(() => controller.abort());
+    }
+    answer(said);
+  });
+  const missing = effect.secrets.find((name) => secrets[name] === '');
+  if (missing !== undefined) return end(failed(`the leader's environment lacks ${missing}`));
+  const run = async (): Promise<Answer> => {
+    try {
+      const input = effect.readInput(fromJsonBytes(args));
+      fault = 'its function threw';
+      const means = { key, secrets, retryAfter, signal: controller.signal };
+      const said: unknown = await withinBudget(call, () => effect.run(input, means));
+      fault = "its result doesn't fit `returns`";
+      return answerFor(said, effect, Object.values(secrets));
+    } catch (cause) {
+      message = `: ${describe(cause, host)}`;
+      return failed(fault);
+    }
+  };
+  void host.contain(run).then(end);
+}
+
+/** The number often comes from a service, so `answerFor` checks it. */
+function retryAfter(ms: number): RetryAfter {
+  return { '~retryAfterMs': Math.ceil(ms) };
+}
+
+function answerFor(said: unknown, effect: KnownEffect, secrets: readonly string[]): Answer {
+  const { kind, reason, '~retryAfterMs': pauseMs } = Object(said) as Readonly<Record<string, unknown>>;
+  if (pauseMs !== undefined) {
+    if (!Number.isSafeInteger(pauseMs)) return failed('it passed no number to retryAfter');
+    return { ...failed('the service asks for a pause'), value: toJsonBytes(pauseMs) };
+  }
+  if (kind === 'rejected' && typeof reason === 'string')
+    return effect.refuses.includes(reason) ? refused(reason) : failed('it gave a reason that `refuses` lacks');
+  const result = effect.readResult(said);
+  const json = JSON.stringify(result);
+  if (secrets.some((each) => each.length >= SECRET_LENGTH_MIN && json.includes(JSON.stringify(each).slice(1, -1))))
+    return failed('its result contains a secret');
+  return done(toJsonBytes(result), RESULT_BYTES_MAX);
+}
+
+function describe(error: unknown, { logsMessages }: EffectHost): string {
+  try {
+    const { cause, stack } = Object(error) as Partial<Error>;
+    const codes = [error, cause].flatMap((each) => {
+      const { code, status } = Object(each) as Readonly<Record<string, unknown>>;
+      return [code, status].map(String).filter((word) => CODE.test(word));
+    });
+    return [...codes, logsMessages ? String(stack ?? error) : whereOf(error)].join(' ');
+  } catch {
+    return "something that can't be read";
+  }
+}

@@ -1,0 +1,74 @@
+// Describes a world's effects to the nodes that run them. Each try of an effect travels as an outside step of a saga.
+//
+// `authoring/effects` makes the feature, and `services/sagas/effect-try.ts` runs its steps.
+import type { Rejection } from '../../wire/calls/offer.ts';
+import type { Schema } from '../../wire/schema.ts';
+import type { Feature } from '../feature.ts';
+
+export const EFFECTS = '$effects';
+/** The input and the result share one event on their way back. Both limits count bytes of JSON. */
+export const INPUT_BYTES_MAX = 1_000;
+export const RESULT_BYTES_MAX = 850;
+/** The world itself refuses an effect with these two reasons. */
+export const TOO_MANY_EFFECTS = 'too-many-effects';
+export const EFFECTS_OFF = 'effects-off';
+
+/** An effect's function returns this value to wait for a service's rate limit. `retryAfter` makes it. */
+export interface RetryAfter {
+  /** Holds the pause in milliseconds. */
+  readonly '~retryAfterMs': number;
+}
+
+/** The second argument of an effect's function. */
+export interface EffectTry<Secret extends string = string> {
+  /** All tries of one start have this idempotency key, and no other work has it. */
+  readonly key: string;
+  /** It aborts when this try's time is over. Pass it to `fetch`. */
+  readonly signal: AbortSignal;
+  /** Holds the environment variables that the effect lists in `secrets`. */
+  readonly secrets: Readonly<Record<Secret, string>>;
+  /** Return its result to try again after this pause. That uses up none of the effect's `tries`. */
+  readonly retryAfter: (ms: number) => RetryAfter;
+}
+
+/** The outcome of an effect. After `uncertain`, BlueMarble has given up, and the work may or may not have happened. */
+export type EffectOutcome<Value = unknown, Reason extends string = string> =
+  | { readonly kind: 'done'; readonly value: Value }
+  | Rejection<Reason | 'too-many-effects' | 'effects-off'>
+  | { readonly kind: 'uncertain'; readonly key: string };
+
+export interface EffectLimits {
+  readonly tries: number;
+  readonly tryMs: number;
+  readonly withinMs: number;
+  readonly atOnce: number;
+}
+
+export interface KnownEffect extends EffectLimits {
+  readonly refuses: readonly string[];
+  readonly secrets: readonly string[];
+  readonly result: Schema<unknown>;
+  /** Both readers take fields by name, and fill in defaults. They throw `InvalidInputError`. */
+  readInput(given: unknown): unknown;
+  readResult(given: unknown): unknown;
+  run(input: unknown, means: EffectTry): unknown;
+}
+
+export interface HasEffects {
+  readonly name: string;
+  /** Lists the effects as `feature.part`. A renamed feature's effects also stand here under its former name. */
+  readonly effects: ReadonlyMap<string, KnownEffect>;
+}
+
+export function hasEffects<Given extends Pick<Feature, 'name'>>(feature: Given): feature is Given & HasEffects {
+  return feature.name === EFFECTS && 'effects' in feature;
+}
+
+/** Steps and answers carry JSON, because the code may change between a start and its outcome. */
+export function toJsonBytes(value: unknown): Uint8Array {
+  return new TextEncoder().encode(JSON.stringify(value));
+}
+
+export function fromJsonBytes(bytes: Uint8Array): unknown {
+  return JSON.parse(new TextDecoder().decode(bytes));
+}

@@ -1,0 +1,125 @@
+// A studio's effects keep their promises in a simulated world.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { effect, feature, reject, t, table, takes, world } from 'bluemarble';
+import { simulate } from 'bluemarble/test';
+import { untilNight } from '../../support/nightly.ts';
+
+let realRuns = 0;
+const letter = { player: t.player, text: t.visibleText(20) };
+const OPTIONS = { stock: [], apiLevel: 3 } as const;
+
+function office(guarantee: 'linearizable' | 'regional', { isBroken = false, more = {} } = {}) {
+  const mail = effect({ takes: { ...letter, ...more }, returns: { id: t.int }, refuses: ['full'] }, () => ({ id: ++realRuns }));
+  const rows = table({ player: t.player.key, ends: t.list(t.text(40), 20) });
+  const notes = (guarantee === 'regional' ? rows : rows.ownedBy('player')) as typeof rows;
+  return feature(guarantee as 'regional', { mail, notes })
+    .commands({
+      post: takes({ text: letter.text }, (context, { text }) => {
+        context.mail.start({ player: context.player, text });
+        if (text === 'regretted') return reject('regretted');
+      }),
+    })
+    .finished('mail', (context, outcome, { player, ...rest }) => {
+      const end = [...Object.values(rest), outcome.kind === 'done' ? outcome.value.id : outcome.kind].join(' ');
+      context.notes.put({ player, ends: [...(context.notes.get(player)?.ends ?? []), end] });
+      if (isBroken) throw new Error('a broken rule');
+    })
+    .queries({ ends: (context) => (context.notes.get(context.player)?.ends ?? []).toSorted() });
+}
+
+test('each committed start has one key and one outcome, with shards, zones and a killed leader', async () => {
+  const keys: string[] = [];
+  const opened = Promise.withResolvers<void>();
+  const mail = async ({ text }: { text: string }, { key }: { key: string }) => {
+    keys.push(key);
+    await opened.promise;
+    return text === 'fat' ? reject('full') : { id: 7 };
+  };
+  const both = world({ bank: office('linearizable'), camp: office('regional') }, OPTIONS);
+  const game = await simulate(both, { twin: true, effects: { 'bank.mail': mail, 'camp.mail': mail } });
+  const players = [await game.player('ann'), await game.player('bob')];
+  await players[0]?.position.enter({ lat: 488_566_000, lon: 23_522_000 });
+  const offices = players.flatMap(({ bank, camp }) => [bank, camp]);
+  for (const each of offices) for (const text of ['hi', 'regretted', 'fat']) await each.post({ text });
+  await game.pass('1 s');
+  assert.equal(keys.length, 8);
+  assert.equal(new Set(keys.map((key) => key.split('-').at(-1))).size, 3, 'the hub, the region and a zone');
+  game.kill('leader of economy');
+  await game.heal();
+  await game.pass('1 s');
+  opened.resolve();
+  await game.pass('3 s');
+  assert.deepEqual([keys.length, new Set(keys).size], [16, 8]);
+  for (const each of offices) assert.deepEqual(await each.ends().orThrow(), ['fat rejected', 'hi 7']);
+  game.check();
+});
+
+test('an outcome arrives once though its rule throws, and publishes remove, rename and change its feature', async () => {
+  let isUp = true;
+  const mail = () => (isUp ? { id: 7 } : assert.fail('the service is down'));
+  const first = world({ bank: office('linearizable', { isBroken: true }) }, OPTIONS);
+  const game = await simulate(first, { effects: { 'bank.mail': mail } });
+  const ann = await game.player('ann');
+  await ann.bank.post({ text: 'early' }).orThrow();
+  await assert.rejects(game.pass('1 s'), /a broken rule/);
+  isUp = false;
+  await ann.bank.post({ text: 'late' }).orThrow();
+  await game.pass('1 min');
+  assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [{ name: 'bank.mail', state: 'stuck' }]);
+  await game.publish(world({ bank: feature('linearizable', { notes: office('linearizable').parts.notes }) }, OPTIONS));
+  const vault = office('linearizable', { more: { stamp: t.int.default(3) } }).was('bank');
+  await game.publish(world({ vault }, OPTIONS));
+  isUp = true;
+  await game.pass('1 min');
+  for (const _ of [1, 2]) await game.call('events.retry', { after: 0 }).orThrow();
+  assert.deepEqual(await ann.bank.ends().orThrow(), ['early 3 7', 'late 3 7']);
+  game.check();
+});
+
+test("an erasure blanks a waiting effect's input, and the effect ends as uncertain", { skip: untilNight }, async () => {
+  const texts: string[] = [];
+  const game = await simulate(world({ bank: office('linearizable') }, OPTIONS), {
+    regions: true,
+    effects: { 'bank.mail': ({ text }, { retryAfter }) => retryAfter(texts.push(text) * 600_000) },
+  });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  await ann.bank.post({ text: 'mine' }).orThrow();
+  await bob.bank.post({ text: 'stays' }).orThrow();
+  await game.pass('1 s');
+  await game.call('erasures.erase', { player: ann.session.player, by: 'mara', days: 0 }).orThrow();
+  await game.pass('2 h');
+  assert.deepEqual(texts.slice(0, 4), ['mine', 'stays', '-', 'stays']);
+  assert.deepEqual(await bob.bank.ends().orThrow(), ['stays uncertain']);
+});
+
+test('without a stand-in, the seed answers, and the real function never runs', async () => {
+  const game = await simulate(world({ bank: office('linearizable') }, OPTIONS));
+  const ann = await game.player('ann');
+  await ann.bank.post({ text: 'hi' }).orThrow();
+  await game.pass('1 s');
+  assert.match(String(await ann.bank.ends().orThrow()), /^hi (\d+|rejected)$/);
+  assert.equal(realRuns, 0);
+});
+
+test('the compiler and the loader refuse a wrong use', async () => {
+  const mail = effect({ takes: letter }, () => {});
+  const bank = feature('linearizable', { mail });
+  // @ts-expect-error -- the result has the wrong type
+  effect({ takes: {}, returns: { id: t.int } }, async () => ({ id: 'seven' }));
+  // @ts-expect-error -- the reason isn't listed
+  effect({ takes: {}, refuses: ['full'] }, async () => reject('empty'));
+  // @ts-expect-error -- the secret isn't listed
+  effect({ takes: {} }, (_input, { secrets }) => void secrets.KEY);
+  // @ts-expect-error -- the input lacks its text
+  bank.commands({ post: (context) => context.mail.start({ player: 1 }) });
+  // @ts-expect-error -- a query starts nothing
+  bank.queries({ post: (context) => context.mail.start({ player: 1, text: 'hi' }) });
+  // @ts-expect-error -- the name is wrong
+  assert.throws(() => bank.finished('male', () => {}), /there is no effect "male"/);
+  // @ts-expect-error -- merging copies have no log
+  assert.throws(() => world({ notes: feature('convergent', { mail }) }), /only linearizable and regional features/);
+  // @ts-expect-error -- the name is wrong
+  await assert.rejects(simulate(world({ bank }, OPTIONS), { effects: { 'bank.male': () => {} } }), /has no effect/);
+  assert.throws(() => effect({ takes: {}, atOnce: 0 }, () => {}), /atOnce is 0: give a whole number from 1 to 256/);
+});
