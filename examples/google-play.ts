@@ -65,7 +65,9 @@ export const listRefunds = effect(
   },
   async ({ since, page }, means) => {
     const from = page === null ? `startTime=${since}` : `token=${encodeURIComponent(page)}`;
-    const found = await jsonOf<VoidedPage>(await askPlay('GET', `voidedpurchases?maxResults=${PAGE_MAX}&${from}`, means));
+    const found = await jsonOf<VoidedPage>(
+      await askPlay('GET', `voidedpurchases?maxResults=${PAGE_MAX}&${from}`, means),
+    );
     const orders = (found.voidedPurchases ?? []).flatMap((each) => each.orderId ?? []);
     return { orders, next: found.tokenPagination?.nextPageToken ?? null };
   },
@@ -84,7 +86,10 @@ async function askPlay(method: string, path: string, means: Means): Promise<Resp
 async function accessToken({ secrets: { PLAY_ACCOUNT }, signal }: Means): Promise<string> {
   const { client_email: iss, token_uri: aud, private_key: key } = JSON.parse(PLAY_ACCOUNT);
   const iat = Math.floor(Date.now() / 1_000);
-  const signed = [{ alg: 'RS256', typ: 'JWT' }, { iss, aud, scope: SCOPE, iat, exp: iat + 3_600 }]
+  const signed = [
+    { alg: 'RS256', typ: 'JWT' },
+    { iss, aud, scope: SCOPE, iat, exp: iat + 3_600 },
+  ]
     .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
     .join('.');
   const assertion = `${signed}.${sign('sha256', Buffer.from(signed), key).toString('base64url')}`;

@@ -42,7 +42,13 @@ export type { ItemHoldings, ItemStake, ItemWithProps, OwnedItem } from './author
 export type { MoveOptions, Owner } from './authoring/bags/goods-moves.ts';
 export type { Bag } from './wire/economy/bags.ts';
 export type { CatalogueOptions, KindRow } from './authoring/read-catalogue.ts';
-export { type Effect, effect, type EffectFunction, type EffectOptions, type EffectStarter } from './authoring/effects/effect.ts';
+export {
+  type Effect,
+  effect,
+  type EffectFunction,
+  type EffectOptions,
+  type EffectStarter,
+} from './authoring/effects/effect.ts';
 export type { EffectOutcome, EffectTry, RetryAfter } from './world/sagas/effects.ts';
 export { layer } from './authoring/layers/layer.ts';
 export type { Layer, LayerOptions, TileAddress, Tiles, TilesToRead } from './authoring/layers/layer-api.ts';

@@ -30,7 +30,17 @@ export interface Other<K = string, P = unknown> {
   readonly guarantee: K;
   readonly parts: P;
 }
-export type Part = Table | Layer | Push | Event | Effect | Capability<unknown, string> | Crdt | Other | Positions | Removed;
+export type Part =
+  | Table
+  | Layer
+  | Push
+  | Event
+  | Effect
+  | Capability<unknown, string>
+  | Crdt
+  | Other
+  | Positions
+  | Removed;
 /** The parts of a feature, such as tables, pushes, events and capabilities, under the names that its rules use. */
 export type Parts = Readonly<Record<string, Part>>;
 
@@ -92,7 +102,9 @@ type Written<K, P> =
           ? { readonly [Name in PartsThatAre<Parts, 'table' | 'layer'>]: Written<K, Parts[Name]> }
           : P extends Layer<infer Tile>
             ? Tiles<Tile>
-            : P extends Effect<infer Given> ? EffectStarter<Given> : never;
+            : P extends Effect<infer Given>
+              ? EffectStarter<Given>
+              : never;
 /** The members of a capability that only read. */
 type Reader =
   | 'get'
@@ -185,7 +197,9 @@ export type DueContext<K, P, Sees = false> = Shown<
  * is the number of the calling player.
  */
 export type CommandContext<K, P> = Shown<
-  { readonly [Name in PartsThatAre<P, InContext | 'effect'>]: Written<K, P[Name]> } & { readonly player: number } & Changing<P> &
+  { readonly [Name in PartsThatAre<P, InContext | 'effect'>]: Written<K, P[Name]> } & {
+    readonly player: number;
+  } & Changing<P> &
     Younger<K, P, false> &
     Standing<K, P>
 >;

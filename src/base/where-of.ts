@@ -4,6 +4,7 @@
 
 const STACK_MAX = 1_000;
 
+/** Returns the kind of error, and where it was thrown. A failed request's message often has an address with a key. */
 export function whereOf(cause: unknown): string {
   if (!(cause instanceof Error)) return 'something that is no error';
   const frames = (cause.stack ?? '')

@@ -91,8 +91,15 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
     "Staff have looked at players' data 100,000 times, so the oldest record was deleted early. Check which key reads so much",
 };
 
-/** These cost records, safety or land. Ordinary play reaches the others, so they don't count against a world's health. */
-const TROUBLING: ReadonlySet<Limit> = new Set(['cases', 'evidence', 'staff-looks', 'failed-tiles', 'open-effects', 'effect-tries']);
+/** These cost records, safety, land or outside work. Ordinary play reaches the others, so they don't count against a world's health. */
+const TROUBLING: ReadonlySet<Limit> = new Set([
+  'cases',
+  'evidence',
+  'staff-looks',
+  'failed-tiles',
+  'open-effects',
+  'effect-tries',
+]);
 
 /** These histories stay full in a healthy world, so a node logs each only once after its start. */
 const HISTORIES: ReadonlySet<Limit> = new Set(['chat-history', 'ended-sagas', 'appointments', 'staff-calls']);

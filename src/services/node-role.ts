@@ -156,7 +156,7 @@ export interface NodePorts {
   readonly cache?: Cache | undefined;
   /** Verifies the ID tokens by which players log in. Without it, no issuer can be reached. */
   readonly issuers?: Issuers | undefined;
-  /** Runs the studio's effects. Without it, each effect is rejected as `effects-off`. */
+  /** Runs the studio's effects. Without it, each effect ends as `uncertain` at once. */
   readonly effects?: EffectHost | undefined;
   /** The servers that carry events between regions. Without them, events use the connections between nodes. */
   readonly streams?: Streams | undefined;

@@ -56,5 +56,8 @@ test('a receipt pays once across players and shards, and its refund takes the go
   await game.pass('2.5 h');
   assert.deepEqual(await redeem('overtaken'), ['already-redeemed']);
   assert.equal(await gold(), 100);
-  assert.partialDeepStrictEqual(await game.call('shop.order', { order: 'GPA.one' }).orThrow(), { isRefunded: true, owed: 0 });
+  assert.partialDeepStrictEqual(await game.call('shop.order', { order: 'GPA.one' }).orThrow(), {
+    isRefunded: true,
+    owed: 0,
+  });
 });

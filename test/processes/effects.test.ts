@@ -28,7 +28,10 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   const ann = await player(t, { name: 'ann', ports: nodes.map((node: { httpPort: number }) => node.httpPort) });
   const ask = async (call: string, args: unknown = null) => valueOf(await ann.ask(call, args));
   const ended = (count: number) =>
-    waitUntil('the effects end', async () => String(await ask('rogue.kinds')) === String(Array(count).fill('uncertain')));
+    waitUntil(
+      'the effects end',
+      async () => String(await ask('rogue.kinds')) === String(Array(count).fill('uncertain')),
+    );
 
   await ask('rogue.stick');
   for (const way of WAYS) await ask('rogue.run', { way });

@@ -15,6 +15,7 @@ import {
   type EffectLimits,
   type EffectOutcome,
   EFFECTS,
+  EFFECTS_OFF,
   fromJsonBytes,
   TOO_MANY_EFFECTS,
 } from '../../world/sagas/effects.ts';
@@ -136,6 +137,8 @@ export class EffectQueue {
     const [row] = this.open.inOrder('ticket', { from: ticket, below: ticket + 1 });
     if (row === undefined) return;
     if (outcome === 'done') this.#end(row, { kind: 'done', value: fromJsonBytes(value) }, entry);
+    // Another node may have tried it before.
+    else if (reason === EFFECTS_OFF) this.#end(row, { kind: 'uncertain', key: row.key }, entry);
     else if (outcome === 'refused') this.#end(row, { kind: 'rejected', reason }, entry);
     else this.#pause(row, answer, entry);
     this.#askQueued(row.effect, entry);

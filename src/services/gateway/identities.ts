@@ -145,8 +145,3 @@ export class Identities {
     return { kind: 'unavailable', retryAfterMs: RETRY_MS, detail: `${service} can't be asked now` };
   }
 }
-
-/**
- * The kind of error, and where it was thrown. Its message stays out: an error of a request often has the address in it, and that
- * the studio's key.
- */

@@ -11,6 +11,7 @@ import type { StaffRight } from '../../world/stock-traits.ts';
 import { isEngineCall, type NamedCall } from '../../world/named-calls.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import type { ServiceKey } from './service-key.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 import { AS_PLAYER, rightNamed } from './staff-roles.ts';
 import { CORRECT } from '../../wire/staff/row-search.ts';
 
@@ -65,5 +66,5 @@ export function roleToLook({ call, as }: Pick<OutsideCall, 'call' | 'as'>): Staf
 
 /** Stock features are asked by our own services alone, and so are calls with such a name. */
 function isStudios({ name, feature }: NamedCall): boolean {
-  return !isEngineCall(name) && isOwnFeature(feature);
+  return !isEngineCall(name) && isOwnFeature(feature) && !hasEffects(feature);
 }

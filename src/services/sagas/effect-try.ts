@@ -41,10 +41,10 @@ export function tryEffect(
   const controller = new AbortController();
   let [fault, message] = ['its input no longer fits `takes`', ''];
   const end = answerWithin(clock, effect.tryMs, (said) => {
-    if (said.outcome === 'failed' && said.value.length === 0) {
+    if (said.outcome === 'failed' && said.value.length === 0)
       logger?.log('warn', 'effect-failed', { at: call, key, stack: said.reason + message });
-      host.contain(() => controller.abort());
-    }
+    // This also frees the connections of responses that the function didn't read.
+    host.contain(() => controller.abort());
     answer(said);
   });
   const missing = effect.secrets.find((name) => secrets[name] === '');

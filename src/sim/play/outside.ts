@@ -15,7 +15,13 @@ import type { Network } from '../machine/network.ts';
 import type { VirtualProcess } from '../machine/process.ts';
 import type { EventQueue } from '../machine/queue.ts';
 import { argsFor } from '../../world/drawn-calls.ts';
-import { type HasEffects, hasEffects, type KnownEffect, RESULT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
+import {
+  type HasEffects,
+  hasEffects,
+  type KnownEffect,
+  RESULT_BYTES_MAX,
+  toJsonBytes,
+} from '../../world/sagas/effects.ts';
 
 const ANSWER_US = 3_000;
 const SILENCE_US = 300_000;

@@ -56,10 +56,15 @@ export function useStandIns(given: AnyStandIns, tested: TestedWorld): void {
 
 function standInOf(effect: KnownEffect, own: AnyStandIns[string], { judged, time, story }: TestedWorld): StandIn {
   const logger: Logger = {
-    log: (_level, _event, facts) => story.happens('world', `${String(facts?.['at'])}: ${String(facts?.['stack'])}`),
+    log: (_level, _event, facts) =>
+      story.happens('world', `${String(facts?.['at'])}: ${String(facts?.['stack']).split('\n', 1).join()}`),
   };
   const secrets = typeof own === 'function' ? {} : own.secrets;
-  const effects = { logsMessages: true, secret: (name: string) => secrets[name], contain: <Result>(run: () => Result) => run() };
+  const effects = {
+    logsMessages: true,
+    secret: (name: string) => secrets[name],
+    contain: <Result>(run: () => Result) => run(),
+  };
   if (typeof own === 'function') {
     const ports = { effects, logger, clock: virtualClock(judged) };
     return (step, answer) => tryEffect({ ...effect, run: own, secrets: [] }, step, ports, answer);

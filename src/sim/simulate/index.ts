@@ -180,7 +180,13 @@ export async function simulate<World extends readonly Feature[], Result>(
   if (!Number.isSafeInteger(seed))
     throw new InvalidInputError(`the seed is a whole number, such as 7, and not ${String(seed)}`);
   const divided = { shards, hasOlderShards, zones, twin: twin === true ? {} : twin || undefined };
-  const simulated = new SimulatedGame(world, { seed, regions, ...divided, walking: walking === true, effects: effects as AnyStandIns | undefined });
+  const simulated = new SimulatedGame(world, {
+    seed,
+    regions,
+    ...divided,
+    walking: walking === true,
+    effects: effects as AnyStandIns | undefined,
+  });
   await simulated.start();
   // What players can call is known to the world's type alone.
   const game = simulated as unknown as Game<World, never>;

@@ -83,7 +83,8 @@ function retiredIn({ all, disabled }: Pick<RunningFeatures, 'all' | 'disabled'>,
     const { name, code } = sleeper.featureVersion;
     const feature = sleeper.codeIn(rules);
     if (feature === undefined && code !== '') throw new ForeignDataError(lackOf(name, code));
-    if (feature === undefined || (isOwnFeature(feature) && feature.renaming === undefined && !hasEffects(feature))) return [];
+    if (feature === undefined || (isOwnFeature(feature) && feature.renaming === undefined && !hasEffects(feature)))
+      return [];
     // No rule runs here, so an empty object can stand in for a feature that was removed, too.
     const stateOf = (need: string): unknown => all.find(({ feature: each }) => each.name === need)?.state ?? {};
     return [{ sleeper, feature, needed: new Map(feature.needs.map((need) => [need, stateOf(need)])) }];

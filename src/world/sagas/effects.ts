@@ -9,9 +9,9 @@ export const EFFECTS = '$effects';
 /** The input and the result share one event on their way back. Both limits count bytes of JSON. */
 export const INPUT_BYTES_MAX = 1_000;
 export const RESULT_BYTES_MAX = 850;
-/** The world itself refuses an effect with these two reasons. */
 export const TOO_MANY_EFFECTS = 'too-many-effects';
-export const EFFECTS_OFF = 'effects-off';
+/** A node without effects refuses each try with this reason, which no studio can use. */
+export const EFFECTS_OFF = '$off';
 
 /** An effect's function returns this value to wait for a service's rate limit. `retryAfter` makes it. */
 export interface RetryAfter {
@@ -23,7 +23,7 @@ export interface RetryAfter {
 export interface EffectTry<Secret extends string = string> {
   /** All tries of one start have this idempotency key, and no other work has it. */
   readonly key: string;
-  /** It aborts when this try's time is over. Pass it to `fetch`. */
+  /** It aborts when this try ends, or its time is over. Pass it to `fetch`. */
   readonly signal: AbortSignal;
   /** Holds the environment variables that the effect lists in `secrets`. */
   readonly secrets: Readonly<Record<Secret, string>>;
@@ -34,7 +34,7 @@ export interface EffectTry<Secret extends string = string> {
 /** The outcome of an effect. After `uncertain`, BlueMarble has given up, and the work may or may not have happened. */
 export type EffectOutcome<Value = unknown, Reason extends string = string> =
   | { readonly kind: 'done'; readonly value: Value }
-  | Rejection<Reason | 'too-many-effects' | 'effects-off'>
+  | Rejection<Reason | 'too-many-effects'>
   | { readonly kind: 'uncertain'; readonly key: string };
 
 export interface EffectLimits {

@@ -8,11 +8,12 @@ import { starterOf } from '../../../src/authoring/effects/effect-rules.ts';
 import { effectsFeature } from '../../../src/authoring/effects/effects-feature.ts';
 import { ByteReader, ByteWriter } from '../../../src/base/bytes.ts';
 import { takeReachedLimits } from '../../../src/base/reached-limits.ts';
-import { type Answer, done, failed } from '../../../src/services/sagas/step-answer.ts';
+import { isForPrograms, mayMake, OPERATOR } from '../../../src/services/outside/permissions.ts';
+import { type Answer, done, failed, refused } from '../../../src/services/sagas/step-answer.ts';
 import { EntryChance } from '../../../src/world/chance.ts';
 import type { Feature } from '../../../src/world/feature.ts';
 import { personalPage } from '../../../src/world/personal/find-rows.ts';
-import { toJsonBytes } from '../../../src/world/sagas/effects.ts';
+import { EFFECTS_OFF, toJsonBytes } from '../../../src/world/sagas/effects.ts';
 
 const takes = { player: t.player, text: t.visibleText(2_000), pin: t.int.default(5).unexported };
 const mail = effect({ takes, tries: 2, atOnce: 2, withinMs: 60_000 }, () => {})['~effect'];
@@ -25,7 +26,8 @@ class Log {
   readonly origin = 9;
   nowMs = 1_000;
   hasRoom = true;
-  readonly emit = (_shape: unknown, event: unknown) => this.hasRoom && this.outcomes.push((event as Finished).$outcome) > 0;
+  readonly emit = (_shape: unknown, event: unknown) =>
+    this.hasRoom && this.outcomes.push((event as Finished).$outcome) > 0;
 
   /** Each start has the same position, as after a restore. */
   start(name = 'a.mail', text = 'hi'): void {
@@ -68,8 +70,23 @@ test('a failed try makes room for the next start, and the last one gives up', ()
   log.answer(4, failed('down'));
   log.pass(90_000);
   log.answer(3, DONE);
-  assert.deepEqual(log.outcomes.map(({ kind }) => kind), ['done', 'uncertain', 'uncertain']);
+  assert.deepEqual(
+    log.outcomes.map(({ kind }) => kind),
+    ['done', 'uncertain', 'uncertain'],
+  );
   assert.partialDeepStrictEqual(takeReachedLimits(), [{ limit: 'effect-tries', at: 'a.mail' }]);
+});
+
+test('a node without effects never claims that nothing has happened', () => {
+  const log = new Log();
+  log.start();
+  log.answer(1, refused(EFFECTS_OFF));
+  assert.equal(log.outcomes[0]?.kind, 'uncertain');
+});
+
+test('no key can forge an outcome', () => {
+  const call = { name: '$effects.answer', mode: 'command', by: 'service', feature } as never;
+  assert.deepEqual([isForPrograms(call), mayMake(OPERATOR, call)], [false, false]);
 });
 
 test('a restored queue keeps the keys of open work, and gives later work other keys', () => {
@@ -110,7 +127,8 @@ test('a full queue rejects its own effect only, and a large input throws in its 
 test("an export shows a player's open effects, and an erasure blanks their texts", () => {
   const log = new Log();
   log.start();
-  const rowsOf = (player: number) => personalPage([{ feature: feature as Feature, state: log.queue }], { player, from: null }).rows;
+  const rowsOf = (player: number) =>
+    personalPage([{ feature: feature as Feature, state: log.queue }], { player, from: null }).rows;
   assert.deepEqual(rowsOf(4)[0]?.row['input'], { 'a.mail': { player: 4, text: 'hi' } });
   assert.deepEqual(rowsOf(4)[0]?.erased?.set, { input: { 'a.mail': { player: 4, text: '-', pin: 5 } } });
   assert.deepEqual(rowsOf(5), []);

@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { effect, feature, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
+import { enterApiLevel } from '../../../src/base/api-level.ts';
+import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
 import { untilNight } from '../../support/nightly.ts';
 
 let realRuns = 0;
@@ -10,7 +13,9 @@ const letter = { player: t.player, text: t.visibleText(20) };
 const OPTIONS = { stock: [], apiLevel: 3 } as const;
 
 function office(guarantee: 'linearizable' | 'regional', { isBroken = false, more = {} } = {}) {
-  const mail = effect({ takes: { ...letter, ...more }, returns: { id: t.int }, refuses: ['full'] }, () => ({ id: ++realRuns }));
+  const mail = effect({ takes: { ...letter, ...more }, returns: { id: t.int }, refuses: ['full'] }, () => ({
+    id: ++realRuns,
+  }));
   const rows = table({ player: t.player.key, ends: t.list(t.text(40), 20) });
   const notes = (guarantee === 'regional' ? rows : rows.ownedBy('player')) as typeof rows;
   return feature(guarantee as 'regional', { mail, notes })
@@ -28,6 +33,23 @@ function office(guarantee: 'linearizable' | 'regional', { isBroken = false, more
     .queries({ ends: (context) => (context.notes.get(context.player)?.ends ?? []).toSorted() });
 }
 
+/** A fire's timer starts its effect in the zone that has the fire. */
+const beacon = feature('regional', {
+  mail: effect({ takes: { fire: t.int, text: t.text(9) }, refuses: ['full'], returns: { id: t.int } }, () => ({
+    id: ++realRuns,
+  })),
+  fires: table({ id: t.id, place: t.place, at: t.time.optional, ends: t.counter }),
+})
+  .commands({
+    light: ({ fires, now }) => fires.insert({ place: { lat: 488_566_000, lon: 23_522_000 }, at: now + 500 }).id,
+  })
+  .at('fires.at', ({ mail }, { id }) => mail.start({ fire: id, text: 'lit' }))
+  .finished('mail', ({ fires }, _outcome, { fire }) => {
+    const row = fires.get(fire);
+    return row && fires.update(fire, { ends: row.ends + 1 });
+  })
+  .queries({ ends: takes({ fire: t.int }, ({ fires }, { fire }) => fires.get(fire)?.ends) });
+
 test('each committed start has one key and one outcome, with shards, zones and a killed leader', async () => {
   const keys: string[] = [];
   const opened = Promise.withResolvers<void>();
@@ -36,21 +58,26 @@ test('each committed start has one key and one outcome, with shards, zones and a
     await opened.promise;
     return text === 'fat' ? reject('full') : { id: 7 };
   };
-  const both = world({ bank: office('linearizable'), camp: office('regional') }, OPTIONS);
-  const game = await simulate(both, { twin: true, effects: { 'bank.mail': mail, 'camp.mail': mail } });
-  const players = [await game.player('ann'), await game.player('bob')];
-  await players[0]?.position.enter({ lat: 488_566_000, lon: 23_522_000 });
+  const both = world({ bank: office('linearizable'), camp: office('regional'), beacon }, OPTIONS);
+  const game = await simulate(both, {
+    twin: true,
+    effects: { 'bank.mail': mail, 'camp.mail': mail, 'beacon.mail': mail },
+  });
+  const players = [await game.player('ann'), await game.player('bob')] as const;
+  const fire = await players[0].beacon.light().orThrow();
   const offices = players.flatMap(({ bank, camp }) => [bank, camp]);
   for (const each of offices) for (const text of ['hi', 'regretted', 'fat']) await each.post({ text });
   await game.pass('1 s');
-  assert.equal(keys.length, 8);
+  assert.equal(keys.length, 9);
   assert.equal(new Set(keys.map((key) => key.split('-').at(-1))).size, 3, 'the hub, the region and a zone');
   game.kill('leader of economy');
   await game.heal();
   await game.pass('1 s');
+  await game.merge('eu-105');
   opened.resolve();
   await game.pass('3 s');
-  assert.deepEqual([keys.length, new Set(keys).size], [16, 8]);
+  assert.deepEqual([keys.length, new Set(keys).size], [18, 9]);
+  assert.equal(await players[0].beacon.ends({ fire }).orThrow(), 1);
   for (const each of offices) assert.deepEqual(await each.ends().orThrow(), ['fat rejected', 'hi 7']);
   game.check();
 });
@@ -72,6 +99,9 @@ test('an outcome arrives once though its rule throws, and publishes remove, rena
   await game.publish(world({ vault }, OPTIONS));
   isUp = true;
   await game.pass('1 min');
+  // Only real gateways know this call.
+  const calls = (game as unknown as SimulatedGame).judged.workload.calls as Map<string, object>;
+  calls.set('events.retry', { ...calls.get('$effects.skip'), ...retryEvents, name: 'events.retry' });
   for (const _ of [1, 2]) await game.call('events.retry', { after: 0 }).orThrow();
   assert.deepEqual(await ann.bank.ends().orThrow(), ['early 3 7', 'late 3 7']);
   game.check();
@@ -97,9 +127,17 @@ test('without a stand-in, the seed answers, and the real function never runs', a
   const game = await simulate(world({ bank: office('linearizable') }, OPTIONS));
   const ann = await game.player('ann');
   await ann.bank.post({ text: 'hi' }).orThrow();
-  await game.pass('1 s');
+  await game.pass('10 s');
   assert.match(String(await ann.bank.ends().orThrow()), /^hi (\d+|rejected)$/);
   assert.equal(realRuns, 0);
+});
+
+test('a file with an effect waits until every node can load it', () => {
+  const tooNew = new Set<string>();
+  const leave = enterApiLevel(2, tooNew);
+  effect({ takes: {} }, () => {});
+  leave();
+  assert.deepEqual([...tooNew], ['effect()']);
 });
 
 test('the compiler and the loader refuse a wrong use', async () => {

@@ -8,7 +8,9 @@ import { tryEffect } from '../../../src/services/sagas/effect-try.ts';
 import { toJsonBytes } from '../../../src/world/sagas/effects.ts';
 
 const KEY = 'a-made-up-secret-key';
-const known = effect({ takes: {}, returns: { id: t.text(900) }, refuses: ['full'], secrets: ['KEY'] }, () => ({ id: '' }));
+const known = effect({ takes: {}, returns: { id: t.text(900) }, refuses: ['full'], secrets: ['KEY'] }, () => ({
+  id: '',
+}));
 
 /** Returns the log's lines and the answers. The try's time ends after one turn. */
 async function tried(run: (means: EffectTry) => unknown, environment: NodeJS.ProcessEnv = { KEY }): Promise<string> {
@@ -37,7 +39,8 @@ test('only the described fields and reasons enter the world', async () => {
   assert.match(await tried(({ secrets }) => ({ id: secrets['KEY'] })), /failed its result contains a secret/);
   assert.match(await tried(() => ({ id: 'x'.repeat(900) })), /failed an answer of 909 bytes/);
   assert.match(await tried(({ retryAfter }) => retryAfter(Number.NaN)), /failed it passed no number/);
-  for (const wrong of [undefined, 7n, { id: 7 }]) assert.match(await tried(() => wrong), /failed its result doesn't fit/);
+  for (const wrong of [undefined, 7n, { id: 7 }])
+    assert.match(await tried(() => wrong), /failed its result doesn't fit/);
 });
 
 test("the log names an error's place and status, and never its message", async () => {
@@ -49,12 +52,13 @@ test("the log names an error's place and status, and never its message", async (
 
 test('a function that hangs is aborted, and its late rejection changes nothing', async () => {
   let isAborted = false;
-  const hang = ({ signal }: EffectTry) => new Promise((_, fail) => signal.addEventListener('abort', () => fail((isAborted = true))));
+  const hang = ({ signal }: EffectTry) =>
+    new Promise((_, fail) => signal.addEventListener('abort', () => fail((isAborted = true))));
   assert.match(await tried(hang), /failed no answer in 30000 ms$/);
   assert.ok(isAborted);
 });
 
 test('no function runs without its secrets, or while effects are off', async () => {
   assert.match(await tried(() => ({ id: 'x' }), {}), /failed the leader's environment lacks KEY$/);
-  assert.equal(await tried(() => ({ id: 'x' }), { KEY, ...WITHOUT_EFFECTS }), '=> refused effects-off');
+  assert.equal(await tried(() => ({ id: 'x' }), { KEY, ...WITHOUT_EFFECTS }), '=> refused $off');
 });

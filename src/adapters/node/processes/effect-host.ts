@@ -21,7 +21,9 @@ interface HostOptions {
 }
 
 /** Returns `undefined` if the environment turns effects off. */
-export function openEffectHost({ environment = process.env, logsMessages = false }: HostOptions = {}): EffectHost | undefined {
+export function openEffectHost({ environment = process.env, logsMessages = false }: HostOptions = {}):
+  | EffectHost
+  | undefined {
   if (environment[VARIABLE] === 'off') return undefined;
   return {
     logsMessages,
