@@ -182,8 +182,7 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
     peers,
     incarnations,
     secrets: openSecrets(proofs.key),
-    effects: openEffectHost(),
-    issuers: openIssuers({ clock: systemClock }),
+    ...outsidePorts(),
     machine: machineOf(options, proofs),
     ...foldersOf({ folder: options.data, world: topology.world, logger }, plan, history),
     ...(await enginesOf({ topology, stock: setupOf(code.features)?.stock }, options, logger)),
@@ -246,6 +245,11 @@ function claimFolder(written: Topology, options: NodeOptions, parent: ParentLink
 /** Another program may start a node as its child, without keeping a world's folder. */
 function isSupervisedIn(worldFolder: string, parent: ParentLink | undefined): boolean {
   return parent !== undefined && hasFile(join(worldFolder, WORLD_FILE));
+}
+
+/** Opens the ports by which a node calls other companies' services. */
+function outsidePorts(): Pick<NodePorts, 'effects' | 'issuers'> {
+  return { effects: openEffectHost(), issuers: openIssuers({ clock: systemClock }) };
 }
 
 function startForgetting(options: NodeOptions, node: WorldNode, ports: NodePorts, files: AuditHistoryFiles): void {

@@ -55,7 +55,9 @@ export class GroupOutboxes {
     this.#setting = setting;
     this.#o = options;
     // In a copy of the past, outside steps wait for ever. An invented answer would change the data.
-    this.#outside = isSealed(setting.topology) ? () => {} : (options.outside ?? openOutside(setting.ports.clock, setting.ports));
+    this.#outside = isSealed(setting.topology)
+      ? () => {}
+      : (options.outside ?? openOutside(setting.ports.clock, setting.ports));
     this.#events = openEvents(setting, options.route).events;
     this.#to = destinationsIn(setting.topology);
     this.dispatcher = new Dispatcher(setting.ports.clock, []);

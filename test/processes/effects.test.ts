@@ -25,8 +25,16 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   const command = async (...words: string[]) => JSON.stringify(await runCommand([...words, '--data', world.folder]));
   const pids = pidsOf(await until(world, allUp));
   const { nodes } = JSON.parse(readFileSync(join(world.folder, 'topology.json'), 'utf8'));
-  const ann = await player(t, { name: 'ann', ports: nodes.map((node: { httpPort: number }) => node.httpPort) });
-  const ask = async (call: string, args: unknown = null) => valueOf(await ann.ask(call, args));
+  const calls = {
+    'rogue.stick': { kind: 'command', promise: 'regional' },
+    'rogue.run': { kind: 'command', promise: 'regional' },
+    'rogue.kinds': { kind: 'query', promise: 'regional' },
+    'shop.redeem': { kind: 'command', promise: 'linearizable' },
+  } as const;
+  const ann = await player(t, { name: 'ann', calls, ports: nodes.map((node: { httpPort: number }) => node.httpPort) });
+  // The player's next gateway has another default region.
+  const ask = async (call: string, args: unknown = null) =>
+    valueOf(await ann.ask(call, args, call.startsWith('rogue.') ? { region: 'eu' } : {}));
   const ended = (count: number) =>
     waitUntil(
       'the effects end',
@@ -48,6 +56,15 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
   process.kill(view.nodes.find(({ name }) => name === leader)?.pid ?? assert.fail('no leader'), 'SIGKILL');
   await waitUntil('the purchase is consumed', () => play.purchases.get('one')?.['consumptionState'] === 1);
   assert.partialDeepStrictEqual(await ask('holdings.mine'), { gold: 100 });
+
+  await until(world, allUp);
+  play.next.push([503]);
+  const published = await runCommand(
+    ['publish', FILE.replace(/\.ts$/, '-next.ts'), '--data', world.folder],
+    environment,
+  );
+  assert.equal(published.code, 0, published.err);
+  assert.equal(play.next.length, 1, 'the rehearsal asks no real service');
 
   await until(world, ({ troubles }) => JSON.stringify(troubles).includes("effect:1 can't finish"));
   assert.match(await command('sagas', 'effect:1'), /stuck \(the leader's environment lacks TEST_UNSET_SECRET\).*key /);

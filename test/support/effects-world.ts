@@ -21,7 +21,7 @@ const misbehave = effect(
 );
 const unset = effect({ takes: {}, secrets: ['TEST_UNSET_SECRET'] }, () => {});
 
-const rogue = feature('regional', { misbehave, unset, ends: table({ way: t.text(9).key, kind: t.text(9) }) })
+export const rogue = feature('regional', { misbehave, unset, ends: table({ way: t.text(9).key, kind: t.text(9) }) })
   .commands({
     run: takes({ way }, (context, input) => context.misbehave.start(input)),
     stick: (context) => context.unset.start({}),
