@@ -38,7 +38,7 @@ const beacon = feature('regional', {
   mail: effect({ takes: { fire: t.int, text: t.text(9) }, refuses: ['full'], returns: { id: t.int } }, () => ({
     id: ++realRuns,
   })),
-  fires: table({ id: t.id, place: t.place, at: t.time.optional, ends: t.counter }),
+  fires: table({ id: t.id, place: t.place, at: t.time.optional, ends: t.int.default(0) }),
 })
   .commands({
     light: ({ fires, now }) => fires.insert({ place: { lat: 488_566_000, lon: 23_522_000 }, at: now + 500 }).id,
