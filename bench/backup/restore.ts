@@ -20,11 +20,13 @@ const ENDING = { after: (): void => {} };
 export async function benchRestore(address: string, players: number): Promise<void> {
   const startMs = await fillBackup(address, players);
   const { timelines } = JSON.parse((await runCommand(['backup', '--list', address, '--json'])).out);
+  progress('restoring');
   const beganAtMs = performance.now();
   const world = up(ENDING, folderOf(ENDING), '--backup', address, '--port', String(await freeBasePort()));
   const urls = (await until(world, allUp)).nodes.flatMap(({ playersAt }) => playersAt ?? []);
   const goods = await goodsOf(urls, players);
   const restoreMs = performance.now() - beganAtMs;
+  progress('checking');
   prove(goods.gold > 0 && goods.items.length > 0, 'the last player has no goods');
   for (let player = 1; player < players; player += Math.ceil(players / PROBES))
     mustEqual(`the gold of player ${player}`, (await goodsOf(urls, player)).gold, goods.gold);
@@ -45,10 +47,13 @@ export async function benchRestore(address: string, players: number): Promise<vo
 async function fillBackup(address: string, players: number): Promise<number> {
   const world = await GlobalNodes.start({ basePort: await freeBasePort() });
   try {
+    progress('making accounts');
     const names = Array.from({ length: players }, (_, at) => nameOf(at + 1));
     await makeAccounts(world, names);
     await Traders.open(world, players);
+    progress('starting the regions');
     const folder = await world.startRegions();
+    progress('starting the backup');
     const beganAtMs = performance.now();
     const { code, err } = await runCommand(['backup', '--to', address, '--data', folder]);
     prove(code === 0, err);
@@ -66,6 +71,10 @@ async function goodsOf(urls: readonly string[], player: number): Promise<Holding
   } finally {
     client.close();
   }
+}
+
+function progress(text: string): void {
+  process.stderr.write(`${text}\n`);
 }
 
 function nameOf(player: number): string {

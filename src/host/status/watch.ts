@@ -65,7 +65,7 @@ export class Watch {
     this.#options = options;
     this.#readyAtMs = options.clock.monotonicMs();
     this.#sample = { atMs: this.#readyAtMs, statuses: new Map(), audits: new Map() };
-    this.#view = this.#viewNow();
+    this.#view = this.#viewNow(options.clock.wallMs());
   }
 
   /** The latest view. Reading it sends no requests. */
@@ -116,6 +116,8 @@ export class Watch {
       ? { path: '/v1/audit?fresh', answerMs: RECOUNT_MS_MAX + RECOUNT_TIMES * this.#longestCountMs }
       : { path: '/v1/audit', answerMs: ANSWER_MS_MAX };
     const answerMs = isPatient ? PATIENT_MS_MAX : ANSWER_MS_MAX;
+    // A count may take long, and the backup must not seem older for that.
+    const askedAtMs = this.#options.clock.wallMs();
     const [sample] = await Promise.all([this.#ask(audit, answerMs), this.#options.lookElsewhere?.(answerMs)]);
     const groups = topology.groups.map(({ name }) => name);
     const elections = noticed('election', this.#leaders.note(groups, sample));
@@ -126,7 +128,7 @@ export class Watch {
       this.#longestCountMs = Math.max(this.#longestCountMs, tookMs);
     }
     for (const group of groups) this.#members.set(group, this.membersOf(group) ?? this.#members.get(group) ?? []);
-    this.#view = this.#viewNow();
+    this.#view = this.#viewNow(askedAtMs);
     return [...elections, ...differences, ...noticed('promotion', this.#primaries.note(this.#view.regions))];
   }
 
@@ -157,8 +159,8 @@ export class Watch {
     return { ...this.#sample, statuses };
   }
 
-  #viewNow(): WorldView {
-    const { topology, facts, linkFaults, inHand, crowd, clock } = this.#options;
+  #viewNow(askedAtMs: number): WorldView {
+    const { topology, facts, linkFaults, inHand, crowd } = this.#options;
     const { statuses } = this.#sample;
     const running = [...statuses.values()].map(({ node }) => node);
     const known = {
@@ -166,7 +168,7 @@ export class Watch {
       membersOf: (group: string) => this.#members.get(group),
       isUp: (node: NodeId) => running.includes(node),
     };
-    const backup = this.#backup.see(topology, [...statuses.values()], clock.wallMs());
+    const backup = this.#backup.see(topology, [...statuses.values()], askedAtMs);
     return viewOf(topology, this.#sample, this.#before, {
       upMs: this.#sample.atMs - this.#readyAtMs,
       nodes: facts(),
