@@ -2,7 +2,15 @@
 //
 // `host/backup/fetch-files.ts` calls it before any node runs. Invariant: a mark stands for each missing span.
 import { utimesSync } from 'node:fs';
-import { COVERED, decodeLines, encodeLine, lineHeads, markOf, RESUMED, TRIMMED } from '../../../wire/staff/audit-log.ts';
+import {
+  COVERED,
+  decodeLines,
+  encodeLine,
+  lineHeads,
+  markOf,
+  RESUMED,
+  TRIMMED,
+} from '../../../wire/staff/audit-log.ts';
 import type { Span } from '../../../wire/staff/audit-spans.ts';
 import { makeWithParents } from '../files/process-files.ts';
 import { publishFile } from '../files/publish.ts';
