@@ -4,7 +4,7 @@ import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../../src/base/momen
 import { Random } from '../../../src/base/random.ts';
 import { worldFeatures } from '../../../src/presets/registry.ts';
 import { endOfState } from '../../../src/runtime/stored-log.ts';
-import { findCut, type WorldCut } from '../../../src/services/backup/reader.ts';
+import { findCut, listBackup, type WorldCut } from '../../../src/services/backup/reader.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { type EmptyDisks, writeDisks } from '../../../src/services/restore/write-disks.ts';
@@ -19,8 +19,15 @@ const MARGIN_MS = SKEW_MS_MAX + 300;
 const DOWN_MS = 600_000;
 const SETTLE_MS_MAX = 30_000;
 
-/** Plays a seed's world to its end, and returns the moments at which players were calling. */
-export async function playSeed(seed: number): Promise<{ readonly play: TroubledPlay; readonly moments: number[] }> {
+export interface PlayedSeed {
+  readonly seed: number;
+  readonly play: TroubledPlay;
+  /** Players were calling at these moments. */
+  readonly moments: readonly number[];
+}
+
+/** Plays a seed's world to its end. */
+export async function playSeed(seed: number): Promise<PlayedSeed> {
   const play = new TroubledPlay(seed);
   await play.play();
   const moments = [];
@@ -29,19 +36,22 @@ export async function playSeed(seed: number): Promise<{ readonly play: TroubledP
   await play.untilShipped(moments.at(-1) ?? 0);
   play.game.finish();
   play.game.end();
-  return { play, moments };
+  return { seed, play, moments };
 }
 
 /** Checks the cut of each moment, and starts a world from one. Returns how many calls that world has kept and dropped. */
-export async function restoreSeed(seed: number): Promise<{ readonly kept: number; readonly dropped: number }> {
-  const { play, moments } = await playSeed(seed);
+export async function restoreSeed(played: PlayedSeed): Promise<{ readonly kept: number; readonly dropped: number }> {
+  const { seed, play, moments } = played;
   const random = new Random(`restore ${seed}`);
-  const moment = random.pick(moments) ?? 0;
+  const spans = (await listBackup(play.bucket)).flatMap((timeline) => timeline.spans);
+  const isListed = (each: number) => spans.some(({ from, to }) => from <= each && each <= to);
+  const moment = random.pick(moments.filter(isListed)) ?? spans.at(-1)?.from ?? 0;
   const cuts = new TrueCuts(play.game.judged, byMarkers);
   const cutAt = (each: number) => findCut(play.bucket, { atMs: timeOfMoment(each) });
   for (const each of moments) {
     cuts.moveTo(each);
-    await checkShipped(await cutAt(each), cuts);
+    if (play.hasShortLogs && !isListed(each)) await assert.rejects(cutAt(each), /has a gap/);
+    else await checkShipped(await cutAt(each), cuts);
   }
   const game = await restoredGame(seed, await cutAt(moment));
   const { calls } = play.players;

@@ -30,11 +30,18 @@ const FAULT_MS_MAX = 2_000;
 /** A world without faults has each moment in its bucket after this time. */
 const SHIPPED_MS_MAX = 10_000;
 const HOUR_MS = 3_600_000;
+/** With these, nodes restart from states, and send them to each other. */
+const SHORT_LOGS: Partial<Plan> = {
+  limits: { checkpointBytesMin: 8_192, trailingEntries: 10 },
+  regions: { ...COPY_LIMITS, checkpointBytesMin: 4_096, trailingEntries: 10 },
+};
 
 export class TroubledPlay {
   readonly game: SimulatedGame;
   readonly players: NotedPlayers;
   readonly bucket = new MemoryBucket();
+  /** Nodes then forget entries within seconds. A new leader may lack unshipped ones, which leaves a gap. */
+  readonly hasShortLogs: boolean;
   /** Players call between these virtual times. */
   fromMs = 0;
   untilMs = 0;
@@ -42,13 +49,14 @@ export class TroubledPlay {
 
   constructor(seed: number) {
     const random = new Random(`backup ${seed}`);
+    this.hasShortLogs = seed % 2 === 0;
     const copy = { topology: drawTopology(random), wallMs: BEGAN_MS, digest: FIRST_CODE.digest, earlier: new Map() };
     this.game = new SimulatedGame(FIRST_CODE.features, {
       seed,
       regions: true,
       isDrawn: true,
       copy,
-      plan: drawPlan(random),
+      plan: { ...drawPlan(random), ...(this.hasShortLogs && SHORT_LOGS) },
     });
     this.players = new NotedPlayers(this.game, random.split('players'));
     this.#random = random;
@@ -168,14 +176,11 @@ function drawTopology(random: Random): Topology {
   return beganAs({ digest: FIRST_CODE.digest, world: { topology, features: worldFeatures(features) } }, topology);
 }
 
-/** Small checkpoints make nodes restart from states, and send them to each other. */
 function drawPlan(random: Random): Partial<Plan> {
   const latencyUs = random.pick([500, 5_000]) ?? 0;
   return {
     hasOneClock: false,
     isDiskAsync: random.chance(1, 2),
     network: { latencyUs, jitterUsMax: latencyUs, isWide: false, lost: 20, doubled: 20, isDatagram: true },
-    limits: { checkpointBytesMin: 8_192, trailingEntries: 10 },
-    regions: { ...COPY_LIMITS, checkpointBytesMin: 4_096, trailingEntries: 10 },
   };
 }
