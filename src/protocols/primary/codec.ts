@@ -41,7 +41,10 @@ export function encodeMessage(message: Message): Uint8Array {
   switch (message.kind) {
     case 'append':
       writePosition(writer.varint(message.attempt), message.previous);
-      writer.varint(message.last).varint(message.committed).u8(message.isSure ? 1 : 0);
+      writer
+        .varint(message.last)
+        .varint(message.committed)
+        .u8(message.isSure ? 1 : 0);
       writeStamp(writer, message.echo);
       writeEntries(writer, message.entries, message.previous.sequence);
       return writer.finish();
@@ -186,7 +189,11 @@ function readMark(reader: ByteReader): Mark {
 
 function writeStatusReport(writer: ByteWriter, at: StatusReport): void {
   writePosition(writer.varint(at.promised), at.last);
-  writer.varint(at.applied).u8(at.isBlank ? 1 : 0).varint(at.lagMs + 1).varint(at.silentMs);
+  writer
+    .varint(at.applied)
+    .u8(at.isBlank ? 1 : 0)
+    .varint(at.lagMs + 1)
+    .varint(at.silentMs);
 }
 
 function readStatusReport(reader: ByteReader): StatusReport {
