@@ -8,6 +8,8 @@ import type { ShownFeature, ShownTable } from '../wire/calls/world-description.t
 import { absentText, type FoundRows, typedValues } from '../wire/staff/row-search.ts';
 
 const EVERY_MS = 500;
+/** A copy reads a convergent table whole, so the page asks for it only once in this many turns. */
+const TURNS_PER_MERGED_READ = 20;
 /** This column shows the region or zone that has a row. */
 export const IN_LOG = 'in log';
 /** No date is later. */
@@ -47,6 +49,7 @@ export class Tables {
   #isShown = false;
   #own: readonly string[] = [];
   #isKnown = true;
+  #turns = 0;
   #data: DataTables | undefined;
 
   constructor(options: TablesOptions) {
@@ -116,7 +119,9 @@ export class Tables {
   async #turn(): Promise<void> {
     if (!this.#isKnown) await this.#describe();
     if (this.#data === undefined && this.areExpected) await this.#readData();
-    if (this.#o.isSeen()) await Promise.all([...this.#watched.keys()].map((table) => this.#read(table)));
+    const readsAll = ++this.#turns % TURNS_PER_MERGED_READ === 0;
+    const due = [...this.#watched.keys()].filter((table) => readsAll || this.#described(table)?.readBy === 'operator');
+    if (this.#o.isSeen()) await Promise.all(due.map((table) => this.#read(table)));
     if (this.#isShown) this.#timer = setTimeout(() => void this.#turn(), EVERY_MS);
   }
 
@@ -128,12 +133,16 @@ export class Tables {
     this.#o.changed();
   }
 
+  #described(table: string): ShownTable | undefined {
+    const [feature = '', name = ''] = table.split('.');
+    return this.#features.get(feature)?.tables?.[name];
+  }
+
   async #read(table: string): Promise<void> {
     const place = this.#watched.get(table);
     const answer = await this.#o.ask({ kind: 'rows', table, ...place });
     if (answer?.kind !== 'rows' || this.#watched.get(table) !== place) return;
-    const [feature = '', name = ''] = table.split('.');
-    const shown = this.#features.get(feature)?.tables?.[name];
+    const shown = this.#described(table);
     const [before, { found, outcome }] = [this.#rows.get(table), answer];
     const next = shown && (found ? foundAfter(before, found, shown) : rowsAfter(before, outcome, shown));
     if (next === undefined) return;

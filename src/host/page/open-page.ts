@@ -32,6 +32,9 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import { readHead } from '../../wire/page/story.ts';
 import { FIND_ROWS, type FoundRows } from '../../wire/staff/row-search.ts';
+import type { WorldDescription } from '../../wire/calls/world-description.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
+import { isForClients, namedCalls } from '../../world/named-calls.ts';
 
 const LINE_BYTES_MAX: number = 64 * 1024 * 1024;
 const OPERATOR_KEY_FILE = 'operator.key';
@@ -130,7 +133,10 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
   if (typeof question !== 'object' || question === null) return undefined;
   const { kind, table, region, where, after }: Readonly<Record<string, unknown>> = { ...question };
   if (kind === 'describe')
-    return readDescription(world()).then((described) => ({ kind: 'described', world: described }));
+    return readDescription(world()).then((described) => ({
+      kind: 'described',
+      world: described && withAllTables(described, world()),
+    }));
   if (kind === 'data-tables') return Promise.resolve(dataTablesOf(world()));
   if (kind !== 'rows' || typeof table !== 'string') return undefined;
   const args = JSON.stringify({ of: table, where, after, hidden: true });
@@ -140,6 +146,17 @@ function answerTables(question: unknown, { world, clock }: TablesSource): Promis
     const found = outcome.value as FoundRows;
     return { kind: 'rows', outcome: { ...outcome, value: found.rows.map(({ row }) => row) }, found };
   });
+}
+
+/** Gateways describe only the features that players can reach. Staff need the tables of the others too. */
+function withAllTables(described: WorldDescription, world: World): WorldDescription {
+  const unlisted = studioFeatures(featuresNow(world))
+    .filter((feature) => !namedCalls([feature]).some(isForClients))
+    .map(
+      ({ name, promise: guarantee, shownTables: tables = {} }) =>
+        [name, { guarantee, tables, calls: {}, pushes: {} }] as const,
+    );
+  return { ...described, features: { ...Object.fromEntries(unlisted), ...described.features } };
 }
 
 // `bluemarble replay`: the page with a story in it and no world behind it, until Ctrl-C.

@@ -15,6 +15,7 @@ import { sagasIn } from '../status/audits.ts';
 import { leaderStatus, type Sample } from '../status/view.ts';
 import { zoneTiles } from '../status/zone-view.ts';
 import { centresOf } from '../faults/wan.ts';
+import { studioFeatures } from '../../world/stock-mark.ts';
 
 /** Where players are is no feature of a log, and waits all the same when nobody holds a region. */
 const POSITIONS: FeatureFacts = { name: 'position', promise: 'ephemeral', isOwn: false };
@@ -62,10 +63,12 @@ function zoneFactsOf(topology: Topology): Pick<WorldFacts, 'zones'> {
   };
 }
 
-/** Those that players can ask something, each once. */
+/** Lists the features that players can ask something, and those of the studio that have tables. */
 function featuresOf(topology: Topology, { all, own }: WorldFeatures): readonly FeatureFacts[] {
   const asked = playerCallsOf(topology, all);
   const promises = new Map(asked.map(({ feature }) => [feature.name, feature.promise]));
+  for (const { name, promise, shownTables = {} } of studioFeatures(own))
+    if (Object.keys(shownTables).length > 0) promises.set(name, promise);
   return [...promises].map(([name, promise]) => {
     return { name, promise, isOwn: own.some((feature) => feature.name === name) };
   });

@@ -51,7 +51,10 @@ export function landRows(logs: readonly OpenedLog[], name: string): void {
     const { feature, state } = part;
     if (feature.promise === 'regional') {
       const kept = [...(zones?.kept ?? [])].flatMap(({ rows }) => rows);
-      for (const { feature: of, table, key, bytes } of [...kept, ...lettersTo(log, logs, letterPiece).flatMap(rowsIn)]) {
+      for (const { feature: of, table, key, bytes } of [
+        ...kept,
+        ...lettersTo(log, logs, letterPiece).flatMap(rowsIn),
+      ]) {
         const why = of === name ? feature.zoning?.put(state, { table, key, bytes }) : undefined;
         if (why !== undefined) throw new InvalidInputError(why);
         feature.undoLog?.(state).commit();

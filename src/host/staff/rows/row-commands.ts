@@ -84,7 +84,11 @@ export async function correctRow(
 }
 
 /** Returns the call that corrects a found row. */
-export function correctionOf(of: string, { log, row }: Pick<FoundRow, 'log' | 'row'>, set: RowValues | null): OperatorsCall & { readonly region: string } {
+export function correctionOf(
+  of: string,
+  { log, row }: Pick<FoundRow, 'log' | 'row'>,
+  set: RowValues | null,
+): OperatorsCall & { readonly region: string } {
   const [feature, table] = of.split('.');
   return { call: `${feature}.${CORRECT}`, args: { table, was: row, set }, region: log };
 }

@@ -71,16 +71,23 @@ export class TableRestore {
     const [newColumns, lostColumns] = [[...past.newColumns], [...past.lostColumns]];
     const shown = Object.fromEntries(lists.map(([kind, some]) => [kind, some.map((row) => this.#shown(row))]));
     const counts = lists.map(([kind, { length }]) => `${length.toLocaleString('en')} ${kind}`);
-    printResult(terminal, isJson, { preview, atMs: scope.atMs, ...shown, erased, isMoving: this.#isMoving, newColumns, lostColumns }, [
-      `${scope.table} as of ${this.#at}: ${counts.join(', ')}.`,
-      ...lists.flatMap(([kind, some]) => this.#lines(kind, some)),
-      ...this.#notes(erased),
-      ...newColumns.map((name) => `The column ${name} is newer. Rows keep its value, and added rows get its default.`),
-      ...lostColumns.map((name) => `The column ${name} no longer exists, so its values don't come back.`),
-      preview === null
-        ? 'There is nothing to restore.'
-        : `Nothing is done yet. To do it, run: bluemarble rows restore ${scope.table} --do ${preview} --why "…"`,
-    ]);
+    printResult(
+      terminal,
+      isJson,
+      { preview, atMs: scope.atMs, ...shown, erased, isMoving: this.#isMoving, newColumns, lostColumns },
+      [
+        `${scope.table} as of ${this.#at}: ${counts.join(', ')}.`,
+        ...lists.flatMap(([kind, some]) => this.#lines(kind, some)),
+        ...this.#notes(erased),
+        ...newColumns.map(
+          (name) => `The column ${name} is newer. Rows keep its value, and added rows get its default.`,
+        ),
+        ...lostColumns.map((name) => `The column ${name} no longer exists, so its values don't come back.`),
+        preview === null
+          ? 'There is nothing to restore.'
+          : `Nothing is done yet. To do it, run: bluemarble rows restore ${scope.table} --do ${preview} --why "…"`,
+      ],
+    );
     return 0;
   }
 
@@ -170,7 +177,9 @@ export class TableRestore {
   #notes(erased: number): readonly string[] {
     return [
       ...(erased === 0 ? [] : [`This leaves out ${count(erased, 'row')} with erased players.`]),
-      ...(this.#isMoving ? ['Rows were moving between logs. After the restore, a new preview shows any that it missed.'] : []),
+      ...(this.#isMoving
+        ? ['Rows were moving between logs. After the restore, a new preview shows any that it missed.']
+        : []),
     ];
   }
 
