@@ -17,7 +17,7 @@ export function correctable(parts: Parts, plans: Correctable['plans']): Correcta
 }
 
 /** Why it can't be changed so, in a sentence; `undefined` if it can. */
-function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: Correction): string | undefined {
+export function editFaultIn(parts: Parts, { table: name, before, set, nowMs }: Correction): string | undefined {
   const table = tableIn(parts, name);
   if (table === undefined) return `there is no table ${name}`;
   // What stands there now is compared with it. So a column that is left out could have any value.

@@ -32,7 +32,7 @@ import { countedAgainstLimits, playersIn, shownArgsOf } from './amounts.ts';
 import { type CallerKey, ProvenKeys, readCallerKey } from './caller-key.ts';
 import { Looks } from './looks.ts';
 import { isForPrograms, leastRole, mayMake, OPERATOR, rightOf, roleToLook, withRight } from './permissions.ts';
-import type { RowCalls } from './row-calls.ts';
+import { type RowCalls, withoutHiddenColumns } from './row-calls.ts';
 import { explained, faultIn, refused, whyNot } from './refusals.ts';
 import { readKey, type ServiceKey } from './service-key.ts';
 import { StaffCalls, type StaffCallsOptions } from './staff-calls.ts';
@@ -409,7 +409,7 @@ export class OutsideCalls {
       return refused('bad-arguments', `these rows name over ${PLAYERS_MAX} players. Split the call`);
     const players = await this.#recordedPlayers(rest.players, call.name);
     if (players.kind !== 'done') return players;
-    const shownArgs = shownArgsOf(asked.args);
+    const shownArgs = shownArgsOf(withoutHiddenColumns(call, asked.args));
     const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX;
     const wanted = {
       ...rest,

@@ -22,11 +22,14 @@ import {
   findRows,
   type LogRows,
   RESTORE,
+  type RestoredRow,
   type RowCorrection,
   type RowSearch,
   type RowsRestore,
 } from '../../wire/staff/row-search.ts';
 import { searchTable } from './table-search.ts';
+import { readableBy } from '../../wire/personal-marks.ts';
+import { NOBODY } from '../../world/rows/row-filter.ts';
 
 export interface RowCallsOptions {
   readonly topology: Pick<Topology, 'groups' | 'regions'>;
@@ -107,7 +110,7 @@ export class RowCalls {
 
   /** Whom corrected rows are about; `undefined` for all other calls. */
   playersIn({ name, feature: called }: GroupCall, args: unknown): readonly number[] | undefined {
-    if (name.endsWith(`.${CORRECT}`) || name.endsWith(`.${RESTORE}`)) {
+    if (changesRows(name)) {
       const given = args as RowCorrection | RowsRestore;
       const rows = ('rows' in given ? given.rows : [given]).flatMap(({ was, set }) => [was ?? {}, set ?? {}]);
       const feature = called as Partial<Correctable>;
@@ -124,6 +127,24 @@ export class RowCalls {
       ),
     ];
   }
+}
+
+/** Returns a call's arguments for its record. Players can export that record, so it has no hidden column. */
+export function withoutHiddenColumns({ name, feature }: GroupCall, args: unknown): unknown {
+  if (!changesRows(name)) return args;
+  const given = args as RowCorrection | RowsRestore;
+  const marks = (feature as Partial<Correctable>).plans?.get(given.table)?.personal ?? {};
+  // A long record is cut, so the new values come first.
+  const shown = ({ was, set }: Pick<RestoredRow, 'was' | 'set'>) => ({
+    set: set && readableBy(marks, set, NOBODY),
+    was: was && readableBy(marks, was, NOBODY),
+  });
+  if (!name.endsWith(RESTORE)) return { table: given.table, ...shown(given as RowCorrection) };
+  return { ...given, rows: (given as RowsRestore).rows.map(shown) };
+}
+
+function changesRows(call: string): boolean {
+  return call.endsWith(`.${CORRECT}`) || call.endsWith(`.${RESTORE}`);
 }
 
 function faultOf(features: readonly Feature[], of: string, correction: Omit<Correction, 'table'>): string | undefined {

@@ -14,7 +14,7 @@ import { required } from '../tables/inner-values.ts';
 import { type Fields, keysOf, type Plan } from '../tables/plan.ts';
 
 /** No row belongs to this player, so they may read no withheld column. */
-const NOBODY = -1;
+export const NOBODY = -1;
 
 export function holdsText(form: Form): boolean {
   return ['text', 'word'].includes(required(form).kind);

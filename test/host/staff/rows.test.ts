@@ -112,6 +112,9 @@ test('staff find, correct and restore rows without naming a log', async (t) => {
     assert.deepEqual(rowsIn(await find('farm.scores', ['player=2'])), [{ player: 2, season: 0, points: 5 }]);
     assert.match((await find('farm.scores', ['note=x'])).err, /hidden column/);
     assert.equal(rowsIn(await find('farm.scores', ['player=2'], { hidden: true }))[0].note, '');
+    const { staffCall } = await set('farm.scores', ['player=2'], ['note=cheats', 'points=6']);
+    const [{ shownArgs }] = rowsIn(await find('staff.calls', [`staffCall=${staffCall}`]));
+    assert.deepEqual(JSON.parse(shownArgs).set, { points: 6 });
   });
 });
 

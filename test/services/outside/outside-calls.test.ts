@@ -180,7 +180,7 @@ test('rows are found and corrected only once all nodes of an upgraded world know
     ask: () => assert.fail('no log is asked'),
     serve: () => assert.fail('no log is asked'),
   };
-  const rows = new RowCalls({ topology: { groups: [] }, features: () => [], clock });
+  const rows = new RowCalls({ topology: { groups: [], regions: [] }, features: () => [], clock });
   const outside = new OutsideCalls({
     guard: new RewindGuard({ calls, clock }),
     calls,
