@@ -3,13 +3,15 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { connect } from '../../src/client/index.ts';
 import { timeText } from '../../src/host/past-time.ts';
 import { withBackupAt } from '../../src/host/backup/past-world.ts';
-import { findWorld } from '../../src/host/world-folder.ts';
+import { findWorld, nodeCommand } from '../../src/host/world-folder.ts';
 import { listBackup } from '../../src/services/backup/reader.ts';
 import { northOfEdge } from '../support/edge-world.ts';
 import type harvestWorld from '../support/harvest-world.ts';
@@ -17,7 +19,7 @@ import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
 import { PROGRAM } from '../support/program.ts';
-import { allUp, end, pidsOf, until, type Up } from '../support/real-world.ts';
+import { allUp, end, order, pidsOf, until, type Up } from '../support/real-world.ts';
 import { RunbookCommands } from '../support/runbook-commands.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
@@ -37,6 +39,9 @@ class Studio {
   readonly bucket: string;
   /** Replaces the runbook's examples. */
   readonly names: Record<string, string>;
+  /** Counts the outside calls of all worlds. */
+  rings = 0;
+  #bell = '';
   readonly #t: TestContext;
 
   constructor(t: TestContext) {
@@ -46,12 +51,19 @@ class Studio {
     this.names = { 's3://my-bucket/my-game': this.bucket };
   }
 
+  async openBell(): Promise<void> {
+    const server = createServer((_request, response) => response.end(String(++this.rings))).listen(0, '127.0.0.1');
+    this.#t.after(() => server.close().closeAllConnections());
+    await once(server, 'listening');
+    this.#bell = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
   words(command: string): readonly string[] {
     return this.runbook.words(command, this.names);
   }
 
   start(words: readonly string[], folder = '.bluemarble'): Up {
-    const env = { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) };
+    const env = { ...process.env, BELL: this.#bell, BLUEMARBLE_LAUNCHER: String(process.pid) };
     const child = spawn(process.execPath, [...PROGRAM, ...words], {
       cwd: this.project,
       env,
@@ -73,7 +85,10 @@ class Studio {
   }
 
   async player(world: Up, name: string) {
-    const me = await connect<typeof harvestWorld>(urlOf(portOf(world)), patient).enter({ name, password: 'long enough' });
+    const me = await connect<typeof harvestWorld>(urlOf(portOf(world)), patient).enter({
+      name,
+      password: 'long enough',
+    });
     this.#t.after(() => me.session.close());
     return me;
   }
@@ -131,6 +146,7 @@ async function assertRestored(studio: Studio, world: Up, harvests: number): Prom
   await until(world, allUp);
   const ann = await studio.player(world, 'ann');
   assert.equal(await ann.cards.of({ owner: 2 }).orThrow(), '-');
+  await ann.bell.pull().orThrow();
   const mottoes = async (player: string) =>
     (await studio.run(['export', player, '--why', 'a test', '--data', world.folder])).match(/\w+ was here/g) ?? [];
   assert.deepEqual(await mottoes('2'), []);
@@ -146,7 +162,7 @@ async function lookAtCopy(studio: Studio, live: Up): Promise<void> {
   assert.notDeepEqual(ofCopy, ofLive);
   await until(copy, ({ troubles }) => troubles.some(({ about }) => about === 'copy'));
   assert.equal(await end(copy, 'SIGTERM'), 0, await copy.out);
-  assert.equal(existsSync(copy.folder), false);
+  assert.deepEqual([existsSync(copy.folder), studio.rings], [false, 0]);
   assert.equal((await withBackupAt(studio.bucket, listBackup)).length, 1);
 }
 
@@ -195,11 +211,25 @@ async function goBackWholly(studio: Studio): Promise<Up> {
   await end(killed, 'SIGKILL');
   const first = studio.start(words, 'restored');
   await assertRestored(studio, first, 2);
+  await waitUntil('the restored world calls outside', () => studio.rings > 0);
   assert.equal(await end(first, 'SIGTERM'), 0, await first.out);
   assert.match(await studio.run(['up', '--backup', studio.bucket, '--data', 'restored'], 2), /has a world already/);
   const again = studio.start(words, 'restored');
   await assertRestored(studio, again, 3);
+  await assertOldNodeRefused(studio, again);
   return again;
+}
+
+/** The old node has the same ID, address and `world.key` as the new one. */
+async function assertOldNodeRefused(studio: Studio, world: Up): Promise<void> {
+  await order(world, { kind: 'kill', nodes: ['eu-2'] });
+  const old = studio.start(nodeCommand(findWorld(join(studio.project, '.bluemarble')) ?? assert.fail(), 'eu-2'));
+  const logs = [world.folder + '/node-1', old.folder + '/eu-2'].map((folder) => `${folder}/log.jsonl`);
+  await waitUntil('the old node is refused', () =>
+    logs.some((log) => readFileSync(log, 'utf8').includes('from another restore')),
+  );
+  await end(old, 'SIGKILL');
+  await order(world, { kind: 'restart', nodes: ['eu-2'] });
 }
 
 async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
@@ -213,16 +243,25 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
   await assertRestored(studio, back, 4);
   const history = await studio.run(['audit', 'player', '1', '--data', 'restored']);
   assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
+  await studio.run(['backup', 'once', '--data', 'restored']);
   // The exit code says that all goods add up, and that all copies agree.
   assert.equal(await end(back, 'SIGTERM'), 0, await back.out);
 }
 
 test('the runbook takes a bad publish back, and brings a lost world back', { skip: untilNight }, async (t) => {
   const studio = new Studio(t);
+  await studio.openBell();
   const live = await playUntilBadPublish(studio);
   await lookAtCopy(studio, live);
   await repair(studio, live);
   await assertRefusals(studio);
   await loseAllDisks(studio, await goBackWholly(studio));
   assert.deepEqual(studio.runbook.unused, []);
+  // A world from a one-time copy must stay out of the real world's bucket.
+  assert.match(
+    await studio.run(['up', '--backup', 'once', '--data', 'staging', '--for', '5s']),
+    /NO continuous backup/,
+  );
+  assert.equal(findWorld(join(studio.project, 'staging'))?.topology.backup, undefined);
+  assert.equal((await withBackupAt(studio.bucket, listBackup)).length, 3);
 });

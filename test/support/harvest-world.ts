@@ -1,11 +1,13 @@
 // A game with data in homes, a zone and the CRDT store, for tests that go back in time. Tests copy this file.
-import { feature, holdings, reject, t, table, takes, world } from 'bluemarble';
+import { effect, feature, holdings, reject, t, table, takes, world } from 'bluemarble';
 
 const motto = { motto: t.visibleText(40) };
 
 const farm = feature('linearizable', {
   holdings,
-  crops: table({ player: t.player.key, harvests: t.counter }).ownedBy('player').checkedBy(() => undefined),
+  crops: table({ player: t.player.key, harvests: t.counter })
+    .ownedBy('player')
+    .checkedBy(() => undefined),
 })
   .commands({
     harvest: takes({ fields: t.int(1, 9) }, ({ holdings, crops, player }, { fields }) => {
@@ -25,4 +27,9 @@ const cards = feature('convergent', { cards: table({ player: t.player.key, ...mo
   .commands({ write: takes(motto, ({ cards, player }, card) => void cards.put({ player, ...card })) })
   .queries({ of: takes({ owner: t.player }, ({ cards }, { owner }) => cards.get(owner)?.motto ?? '') });
 
-export default world({ farm, signs, cards }, { stock: [], apiLevel: 3 });
+const ring = effect({ takes: {}, secrets: ['BELL'] }, async (_input, { secrets }) => void (await fetch(secrets.BELL)));
+const bell = feature('linearizable', { ring })
+  .commands({ pull: (state) => void state.ring.start({}) })
+  .finished('ring', () => {});
+
+export default world({ farm, bell, signs, cards }, { stock: [], apiLevel: 3 });
