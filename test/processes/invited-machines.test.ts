@@ -1,15 +1,22 @@
 // A world goes from one machine to three while it's played. Each machine is a network namespace.
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync } from 'node:fs';
-import { test } from 'node:test';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { InvitedWorld, isSound, OUTSIDE, WORLD } from '../support/invited-world.ts';
+import { InvitedWorld, isSound, OUTSIDE, talliesOf, WORLD } from '../support/invited-world.ts';
+import { isOfRules } from '../../src/services/open-rules.ts';
+import { S3_ENV, withS3 } from '../support/s3-server.ts';
+import { studioFolder } from '../support/studio-folder.ts';
 import { whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { pidsOf } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-const BOTS = fileURLToPath(new URL('../../examples/quest/bots/main.ts', import.meta.url));
+const QUEST = fileURLToPath(new URL('../../examples/quest', import.meta.url));
+const BOTS = `${QUEST}/bots/main.ts`;
+const LOST_MS_MAX = 10_000;
+// The machines' processes inherit it.
+Object.assign(process.env, S3_ENV);
 const skip = untilNight || whyNoMachines();
 
 test('quest goes from one machine to three, loses the first one, and gets a replacement', { skip }, async (t) => {
@@ -34,6 +41,14 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
   assert.equal(pidsOf(spread)[0], pidsOf(before)[0], 'the first node has not restarted');
   await world.until(1, ({ regions }) => regions.some(({ players = 0 }) => players >= 12));
 
+  // The first node must now compare its rules with the others, although it has started without them.
+  const project = studioFolder(t);
+  const source = readFileSync(WORLD, 'utf8').replaceAll('../../examples/', './');
+  cpSync(QUEST, `${project}/quest`, { recursive: true });
+  writeFileSync(`${project}/world.ts`, source.replace('grouped, nearby,', "grouped, news: feature('linearizable', {}), nearby,"));
+  await world.run(2, 'publish', `${project}/world.ts`, '--no-tests', '--no-simulation');
+  await world.until(1, ({ troubles }) => !troubles.some(isOfRules));
+
   const urls = [1, 2, 3, 4].map((machine) => `ws://${hostOf(machine)}:7480`);
   const far = await world.play(OUTSIDE, 'far', ...urls);
   const alive = await world.attempt(2, 'invite', hostOf(4), '--replace', hostOf(1));
@@ -55,7 +70,41 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
   // The lost machine's folder still has its authority, which opens nothing any more.
   world.machines.join(1);
   assert.match((await world.attempt(1, 'status')).err, /No machine of the world answers/);
+
+  await t.test('it loses all three disks, returns from S3, and spreads again', withS3, (part) => loseAllDisks(part, world, urls));
 });
+
+async function loseAllDisks(t: TestContext, world: InvitedWorld, urls: readonly string[]): Promise<void> {
+  const { hostOf } = world.machines;
+  const bucket = await world.machines.play(OUTSIDE, 's3-program.ts', hostOf(OUTSIDE));
+  t.after(() => bucket.finish());
+  const player = await world.play(OUTSIDE, 'last', ...urls.slice(1));
+  await world.run(3, 'backup', '--to', bucket.first);
+  // A backup that has only its first moment must fail below.
+  const { upMs } = await world.until(2, isSound);
+  await world.until(2, (view) => view.upMs > upMs + 1.5 * LOST_MS_MAX);
+  const crashedAtMs = Date.now();
+  await Promise.all([2, 3, 4].map((machine) => world.crash(machine)));
+  for (const machine of [1, 2, 3, 4]) rmSync(world.folderOf(machine), { recursive: true, maxRetries: 5 });
+
+  world.up(1, '--backup', bucket.first, '--players-port', '7480');
+  const confirmed = await talliesOf(player);
+  const { holdings } = await world.until(1, isSound);
+  assert.ok(holdings !== undefined && holdings.items.counted >= 12, "the bots' goods are back");
+  const back = await talliesOf(await world.play(1, 'last', 'ws://127.0.0.1:7480'));
+  for (const [counter, [next]] of Map.groupBy(back, (tally) => tally.counter)) {
+    const counted = confirmed.filter((tally) => tally.counter === counter && typeof tally.result === 'number');
+    const kept = Number(next?.result) - 1;
+    const lostMs = crashedAtMs - (counted[kept]?.atMs ?? crashedAtMs);
+    t.diagnostic(`${counter} has ${kept} of ${counted.length} confirmed calls, and has lost ${lostMs} ms of play`);
+    assert.ok(kept > 0 && kept <= counted.length + 1 && lostMs <= LOST_MS_MAX);
+  }
+
+  const [second = [], third = []] = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
+  world.up(2, ...second);
+  world.up(3, ...third);
+  await world.settledOn(1, 2, 3);
+}
 
 test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {
   const world = new InvitedWorld(t);

@@ -7,6 +7,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { replaceWorldKeys, worldKeysBelow } from '../../adapters/node/keys/world-key.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, noWorld } from '../ask.ts';
+import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
 import { callOrReport, worldIn } from './calls.ts';
 import { printResult } from '../lines.ts';
 import { toType } from '../refusals.ts';
@@ -40,17 +41,18 @@ export async function replaceKey({ folder, certs, isJson }: KeyReplacement, term
   const whole = certs === undefined ? files : wholeKeyFiles(certs);
   const all = certs === undefined ? files : [...files, `${certs}/${GATEWAY_KEY_FILE}`];
   replaceWorldKeys(all, (file) => whole.includes(file));
-  const next =
-    certs === undefined
-      ? `Start the world with ${toType('up', folder)}.`
-      : `Stop the world with \`bluemarble down --all\`, copy each machine's ${KEY_FILE} into its data folder, and start it.`;
+  const start = `Start the world with ${toType('up', folder)}.`;
+  const isInvited = certs === undefined && findWorld(folder)?.here !== undefined;
+  const copied = isInvited ? "this file into each other machine's" : `each machine's ${KEY_FILE} into its`;
+  const copy = `Stop the world with \`bluemarble down --all\`, copy ${copied} data folder, and start it.`;
+  const next = certs === undefined && !isInvited ? start : copy;
   printResult(terminal, isJson, { files }, [...files.map((file) => `${file} is new.`), next, ...AFTERWARDS]);
 }
 
 async function keyOfStoppedWorld(folder: string): Promise<string> {
   const world = findWorld(folder);
   if (world === undefined) throw new StartError(noWorld(folder));
-  if (world.here !== undefined) {
+  if (world.here !== undefined && !hasMachineAuthority(folder)) {
     throw new StartError(
       'This world runs on several machines, and all need the same key. Name the folder that `bluemarble certs` made: ' +
         '`bluemarble replace-key --certs keys`.',
