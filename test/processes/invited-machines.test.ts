@@ -7,7 +7,7 @@ import { InvitedWorld, isSound, OUTSIDE, talliesOf, WORLD } from '../support/inv
 import { isOfRules } from '../../src/services/open-rules.ts';
 import { S3_ENV, withS3 } from '../support/s3-server.ts';
 import { studioFolder } from '../support/studio-folder.ts';
-import { whyNoMachines } from '../support/machines.ts';
+import { type Playing, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { pidsOf } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -19,7 +19,8 @@ const LOST_MS_MAX = 10_000;
 Object.assign(process.env, S3_ENV);
 const skip = untilNight || whyNoMachines();
 
-test('quest goes from one machine to three, loses the first one, and gets a replacement', { skip }, async (t) => {
+/** Takes quest with its bots from one machine to three. No call may fail meanwhile. */
+async function questOnThree(t: TestContext): Promise<InvitedWorld> {
   const world = new InvitedWorld(t);
   const { hostOf } = world.machines;
   world.up(1, '--world', WORLD, '--topology', 'small', '--players-port', '7480', '--bots', BOTS);
@@ -41,11 +42,20 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
   assert.equal(pidsOf(spread)[0], pidsOf(before)[0], 'the first node has not restarted');
   await world.until(1, ({ regions }) => regions.some(({ players = 0 }) => players >= 12));
 
+  return world;
+}
+
+test('quest goes from one machine to three, loses the first one, and gets a replacement', { skip }, async (t) => {
+  const world = await questOnThree(t);
+  const { hostOf } = world.machines;
   // The first node must now compare its rules with the others, although it has started without them.
   const project = studioFolder(t);
   const source = readFileSync(WORLD, 'utf8').replaceAll('../../examples/', './');
   cpSync(QUEST, `${project}/quest`, { recursive: true });
-  writeFileSync(`${project}/world.ts`, source.replace('grouped, nearby,', "grouped, news: feature('linearizable', {}), nearby,"));
+  writeFileSync(
+    `${project}/world.ts`,
+    source.replace('grouped, nearby,', "grouped, news: feature('linearizable', {}), nearby,"),
+  );
   await world.run(2, 'publish', `${project}/world.ts`, '--no-tests', '--no-simulation');
   await world.until(1, ({ troubles }) => !troubles.some(isOfRules));
 
@@ -63,29 +73,30 @@ test('quest goes from one machine to three, loses the first one, and gets a repl
   );
   await world.run(3, 'who', '1');
   const [fourth = []] = await world.invite(2, hostOf(4), '--replace', hostOf(1));
-  world.up(4, ...fourth, '--bots', BOTS);
+  world.up(4, ...fourth);
   await world.settledOn(2, 3, 4);
   await world.finish(far, 'the loss of the first machine', ['grouped']);
 
   // The lost machine's folder still has its authority, which opens nothing any more.
   world.machines.join(1);
   assert.match((await world.attempt(1, 'status')).err, /No machine of the world answers/);
-
-  await t.test('it loses all three disks, returns from S3, and spreads again', withS3, (part) => loseAllDisks(part, world, urls));
 });
 
-async function loseAllDisks(t: TestContext, world: InvitedWorld, urls: readonly string[]): Promise<void> {
+test('quest loses all three disks, returns from S3, and spreads again', { skip: skip || withS3.skip }, async (t) => {
+  let bucket: Playing | undefined = undefined;
+  // This must run before the machines are taken down.
+  t.after(() => bucket?.finish());
+  const world = await questOnThree(t);
   const { hostOf } = world.machines;
-  const bucket = await world.machines.play(OUTSIDE, 's3-program.ts', hostOf(OUTSIDE));
-  t.after(() => bucket.finish());
-  const player = await world.play(OUTSIDE, 'last', ...urls.slice(1));
+  bucket = await world.machines.play(OUTSIDE, 's3-program.ts', hostOf(OUTSIDE));
+  const player = await world.play(OUTSIDE, 'last', `ws://${hostOf(2)}:7480`);
   await world.run(3, 'backup', '--to', bucket.first);
   // A backup that has only its first moment must fail below.
   const { upMs } = await world.until(2, isSound);
   await world.until(2, (view) => view.upMs > upMs + 1.5 * LOST_MS_MAX);
   const crashedAtMs = Date.now();
-  await Promise.all([2, 3, 4].map((machine) => world.crash(machine)));
-  for (const machine of [1, 2, 3, 4]) rmSync(world.folderOf(machine), { recursive: true, maxRetries: 5 });
+  await Promise.all([1, 2, 3].map((machine) => world.crash(machine)));
+  for (const machine of [1, 2, 3]) rmSync(world.folderOf(machine), { recursive: true, maxRetries: 5 });
 
   world.up(1, '--backup', bucket.first, '--players-port', '7480');
   const confirmed = await talliesOf(player);
@@ -104,7 +115,7 @@ async function loseAllDisks(t: TestContext, world: InvitedWorld, urls: readonly 
   world.up(2, ...second);
   world.up(3, ...third);
   await world.settledOn(1, 2, 3);
-}
+});
 
 test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {
   const world = new InvitedWorld(t);
