@@ -78,6 +78,7 @@ const HOST_FOLDERS = [
   'staff/undo',
   'staff/rows',
   'page',
+  'deploy',
   'load',
 ];
 

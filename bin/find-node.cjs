@@ -119,7 +119,9 @@ function spawnNpm(words, options, node) {
   if (/^np[mx](-cli)?\.c?js$/.test(path.basename(script))) {
     return childProcess.spawnSync(node || process.env.npm_node_execpath || process.execPath, [script].concat(words), options);
   }
-  return childProcess.spawnSync('npm', words, Object.assign({ shell: process.platform === 'win32' }, options));
+  if (process.platform !== 'win32') return childProcess.spawnSync('npm', words, options);
+  // There npm is a batch file, and its shell splits paths at spaces.
+  return childProcess.spawnSync('npm "' + words.join('" "') + '"', Object.assign({ shell: true }, options));
 }
 
 function readJson(file) {

@@ -2,11 +2,13 @@
 #
 #   docker build -t bluemarble:0.2.0 -f Dockerfile ..
 #   bluemarble certs --topology topology.json
-#   docker compose up --detach
+#   KEYS_OWNER=$(id -u) docker compose up --detach
 #
 # Stop it with `docker compose stop`. After `bluemarble down`, Docker starts the containers again.
 x-node: &node
   image: bluemarble:0.2.0
+  # Only the owner can read the keys. Folders that an earlier image has written belong to root.
+  user: ${KEYS_OWNER:-0}
   # Unlike `on-failure`, this also starts the containers after Docker or the machine has restarted.
   restart: unless-stopped
   stop_grace_period: 30s

@@ -8,6 +8,8 @@ import test from 'node:test';
 import { parseAllDocuments } from 'yaml';
 
 import { CERTS_FOLDER } from '../src/adapters/node/keys/certificates.ts';
+import { kubernetesManifest } from '../src/host/deploy/kubernetes.ts';
+import { nginxLocations } from '../src/host/deploy/nginx.ts';
 import { topologyFaults } from '../src/host/topology-file.ts';
 import { withChange } from '../src/services/changes/changes.ts';
 import { OPERATOR_PORT, parseTopology, seedTopology } from '../src/services/topology/topology.ts';
@@ -109,7 +111,7 @@ test('a gateway of Kubernetes has a certificate, joins nodes of the world, and g
   assert.equal(spec.replicas, 0, 'the first gateway changes the topology, so the operator must ask for it');
   const [{ args, ports }] = spec.template.spec.containers;
   const option = (flag: string): string => args[args.indexOf(flag) + 1];
-  const added = wordsAfter('bluemarble certs').at(-1)?.split(',') ?? [];
+  const added = wordsAfter('npx bluemarble certs').at(-1)?.split(',') ?? [];
   const pods = Array.from({ length: 32 }, (_, at) => `gateway-${at}`);
   assert.deepEqual(
     added,
@@ -156,20 +158,33 @@ test('Kubernetes runs the image of this version, which the commands at the top b
   assert.match(read('kubernetes.yaml'), /Kubernetes 1\.25 or later/);
 });
 
-test("Kubernetes serves players at port 443, and links their certificate into each region node's folder", () => {
+test("Kubernetes serves players at port 443, and copies their certificate into each region node's folder", () => {
   const documents = documentsIn('kubernetes.yaml');
   const { ports } = documents.find(({ spec }) => spec.type === 'LoadBalancer').spec;
   assert.deepEqual(ports, [{ name: 'players', port: 443, targetPort: 'players' }]);
   const pod = documents.find(({ kind, metadata }) => kind === 'StatefulSet' && metadata.name === 'region').spec.template
     .spec;
   const isPlayers = ({ name }: { name: string }): boolean => name === 'players';
-  const { mountPath } = pod.containers[0].volumeMounts.find(isPlayers);
+  const { mountPath } = pod.initContainers[0].volumeMounts.find(isPlayers);
   for (const end of ['crt', 'key']) {
     assert.ok(
-      pod.initContainers[0].args[0].includes(`ln -sf ${mountPath}/tls.${end} /data/${CERTS_FOLDER}/players.${end}`),
+      pod.initContainers[0].args[0].includes(`put ${mountPath}/tls.${end} /data/${CERTS_FOLDER}/players.${end}`),
     );
   }
   assert.ok(read('kubernetes.yaml').includes(`create secret tls ${pod.volumes.find(isPlayers).secret.secretName} `));
+});
+
+test("the manifest and the manual's nginx block are those of `bluemarble deploy`", () => {
+  assert.equal(read('kubernetes.yaml'), kubernetesManifest({ topology, image: `registry.example/${IMAGE}` }));
+  assert.ok(read('../docs/operate/security.md').includes(nginxLocations('127.0.0.1:7408')));
+});
+
+test("no pod runs as root, and no node's container sees the keys of other nodes", () => {
+  for (const pod of documentsIn('kubernetes.yaml').flatMap(({ spec }) => spec.template?.spec ?? [])) {
+    assert.equal(pod.securityContext.runAsNonRoot, true);
+    assert.match(read('Dockerfile'), new RegExp(`^USER ${pod.securityContext.runAsUser}:`, 'm'));
+    assert.doesNotMatch(JSON.stringify(pod.containers[0].volumeMounts), /keys/);
+  }
 });
 
 test('systemd starts a machine again after every failure, also one that only a change or the next seconds mend', () => {

@@ -79,6 +79,7 @@ function targetOf(words) {
 /**
  * npm prepares a package after `npm ci`, and before the first `npx bluemarble`. In a clone both are in vain: whatever
  * starts the program builds what it needs. Who installs from this folder, or from git, needs it built.
+ * pnpm's `npm install` in its clone looks like a contributor's. It then runs the script `prepack`, which builds.
  */
 function isPreparedLater() {
   const isByHand = /^run/.test(process.env.npm_command || 'run');

@@ -2,14 +2,17 @@
 //
 // `npm run pack` puts the archive into the root; `bluemarble new` and the test of the package put it elsewhere. The private
 // root stays as it is: what is published is staged in a folder of its own, with a manifest of its own.
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { buildAll } from './build.ts';
 import { publishedManifest } from './published-manifest.ts';
 
 const ROOT: string = join(import.meta.dirname, '..');
+const { runNpm } = createRequire(import.meta.url)('../bin/find-node.cjs') as {
+  readonly runNpm: (words: readonly string[], folder: string) => string | undefined;
+};
 
 /** Returns the path of the archive, which it leaves in `folder`. Throws when a step fails. */
 export async function packInto(folder: string): Promise<string> {
@@ -22,22 +25,12 @@ export async function packInto(folder: string): Promise<string> {
     }
     writeFileSync(join(stage, 'package.json'), JSON.stringify(manifest, undefined, 2));
     await buildAll(join(stage, 'dist'));
-    run('npm', ['pack', '--silent', '--pack-destination', folder], stage);
+    const hindrance = runNpm(['pack', '--pack-destination', folder], stage);
+    if (hindrance !== undefined) throw new Error(`npm pack failed: ${hindrance}`);
     return join(folder, `${manifest.name}-${manifest.version}.tgz`);
   } finally {
     rmSync(stage, { recursive: true, force: true });
   }
-}
-
-function run(file: string, words: readonly string[], folder: string): void {
-  const result = spawnSync(file, words, {
-    cwd: folder,
-    encoding: 'utf8',
-    shell: process.platform === 'win32',
-  });
-  if (result.status === 0) return;
-  const said = result.error?.message ?? `${result.stdout}${result.stderr}`;
-  throw new Error(`${file} ${words[0]} failed:\n${said}`);
 }
 
 if (import.meta.main) console.log(await packInto(resolve(process.argv[2] ?? ROOT)));

@@ -2,8 +2,18 @@
 groups:
   - name: bluemarble
     rules:
+      - alert: NoNodes
+        expr: (count(up{job="bluemarble"}) or vector(0)) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: 'No node answers at the addresses in prometheus.yaml.'
+          runbook: docs/operate/runbook.md#a-node-doesnt-run
       - alert: NodeDown
-        expr: up{job="bluemarble"} == 0
+        # Prometheus keeps the last list of a drained node. So leaders say which nodes count, and without them all do.
+        expr: >-
+          (up{job="bluemarble"} and on (instance) label_replace(bluemarble_topology_node, "instance", "$1", "node", "(.+)")
+          or up{job="bluemarble"} unless on () bluemarble_topology_node) == 0
         for: 30s
         labels: { severity: critical }
         annotations:

@@ -6,6 +6,7 @@ import { Command, Help } from 'commander';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { banCommands } from './ban-commands.ts';
 import { chaosCommand } from './chaos.ts';
+import { deployCommand } from './deploy-command.ts';
 import { devCommand } from './dev.ts';
 import { erasureCommands } from './erasure-commands.ts';
 import { archiveCommand, enginesCommand, moveLogCommand } from './engines.ts';
@@ -72,6 +73,7 @@ export function makeProgram(script: string, first?: string): Command {
   downCommand(program);
   featureCommands(program);
   program.commandsGroup('To operate a world:');
+  deployCommand(program);
   topologyCommand(program);
   inviteCommand(program);
   certsCommand(program);

@@ -3,6 +3,7 @@
 // `run.ts` answers the control socket with it, the CLI's commands ask. Questions come from outside: a
 // malformed one gets a sentence, never an exception.
 import { NAMED_API_LEVEL, NEWEST_API_LEVEL } from '../base/api-level.ts';
+import { canPauseProcesses } from '../adapters/node/processes/children.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { InvalidInputError } from '../base/errors.ts';
 import type { Clock } from '../runtime/ports.ts';
@@ -193,6 +194,7 @@ async function act(nodeControl: NodeControl, action: NodeAction): Promise<Deed> 
         ? reported(true, `(process ${pid}) is killed. To start it again, run \`bluemarble restart ${name}\``)
         : reported(false, 'was not running');
     case 'pause':
+      if (!canPauseProcesses()) return reported(false, "can't be paused on Windows: use WSL 2");
       return (await nodeControl.pause())
         ? reported(true, `(process ${pid}) is paused`)
         : reported(false, `can't be paused, because it is ${condition}`);

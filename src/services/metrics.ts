@@ -51,9 +51,15 @@ export function metricsText(status: NodeStatus, topology: Topology): string {
     labels: { node: name(standing.node) },
     subject: standing,
   }));
+  const listed = groups.some(({ role }) => role === 'leader') ? topology.nodes : [];
   return expositionText([
     ...nodeFamilies(status),
     ...groupFamilies(groups, name),
+    ...families(
+      'gauge',
+      [LISTED],
+      listed.map((subject) => ({ labels: { node: subject.name }, subject })),
+    ),
     ...copyFamilies(copies, name),
     ...(store === undefined ? [] : storeFamilies(store, name)),
     ...families('gauge', SPACE_GAUGES, inRegions(spaces)),
@@ -72,6 +78,8 @@ export function metricsText(status: NodeStatus, topology: Topology): string {
 }
 
 const INFO: Row<NodeStatus> = ['bluemarble_node_info', 'Always 1; the labels say which node this is.', () => 1];
+
+const LISTED: Row<unknown> = ['bluemarble_topology_node', 'Always 1, for each node of the world.', () => 1];
 
 function nodeFamilies(status: NodeStatus): readonly MetricFamily[] {
   const { name, kind, world, version } = status;
@@ -429,6 +437,7 @@ export const METRICS: readonly ListedMetrics[] = [
   { reportedBy: 'each member of a group', labels: ['group', 'role'], metrics: [GROUP_ROLE] },
   { reportedBy: 'each member of a group', labels: ['group'], metrics: [...GROUP_GAUGES, ...GROUP_COUNTERS] },
   { reportedBy: 'the leader of a group', labels: ['group', 'member'], metrics: MEMBER_GAUGES },
+  { reportedBy: 'the leader of a group', labels: ['node'], metrics: [LISTED] },
   { reportedBy: 'each copy of a region', labels: ['region', 'role'], metrics: [COPY_ROLE] },
   { reportedBy: 'each copy of a region', labels: ['region'], metrics: COPY_GAUGES },
   { reportedBy: 'the primary of a region', labels: ['region', 'copy'], metrics: PLACE_GAUGES },

@@ -8,10 +8,11 @@ import { parse } from 'yaml';
 
 import { parseTopology } from '../../src/services/topology/topology.ts';
 import type { WorldView } from '../../src/wire/status/world-view.ts';
+import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { openMachines, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
 import { Pods } from '../support/pods.ts';
-import { allUp, end, until, type Up } from '../support/real-world.ts';
+import { allUp, end, pidsOf, until, type Up } from '../support/real-world.ts';
 
 const DEPLOY = join(import.meta.dirname, '../../deploy');
 
@@ -110,6 +111,32 @@ test(
     await gatewaysAre();
     assert.equal(await pods.logInAt('region-0'), ann);
     const down = await pods.machines.run(1, 'down', '--all', '--data', join(pods.machines.folder, 'keys/operator'));
+    assert.equal(down.code, 0, down.err);
+  },
+);
+
+test(
+  "a project's pods run its game, and take renewed certificates without a restart",
+  { skip: whyNoMachines() || untilNight },
+  async (t) => {
+    const project = linkedProject(t);
+    const written = deploy(project, 'kubernetes', '--image', 'registry.example/my-game:1');
+    assert.equal(written.status, 0, written.stderr);
+    const names = ['node-0', 'node-1', 'node-2'];
+    const pods = new Pods(t, [...names, 'gateway-0'], join(project, 'deploy'));
+    await pods.makeSecrets('--days', '2');
+    const [world] = names.map((name) => pods.start(name));
+    assert.ok(world !== undefined);
+    const endsSoon = (view: WorldView) => / ends on /.test(JSON.stringify(view));
+    const before = await until(world, (view) => allUp(view) && endsSoon(view));
+    assert.match(readFileSync(join(world.folder, 'topology.json'), 'utf8'), /"waves"/);
+
+    await pods.makeSecrets();
+    const after = await until(world, (view) => allUp(view) && !endsSoon(view));
+    assert.deepEqual(pidsOf(after), pidsOf(before));
+    pods.start('gateway-0');
+    assert.equal(await pods.logInAt('gateway-0'), await pods.logInAt('node-1'));
+    const down = await pods.machines.run(1, 'down', '--all', '--data', world.folder);
     assert.equal(down.code, 0, down.err);
   },
 );

@@ -26,7 +26,6 @@ const ROOT = join(import.meta.dirname, '../..');
 const ENGINES = join(CSHARP, 'tests/engines');
 const UNITY = join(ENGINES, 'UnityEngine.cs');
 const SAMPLE = join(UNITY_PACKAGE, 'Samples~/Walk');
-const BROWSER_SOCKET = join(UNITY_PACKAGE, 'Runtime/Sockets/BrowserSocket.cs');
 const IN_UNITY = '-define:UNITY_5_3_OR_NEWER';
 const IN_WEBGL = `${IN_UNITY};UNITY_WEBGL`;
 const IMPORT = /\[DllImport\("__Internal"\)\]\s+private static extern (int|void) (\w+)\((.*)\);/g;
@@ -73,7 +72,7 @@ function scratch(t: Ending, name: string, content = ''): string {
   return file;
 }
 
-async function openJslib(t: TestContext): Promise<{ page: Page; call: CallJslib }> {
+async function openJslib(t: TestContext, address = 'about:blank'): Promise<{ page: Page; call: CallJslib }> {
   const page = await (await sharedBrowser()).newPage();
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(String(error)));
@@ -81,6 +80,7 @@ async function openJslib(t: TestContext): Promise<{ page: Page; call: CallJslib 
     await page.close();
     assert.deepEqual(errors, []);
   });
+  await page.goto(address);
   return { page, call: await linkJslib(page) };
 }
 
@@ -316,20 +316,23 @@ test(
   'the WebGL build plays through Chromium, and resumes after a hidden tab and a dead gateway',
   { skip: withoutMono || withoutBrowser },
   async (t) => {
-    const bridged = read(BROWSER_SOCKET)
-      .replace('using System.Runtime.InteropServices;', '')
-      .replace(IMPORT, (_all, type: string, name: string, parameters: string) => {
-        return `private static ${type} ${name}(${parameters}) => Browser.Call("${name}", ${parameters.replace(/[\w[\]]+ (\w+)/g, '$1')});`;
-      });
+    const bridged = (file: string) =>
+      read(file)
+        .replace('using System.Runtime.InteropServices;', '')
+        .replace(IMPORT, (_all, type: string, name: string, parameters: string) => {
+          return `private static ${type} ${name}(${parameters}) => Browser.Call("${name}", ${parameters.replace(/[\w[\]]+ (\w+)/g, '$1')});`;
+        });
     const sources = [
-      ...librarySources().filter((file) => file !== BROWSER_SOCKET),
-      scratch(t, 'Bridged.cs', bridged),
+      ...librarySources().map((file, at) =>
+        read(file).includes('[DllImport') ? scratch(t, `Bridged${at}.cs`, bridged(file)) : file,
+      ),
       UNITY,
       join(ENGINES, 'PlayWebGl.cs'),
     ];
     const program = await compileCSharp(t, 'webgl.exe', sources, IN_WEBGL);
-    const { page, call } = await openJslib(t);
     const { world, basePort } = await sharedWorld();
+    // Only a page with an address has localStorage.
+    const { page, call } = await openJslib(t, `http://127.0.0.1:${basePort + EAST}/healthz`);
     const annsGateway = async (): Promise<string | undefined> => {
       const urls = await page.evaluate<string[]>('Object.values(state.sockets).flatMap(({ web }) => web?.url ?? [])');
       return urls.map((url) => url.replace('?lists=1', '')).find((url) => url !== urlOf(basePort + EAST));
@@ -362,6 +365,8 @@ test(
     }
     assert.equal(await errors, '');
     assert.deepEqual(shown, [
+      'another path: True',
+      'forgotten: True',
       'text: bad-arguments, True',
       'binary: bob sees ann move',
       'hide: {"gold":995}',

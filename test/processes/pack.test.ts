@@ -148,6 +148,19 @@ test('what npm installs from git is built, and brings no Node', { skip: untilNig
   );
 });
 
+test('what pnpm installs from git is built, too', { skip: untilNight || !existsSync(join(root, '.git')) }, () => {
+  const project = mkdtempSync(join(user, 'pnpm-'));
+  const address = `git+${pathToFileURL(root)}#${run('git', '-C', root, 'rev-parse', 'HEAD').trim()}`;
+  writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(project, 'pnpm-workspace.yaml'), `allowBuilds: { "bluemarble@${address}": true }`);
+  run('npx', '--yes', 'pnpm@12', '--dir', project, 'add', address);
+  cpSync(join(root, 'bin/new-game'), join(project, 'game'), { recursive: true });
+  assert.match(
+    run(join(project, 'node_modules/.bin/bluemarble'), 'topology', '--world', join(project, 'game/world.ts')),
+    /"waves"/,
+  );
+});
+
 for (const name of ['bluemarble', 'bluemarble/client', 'bluemarble/raft', 'bluemarble/feature', 'bluemarble/test']) {
   test(`${name} can be imported where types are not stripped`, () => {
     const program = `console.log(Object.keys(await import('${name}')).length > 0)`;

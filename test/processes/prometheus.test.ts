@@ -9,7 +9,7 @@ import { freeBasePort } from '../support/free-base-port.ts';
 import { alerts, MONITORING, panelQueries } from '../support/monitoring-files.ts';
 import { untilNight } from '../support/nightly.ts';
 import { runCommand } from '../support/program.ts';
-import { allUp, end, folderOf, order, until, upSmall } from '../support/real-world.ts';
+import { allUp, end, folderOf, order, until, up } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 const isMissing = spawnSync('prometheus', ['--version']).status !== 0;
@@ -28,12 +28,17 @@ interface Reply {
   };
 }
 
-async function startPrometheus(t: TestContext, nodePort: number) {
+async function startPrometheus(t: TestContext, basePort: number) {
   const folder = folderOf(t);
   cpSync(MONITORING, folder, { recursive: true });
   const file = join(folder, 'prometheus.yaml');
-  writeFileSync(file, readFileSync(file, 'utf8').replace(':7401', `:${nodePort}`).replaceAll('10s', '1s'));
-  const address = `127.0.0.1:${await freeBasePort()}`;
+  writeFileSync(
+    file,
+    readFileSync(file, 'utf8')
+      .replaceAll(/:740(\d)/g, (_, at) => `:${basePort + Number(at)}`)
+      .replaceAll('10s', '1s'),
+  );
+  const address = `127.0.0.1:${basePort + 90}`;
   const words = [`--config.file=${file}`, `--storage.tsdb.path=${folder}/data`, `--web.listen-address=${address}`];
   const server = spawn('prometheus', words, { stdio: 'ignore' });
   t.after(() => server.kill('SIGKILL'));
@@ -47,27 +52,45 @@ async function startPrometheus(t: TestContext, nodePort: number) {
   };
 }
 
-test('every shipped query has samples, a new node is found, and a dead one raises its alert', { skip }, async (t) => {
-  const { world, basePort } = await upSmall(t, '--players', '10');
-  await until(world, allUp);
-  const ask = await startPrometheus(t, basePort + 1);
-  const samples = async (query: string) => (await ask('query', { query }))?.result ?? [];
-  const added = await runCommand(['node', 'add', 'gate', '--kind', 'gateway', '--data', world.folder]);
-  assert.equal(added.code, 0, added.err);
-  assert.equal((await runCommand(['backup', '--to', folderOf(t), '--data', world.folder])).code, 0);
-  await waitUntil('Prometheus reads the new node', async () => (await samples('up{instance="gate"} == 1')).length > 0);
-  for (const query of [...panelQueries, ...alerts.map(({ expr }) => measured(expr))]) {
-    await waitUntil(`${query} has samples`, async () => (await samples(query)).some(({ value }) => value[1] !== 'NaN'));
-  }
-  const loaded = await ask('rules');
-  assert.deepEqual(
-    loaded?.groups[0]?.rules.map(({ name, health }) => [name, health]),
-    alerts.map(({ alert }) => [alert, 'ok']),
-  );
+test(
+  'Prometheus follows a world from before its start through a drain, and every query has samples',
+  { skip },
+  async (t) => {
+    const basePort = await freeBasePort();
+    const ask = await startPrometheus(t, basePort);
+    const raised = async () =>
+      (await ask('alerts'))?.alerts.map(({ annotations }) => annotations.summary).join('\n') ?? '';
+    await waitUntil('NoNodes is raised', async () => (await raised()).includes('No node answers'));
+    const world = up(t, folderOf(t), '--topology', 'small', '--port', `${basePort}`, '--players', '10');
+    const change = async (...words: string[]) => {
+      const { code, err } = await runCommand([...words, '--data', world.folder]);
+      assert.equal(code, 0, err);
+    };
+    await until(world, allUp);
+    const samples = async (query: string) => (await ask('query', { query }))?.result ?? [];
+    await change('node', 'add', 'node-4', '--kind', 'combined');
+    await waitUntil('all four nodes are read once', async () => (await samples('up == 1')).length === 4);
+    await change('node', 'drain', 'node-1');
+    await change('node', 'add', 'gate', '--kind', 'gateway');
+    await change('backup', '--to', folderOf(t));
+    await waitUntil(
+      'Prometheus reads the new node',
+      async () => (await samples('up{instance="gate"} == 1')).length > 0,
+    );
+    for (const query of [...panelQueries, ...alerts.map(({ expr }) => measured(expr))]) {
+      await waitUntil(`${query} has samples`, async () =>
+        (await samples(query)).some(({ value }) => value[1] !== 'NaN'),
+      );
+    }
+    const loaded = await ask('rules');
+    assert.deepEqual(
+      loaded?.groups[0]?.rules.map(({ name, health }) => [name, health]),
+      alerts.map(({ alert }) => [alert, 'ok']),
+    );
 
-  await order(world, { kind: 'kill', nodes: ['gate'] });
-  await waitUntil('NodeDown names the node', async () =>
-    (await ask('alerts'))?.alerts.some(({ annotations }) => annotations.summary === "gate doesn't answer."),
-  );
-  await end(world, 'SIGINT');
-});
+    await order(world, { kind: 'kill', nodes: ['gate'] });
+    await waitUntil('NodeDown names the node', async () => (await raised()).includes("gate doesn't answer."));
+    assert.doesNotMatch(await raised(), /node-1 doesn't answer|No node answers/);
+    await end(world, 'SIGINT');
+  },
+);

@@ -6,7 +6,7 @@
 // Invariants: nodes stand still for no longer than `HOLD_MS_MAX`, whoever dies meanwhile; a cut counts only if they stood
 // still all the time, which `release` returns.
 import { fileHasher } from '../../adapters/node/code/shared-files.ts';
-import { signalProcess } from '../../adapters/node/processes/children.ts';
+import { canPauseProcesses, signalProcess } from '../../adapters/node/processes/children.ts';
 import { type CutFile, cutFolders, readPiece } from '../../adapters/node/files/backup-files.ts';
 import { guardPaused } from '../../adapters/node/processes/pause-guard.ts';
 import { namesIn, removeFolder } from '../../adapters/node/files/process-files.ts';
@@ -121,6 +121,7 @@ export class BackupPart {
     const there = namesIn(folder);
     // A node that an operator has paused stands still already, and must stay so.
     const pids = facts().flatMap(({ pid, condition }) => (pid === undefined || condition === 'paused' ? [] : pid));
+    if (pids.length > 0 && !canPauseProcesses()) return refused("Windows can't pause the nodes: use `backup --to`");
     const dismissGuard = guardPaused(pids);
     for (const pid of pids) signalProcess(pid, 'SIGSTOP');
     const sinceMs = clock.monotonicMs();

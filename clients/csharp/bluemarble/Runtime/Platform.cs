@@ -41,7 +41,11 @@ namespace BlueMarble
 #if UNITY_5_3_OR_NEWER
         public static string DeviceName() => UnityEngine.Application.platform.ToString();
 
+#if UNITY_WEBGL && !UNITY_EDITOR
+        public static IDeviceStore DeviceStore() => new BrowserStore(new PlayerPrefsStore(), "bluemarble.player/" + UnityEngine.Application.companyName + "/" + UnityEngine.Application.productName);
+#else
         public static IDeviceStore DeviceStore() => new PlayerPrefsStore();
+#endif
 
         private sealed class PlayerPrefsStore : IDeviceStore
         {

@@ -30,6 +30,14 @@ internal static class PlayWebGl
     private static void Main(string[] words)
     {
         int patienceMs = int.Parse(words[0]);
+        // An older build stored its guest only in PlayerPrefs. A build at another path finds those empty.
+        string stored = new string('ü', 100);
+        UnityEngine.PlayerPrefs.SetString("bluemarble.player", stored);
+        Platform.DeviceStore().Read();
+        UnityEngine.PlayerPrefs.DeleteAll();
+        Show("another path: " + (Platform.DeviceStore().Read() == stored));
+        Platform.DeviceStore().Write("");
+        Show("forgotten: " + (Platform.DeviceStore().Read() == ""));
         // Bob's twin replaces him only at the same gateway, so each client stays with its own addresses.
         var patient = new ClientOptions { DeadlineMs = patienceMs, UnavailableMs = patienceMs, FindGateways = false };
         Client ann = new Client(patient, words[1], words[2]), bob = new Client(patient, words[3]), twin = new Client(patient, words[3]);

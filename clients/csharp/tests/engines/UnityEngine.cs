@@ -64,6 +64,10 @@ namespace UnityEngine
     {
         public static bool runInBackground { get; set; }
 
+        public static string companyName => "Größe";
+
+        public static string productName => "Game";
+
         public static RuntimePlatform platform => RuntimePlatform.WebGLPlayer;
     }
 
@@ -96,6 +100,8 @@ namespace UnityEngine
         private static readonly Dictionary<string, string> Texts = new Dictionary<string, string>();
 
         public static string GetString(string key) => Texts.TryGetValue(key, out string text) ? text : "";
+
+        public static void DeleteAll() => Texts.Clear();
 
         public static void SetString(string key, string value) => Texts[key] = value;
 

@@ -158,7 +158,9 @@ function failuresIn(text: string): string {
  * compiler couldn't write them, or was stopped.
  */
 export async function declaredTypes(project: Project, text: string, signal?: AbortSignal): Promise<string | undefined> {
-  const folder = mkdtempSync(join(tmpdir(), 'bluemarble-types-'));
+  // The compiler needs one root for all sources. On Windows, the temporary folder may be on another drive.
+  const isSameDrive = parse(tmpdir()).root.toLowerCase() === parse(project.settings).root.toLowerCase();
+  const folder = mkdtempSync(join(isSameDrive ? tmpdir() : dirname(project.settings), '.bluemarble-types-'));
   try {
     writeFileSync(join(folder, NAME), text);
     writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(settingsFor(project)));

@@ -142,7 +142,7 @@ function launch(start: ChildStart, listener: ChildListener): Child {
     pid: child.pid,
     signal: (signal) => {
       if (signal === 'SIGSTOP' && child.pid !== undefined) unguard = guardPaused([child.pid]);
-      child.kill(signal);
+      child.kill(knownSignal(signal));
       if (signal === 'SIGCONT') unguard();
     },
     notify: (message) => {
@@ -205,10 +205,20 @@ export function openParentLink(): ParentLink | undefined {
   };
 }
 
+/** Windows has no signals that pause a process. */
+export function canPauseProcesses(): boolean {
+  return process.platform !== 'win32';
+}
+
+/** Node throws for a signal that the system lacks. Signal 0 only checks that the process exists. */
+function knownSignal(signal: ChildSignal): ChildSignal | 0 {
+  return signal === 'SIGCONT' && !canPauseProcesses() ? 0 : signal;
+}
+
 /** Signals a process that is no child of this one. False when there is no such process of ours any more. */
 export function signalProcess(pid: number, signal: ChildSignal): boolean {
   try {
-    return process.kill(pid, signal);
+    return process.kill(pid, knownSignal(signal));
   } catch (cause) {
     if (cause instanceof Error && 'code' in cause) return false;
     throw cause;

@@ -1,4 +1,4 @@
-// The browser's WebSocket for Unity's WebGL builds. `BrowserSocket.cs` polls it, and nothing here calls C#.
+// The browser's WebSocket and localStorage for Unity's WebGL builds. `BrowserSocket.cs` and `BrowserStore.cs` call it, and nothing here calls C#.
 //
 // Unity accepts only ES5. Emscripten copies each function as text, so they share state only through `$BlueMarbleSockets`.
 // Invariants: no function throws, and none keeps a view of the heap, which is replaced when it grows.
@@ -38,6 +38,30 @@ mergeInto(LibraryManager.library, {
     // A copy, because `send` and `decode` refuse the shared heap of a build with threads. Pointers above 2 GiB arrive negative.
     read: function (pointer, length) {
       return HEAPU8.slice(pointer >>> 0, (pointer >>> 0) + length);
+    }
+  },
+
+  // The array begins with a name. Its stored text replaces it, if there is room. Returns that text's length.
+  BlueMarbleLoad__deps: ['$BlueMarbleSockets'],
+  BlueMarbleLoad: function (bytes, nameLength, room) {
+    try {
+      var text = new TextEncoder().encode(localStorage.getItem(new TextDecoder().decode(BlueMarbleSockets.read(bytes, nameLength))) || '');
+      if (text.length <= room) HEAPU8.set(text, bytes >>> 0);
+      return text.length;
+    } catch (error) {
+      // A browser may deny storage to a game in a frame.
+      return 0;
+    }
+  },
+
+  // The array has a name, a line end and the text.
+  BlueMarbleStore__deps: ['$BlueMarbleSockets'],
+  BlueMarbleStore: function (bytes, length) {
+    var lines = new TextDecoder().decode(BlueMarbleSockets.read(bytes, length)).split('\n');
+    try {
+      localStorage.setItem(lines[0], lines.slice(1).join('\n'));
+    } catch (error) {
+      console.warn('BlueMarble: the browser refused localStorage, so only a build at this path remembers the player.');
     }
   },
 

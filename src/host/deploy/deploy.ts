@@ -1,0 +1,72 @@
+// `bluemarble deploy` writes the files that run a studio's game on its servers. It starts and sends nothing.
+import { secretFolders, writeProjectFile } from '../../adapters/node/files/deploy-files.ts';
+import { readTextFile } from '../../adapters/node/files/text-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import type { Terminal } from '../../adapters/node/terminal.ts';
+import { printResult } from '../lines.ts';
+import { printTopology } from '../topology-file.ts';
+import { dockerfile, dockerignore } from './dockerfile.ts';
+import { kubernetesManifest, podTopology } from './kubernetes.ts';
+import { nginxSite } from './nginx.ts';
+import { OUT, type Project, type ProjectPlaces, readProject } from './project.ts';
+import { systemdUnit } from './systemd.ts';
+
+export type DeployTarget = 'docker' | 'systemd' | 'nginx' | 'kubernetes';
+
+export interface DeployOptions extends ProjectPlaces {
+  readonly targets: readonly DeployTarget[];
+  readonly domain: string | undefined;
+  readonly image: string | undefined;
+  readonly isForced: boolean;
+  readonly isJson: boolean;
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+/** Throws `StartError` before it writes anything, if the project needs a change or a file would lose its edits. */
+export async function writeDeployment(options: DeployOptions, terminal: Terminal): Promise<void> {
+  const { folder, targets, isForced, isJson } = options;
+  const project = await readProject(options);
+  const texts = new Map(targets.flatMap((target) => Object.entries(textsOf(target, project, options))));
+  const files = [...texts].map(([name, text]) => {
+    const file = `${OUT}/${name}`;
+    const found = readTextFile(`${folder}/${file}`)?.replaceAll('\r\n', '\n');
+    return { file, text, state: found === undefined ? 'written' : found === text ? 'unchanged' : 'replaced' };
+  });
+  const differing = files.filter(({ state }) => state === 'replaced').map(({ file }) => file);
+  if (differing.length > 0 && !isForced) {
+    throw new StartError(
+      `Nothing was written, because it would change ${differing.join(', ')}. Commit your edits, and add --force.`,
+    );
+  }
+  for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
+  printResult(terminal, isJson, { name: project.name, files: files.map(({ file, state }) => ({ file, state })) }, [
+    ...files.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
+    'The files begin with the commands that use them.',
+    ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
+  ]);
+}
+
+function textsOf(target: DeployTarget, project: Project, options: DeployOptions): Texts {
+  const { folder, domain, image } = options;
+  switch (target) {
+    case 'docker': {
+      const ignored = dockerignore(readTextFile(`${folder}/.dockerignore`) ?? '', secretFolders(folder));
+      return { Dockerfile: dockerfile(project), 'Dockerfile.dockerignore': ignored };
+    }
+    case 'systemd':
+      return { [`${project.name}.service`]: systemdUnit(project) };
+    case 'nginx':
+      if (domain === undefined) throw new StartError('nginx needs the name that players call: add --domain NAME.');
+      return { 'nginx.conf': nginxSite(project, domain) };
+    case 'kubernetes': {
+      if (image === undefined) throw new StartError('Kubernetes needs an image: add --image REGISTRY/NAME:TAG.');
+      const topology = podTopology(project.topology);
+      return {
+        ...textsOf('docker', project, options),
+        'kubernetes.yaml': kubernetesManifest({ topology, image, worldFile: project.worldFile }),
+        'topology.json': printTopology(topology, project.features),
+      };
+    }
+  }
+}

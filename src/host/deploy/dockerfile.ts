@@ -1,0 +1,48 @@
+// Writes the Dockerfile of a game, and the list of files that stay out of its image.
+import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
+
+/** Node's images give this number to the user `node`. Kubernetes can check only a number. */
+export const IMAGE_USER = 1_000;
+
+export function dockerfile(project: Project): string {
+  const { name, worldFile, install, needsGit } = project;
+  return `# Builds the servers of ${name}. In the project's folder:
+#
+#   docker build -t ${name} -f ${OUT}/Dockerfile .
+#   docker run --detach --name ${name} --init --restart unless-stopped --stop-timeout 30 \\
+#     --network host --volume ${name}:/data ${name}
+#   docker exec ${name} bluemarble status --data /data
+#
+# The world listens on 127.0.0.1:${PLAYERS_PORT} of the host, for a proxy: run \`bluemarble deploy nginx\`.
+# Pass secrets with --env-file. To publish changed features, build again, and run:
+#
+#   docker run --rm --network host --pid container:${name} --volume ${name}:/data ${name} publish ${worldFile} --data /data
+FROM node:26${needsGit ? '' : '-slim'} AS packages
+WORKDIR /game
+COPY . .
+RUN ${install}
+RUN rm -f .npmrc && chmod -R a+rX,go-w .
+
+FROM node:26-slim
+WORKDIR /game
+COPY --from=packages /game /game
+RUN install -d -m 700 -o ${IMAGE_USER} -g ${IMAGE_USER} /data
+ENV PATH=/game/node_modules/.bin:$PATH
+USER ${IMAGE_USER}:${IMAGE_USER}
+VOLUME /data
+ENTRYPOINT ["bluemarble"]
+CMD ${JSON.stringify(upWords(project, '/data'))}
+`;
+}
+
+/**
+ * Docker reads this file in place of the project's `.dockerignore`, so it begins with that text. `secrets` lists the
+ * project's folders that hold worlds, backups or keys.
+ */
+export function dockerignore(own: string, secrets: readonly string[]): string {
+  const patterns = ['.git', '**/node_modules', '**/.bluemarble*', '**/.env*', '**/*.env', '**/*.key', '**/privkey.pem'];
+  const folders = new Set([`${OUT}/keys`, ...secrets.map((folder) => folder.replaceAll(/[^\w./ -]/gu, '?'))]);
+  const kept = own.replaceAll('\r\n', '\n').trim();
+  const lines = [kept, '# These hold secrets, or are installed again.', ...patterns, ...folders];
+  return `${lines.join('\n').trim()}\n`;
+}

@@ -1,0 +1,118 @@
+// Reads the facts of a studio's project that its deployment files depend on.
+import { hasFile, readGivenJson } from '../../adapters/node/files/process-files.ts';
+import { StartError } from '../../adapters/node/start-error.ts';
+import { firstTopology } from '../../presets/world-topology.ts';
+import type { Topology } from '../../services/topology/topology.ts';
+import type { TopologyName } from '../../wire/topology/topology-names.ts';
+import type { Feature } from '../../world/feature.ts';
+import { readWorldFile } from '../code/world-file.ts';
+import { withKeptTopologies } from '../logged-topology.ts';
+import { findWorld } from '../world-folder.ts';
+import { neededPackages } from './packages.ts';
+
+/** The deployment files go into this folder of the project. */
+export const OUT = 'deploy';
+/** Players connect at this port, and at the next ones if a machine has several gateways. */
+export const PLAYERS_PORT = 7_480;
+/** Such a path means the same in a shell, a unit, a Dockerfile and YAML. */
+const PLAIN_PATH = /^\w[\w.-]*(?:\/\w[\w.-]*)*$/;
+/** Linux allows 32 characters in a user's name. */
+const NAME_LENGTH_MAX = 31;
+
+/** Each package manager installs exactly the locked packages. */
+const MANAGERS = [
+  { lock: 'package-lock.json', add: 'npm install --save-prod', install: 'npm ci --omit=dev' },
+  { lock: 'pnpm-lock.yaml', add: 'pnpm add --save-prod', install: 'npx --yes pnpm install --prod --frozen-lockfile' },
+  { lock: 'yarn.lock', add: 'yarn add', install: 'npx --yes yarn@1 install --production --frozen-lockfile' },
+] as const;
+
+export interface ProjectPlaces {
+  readonly folder: string;
+  /** The path begins at `folder`, and has slashes. */
+  readonly worldFile: string;
+  /** A world in this folder shows which external services the game uses. */
+  readonly data: string;
+  readonly topologyName: TopologyName | undefined;
+}
+
+export interface Project {
+  /** It can name a user, a unit, an image and a world. */
+  readonly name: string;
+  readonly worldFile: string;
+  readonly topologyName: TopologyName | undefined;
+  /** A new world of this game has this topology. */
+  readonly topology: Topology;
+  /** This command installs the servers' packages. */
+  readonly install: string;
+  readonly needsGit: boolean;
+  readonly hasS3: boolean;
+  readonly features: readonly Feature[];
+}
+
+interface Manifest {
+  readonly name?: unknown;
+  readonly dependencies?: Readonly<Record<string, unknown>>;
+}
+
+/** Throws `StartError` if the project wouldn't start on a server. */
+export async function readProject({ folder, worldFile, data, topologyName }: ProjectPlaces): Promise<Project> {
+  const manifest = readGivenJson(`${folder}/package.json`);
+  if (manifest.kind !== 'json') {
+    throw new StartError(`${folder} has no readable package.json. Run this command in your project's folder.`);
+  }
+  const { name: given, dependencies = {} } = (manifest.value ?? {}) as Manifest;
+  const manager = MANAGERS.find(({ lock }) => hasFile(`${folder}/${lock}`));
+  if (manager === undefined) {
+    throw new StartError(`${folder} has no lock file, so servers could get other packages. Run \`npm install\` there.`);
+  }
+  if (!PLAIN_PATH.test(worldFile)) {
+    throw new StartError(`Put ${worldFile} inside the project, at a path of only letters, digits and . _ - /.`);
+  }
+  refuseOutsidePackages(dependencies);
+  const { features, logIns } = await readWorldFile(`${folder}/${worldFile}`);
+  const world = findWorld(data);
+  const missing = neededPackages(logIns, world && withKeptTopologies(world).topology).filter(
+    ({ name }) => !Object.hasOwn(dependencies, name),
+  );
+  if (missing.length > 0) {
+    const reasons = missing.map(({ name, purpose }) => `${name} for ${purpose}`).join(', and ');
+    const command = `${manager.add} ${missing.map(({ name }) => name).join(' ')}`;
+    throw new StartError(`Your servers need ${reasons}. Run \`${command}\`, and then this command again.`);
+  }
+  const name = plainName(given);
+  return {
+    name,
+    worldFile,
+    topologyName,
+    topology: firstTopology({ world: name }, features, topologyName),
+    features,
+    install: manager.install,
+    hasS3: Object.hasOwn(dependencies, '@aws-sdk/client-s3'),
+    needsGit: Object.values(dependencies).some((source) => /^(?:git|bitbucket:)/.test(String(source))),
+  };
+}
+
+/** Returns the arguments that run the whole game on one machine. */
+export function upWords({ worldFile, topologyName }: Project, data: string): readonly string[] {
+  const chosen = topologyName === undefined ? [] : ['--topology', topologyName];
+  return ['up', '--world', worldFile, ...chosen, '--data', data, '--players-port', String(PLAYERS_PORT)];
+}
+
+function refuseOutsidePackages(dependencies: Readonly<Record<string, unknown>>): void {
+  if (!Object.hasOwn(dependencies, 'bluemarble')) {
+    throw new StartError('Servers install only the "dependencies" of package.json. List bluemarble there.');
+  }
+  for (const [name, source] of Object.entries(dependencies)) {
+    if (!/^(?:(?:file:|link:)?(?:\.\.|\/|~\/|\w:[\\/])|git\+file:|workspace:)/.test(String(source))) continue;
+    throw new StartError(
+      `${name} is installed from outside the project, so a server won't find it. ` +
+        'Copy its archive into the project, and install it from there.',
+    );
+  }
+}
+
+function plainName(given: unknown): string {
+  const last = typeof given === 'string' ? (given.toLowerCase().split('/').at(-1) ?? '') : '';
+  const name = last.replaceAll(/[^a-z\d]+/g, '-').replace(/^[^a-z]+/, '');
+  return name.slice(0, NAME_LENGTH_MAX).replace(/-$/, '') || 'game';
+}

@@ -1,0 +1,47 @@
+// Writes the systemd unit that runs a game on a machine.
+import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
+
+export function systemdUnit(project: Project): string {
+  const { name, install } = project;
+  return `# Runs ${name} on this machine. Install Node.js, copy the project to /srv/${name}, and run there as root:
+#
+#   ${install}
+#   useradd --system --home-dir /var/cache/${name} ${name}
+#   cp ${OUT}/${name}.service /etc/systemd/system/ && systemctl enable --now ${name}
+#   sudo -u ${name} npx bluemarble status --data /var/lib/${name}
+#
+# The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble deploy nginx\`.
+[Unit]
+Description=${name}, a BlueMarble world
+After=network-online.target time-sync.target
+Wants=network-online.target
+StartLimitIntervalSec=0
+
+[Service]
+User=${name}
+WorkingDirectory=/srv/${name}
+StateDirectory=${name}
+StateDirectoryMode=0700
+# This is the user's home. If the machine's Node.js is too old, the first start downloads a newer one there.
+CacheDirectory=${name}
+# Put secrets into this file, such as AWS_SECRET_ACCESS_KEY. Further options of \`up\` go into its UP_OPTIONS.
+EnvironmentFile=-/etc/${name}.env
+ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib/${name}`).join(' ')} $UP_OPTIONS
+# The supervisor hands its logs over, and then ends its nodes.
+KillMode=mixed
+TimeoutStopSec=30
+# \`journalctl -u ${name}\` says why a start has failed.
+Restart=on-failure
+RestartSec=5
+LimitNOFILE=65536
+NoNewPrivileges=yes
+ProtectSystem=strict
+ProtectHome=yes
+PrivateTmp=yes
+# The world can back up only into a folder that is listed here.
+ReadWritePaths=-/var/backups/${name}
+
+[Install]
+WantedBy=multi-user.target
+`;
+}

@@ -1,0 +1,136 @@
+// Tests `bluemarble deploy`, and gives its files to the real systemd-analyze and nginx.
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import http from 'node:http';
+import https from 'node:https';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import test from 'node:test';
+import { WebSocket } from 'ws';
+import { issue } from '../../src/adapters/pki/authority.ts';
+import { findProgram } from '../../src/adapters/servers/server-process.ts';
+import { connect } from '../../src/client/index.ts';
+import { authority } from '../support/certificates.ts';
+import { deploy, linkedProject } from '../support/deployed-project.ts';
+import { freeBasePort } from '../support/free-base-port.ts';
+import { CLIENT, TestIssuer } from '../support/issuer.ts';
+import { valueOf } from '../support/players.ts';
+import { runCommand } from '../support/program.ts';
+import { allUp, end, folderOf, until, up } from '../support/real-world.ts';
+import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
+
+const NGINX = findProgram('nginx');
+const withoutNginx = NGINX === undefined && process.env['REQUIRE_ENGINES'] === undefined && 'nginx is not installed';
+const written = (project: string, name: string) => readFileSync(join(project, 'deploy', name), 'utf8');
+
+function addLogIn(project: string, issuer: string) {
+  const logIns = JSON.stringify({ google: { issuer, client: CLIENT } });
+  appendFileSync(join(project, 'world.ts'), `export const logIns = ${logIns};\n`);
+}
+
+test('deploy is safe to repeat, keeps an edited file, and keeps worlds out of the image', (t) => {
+  const project = linkedProject(t);
+  mkdirSync(join(project, 'old/world [1]'), { recursive: true });
+  writeFileSync(join(project, 'old/world [1]/world.key'), '');
+  assert.equal(deploy(project, 'docker').status, 0);
+  assert.match(written(project, 'Dockerfile.dockerignore'), /^old\/world \?1\?$/m);
+
+  appendFileSync(join(project, 'deploy/Dockerfile'), '# mine\n');
+  const refused = deploy(project, 'systemd', 'docker');
+  assert.equal(refused.status, 2);
+  assert.match(refused.stderr, /would change deploy\/Dockerfile\..*--force/);
+  assert.deepEqual(JSON.parse(deploy(project, 'systemd', 'docker', '--force', '--json').stdout).files, [
+    { file: 'deploy/my-game.service', state: 'written' },
+    { file: 'deploy/Dockerfile', state: 'replaced' },
+    { file: 'deploy/Dockerfile.dockerignore', state: 'unchanged' },
+  ]);
+  if (findProgram('systemd-analyze') === undefined) return;
+  const verified = spawnSync('systemd-analyze', ['verify', join(project, 'deploy/my-game.service')]);
+  assert.equal(verified.status, 0, String(verified.stderr));
+});
+
+test("deploy refuses a project whose servers wouldn't find a package", (t) => {
+  const project = linkedProject(t);
+  addLogIn(project, 'http://127.0.0.1:1');
+  assert.match(deploy(project, 'docker').stderr, /Run `npm install --save-prod jose openid-client`/);
+  assert.ok(!existsSync(join(project, 'deploy')));
+  assert.match(deploy(linkedProject(t, { bluemarble: 'file:../a.tgz' }), 'docker').stderr, /outside the project/);
+});
+
+test('behind nginx, players play, log-ins return there, and a key needs TLS', { skip: withoutNginx }, async (t) => {
+  const project = linkedProject(t, { jose: '*', 'openid-client': '*' });
+  addLogIn(project, (await TestIssuer.open(t)).address);
+  assert.equal(deploy(project, 'nginx', '--domain', 'localhost').status, 0);
+  const port = await freeBasePort();
+  const [players, plain, secure] = [port + 80, port + 90, port + 91];
+  const ports = ['--port', `${port}`, '--players-port', `${players}`];
+  const world = up(t, folderOf(t), '--world', join(project, 'world.ts'), ...ports);
+
+  const by = await authority();
+  const { certificate, key } = await issue(by, { title: 'players', dnsName: 'localhost', days: 1 });
+  writeFileSync(join(project, 'fullchain.pem'), certificate);
+  writeFileSync(join(project, 'privkey.pem'), key);
+  // A studio may also let the same block serve plain HTTP.
+  const site = written(project, 'nginx.conf')
+    .replaceAll(/:748(\d) /g, (_, at) => `:${players + Number(at)} `)
+    .replaceAll('/etc/letsencrypt/live/localhost', project)
+    .replace('listen 443 ssl;', `listen 127.0.0.1:${secure} ssl; listen 127.0.0.1:${plain};`);
+  const main = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n${site}}`;
+  writeFileSync(join(project, 'main.conf'), main);
+  const nginx = spawn(NGINX ?? 'nginx', ['-p', project, '-e', 'stderr', '-c', 'main.conf'], { stdio: 'inherit' });
+  t.after(() => nginx.kill('SIGKILL'));
+  const [viaHttp, viaTls] = [`http://localhost:${plain}`, `https://localhost:${secure}`];
+  const ask = async (url: string, options = {}, body = '') => {
+    const request = (url.startsWith('https') ? https : http).request(url, { ...options, ca: by.certificate });
+    const [reply] = await once(request.end(body), 'response');
+    return { status: reply.statusCode, to: reply.headers.location, body: await text(reply) };
+  };
+  await until(world, allUp);
+  await waitUntil('nginx answers', () =>
+    ask(`${viaTls}/v1/calls`).then(
+      ({ status }) => status === 200,
+      () => false,
+    ),
+  );
+  assert.equal((await ask(`${viaTls}/v1/status`)).status, 404);
+
+  class TrustingSocket extends WebSocket {
+    constructor(url: string) {
+      super(url, { ca: by.certificate });
+    }
+  }
+  const urls = [`wss://localhost:${secure}/v1/ws`];
+  const client = connect({ urls, WebSocket: TrustingSocket, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
+  t.after(() => client.close());
+  valueOf(await client.register({ name: 'ann', password: 'long enough' }));
+  valueOf(await client.call('waves.wave', null));
+
+  const query = new URLSearchParams({ nonce: 'n'.repeat(43), to: 'http://127.0.0.1:1/done' });
+  const { to: page } = await ask(`${viaTls}/v1/log-in/google?${query}`);
+  const back = (await ask(page)).to;
+  assert.equal(new URL(back).origin, viaTls);
+  assert.ok(new URL((await ask(back)).to).searchParams.has('ticket'));
+
+  const shop = await runCommand([
+    'keys',
+    'add',
+    'shop',
+    '--may',
+    'holdings.give',
+    '--gold-a-day',
+    '9',
+    '--data',
+    world.folder,
+  ]);
+  assert.equal(shop.code, 0, shop.err);
+  const headers = { Authorization: `Bearer ${shop.out}`, 'Idempotency-Key': 'order-1', 'X-Forwarded-Proto': 'https' };
+  const order = JSON.stringify({ args: { player: client.player, gold: 5 }, why: 'order 1' });
+  const buy = (origin: string) => ask(`${origin}/v1/calls/holdings.give`, { method: 'POST', headers }, order);
+  const refused = await buy(viaHttp);
+  assert.equal(refused.status, 403, refused.body);
+  const bought = await buy(viaTls);
+  assert.equal(bought.status, 200, bought.body);
+  await end(world, 'SIGINT');
+});
