@@ -11,6 +11,7 @@ interface InviteOptions extends AskOptions {
   readonly replace?: string;
   readonly valid?: number;
   readonly cancel?: true;
+  readonly behindFirewall: boolean;
 }
 
 export function inviteCommand(program: Command): void {
@@ -24,6 +25,7 @@ export function inviteCommand(program: Command): void {
     .option('--host <address>', "this machine's address in your private network; the first invitation needs it", host)
     .option('--replace <address>', 'give the new machine the nodes of this lost one', host)
     .option('--valid <span>', 'how long the tokens last, up to 24h (default: 1h)', duration)
+    .option('--behind-firewall', "accept public addresses, because a firewall closes the world's ports", false)
     .addOption(new Option('--cancel', 'end the unused tokens of these machines').conflicts(['replace', 'valid']))
     .addHelpText(
       'after',
@@ -40,7 +42,8 @@ ${EXIT_HELP}`,
       const { invite } = await import('../host/invites/invite-command.ts');
       const { data: folder, json: isJson, host: own = null, replace: replaces = null, valid = VALID_MS } = options;
       const isFolderNamed = command.getOptionValueSource('data') === 'cli';
-      const wanted = { folder, isFolderNamed, isJson, host: own, replaces, validMs: options.cancel ? 0 : valid };
+      const terms = { host: own, replaces, validMs: options.cancel ? 0 : valid, hasFirewall: options.behindFirewall };
+      const wanted = { folder, isFolderNamed, isJson, ...terms };
       process.exitCode = await invite([...new Set(machines)], wanted, { terminal: openTerminal(), clock });
     });
 }

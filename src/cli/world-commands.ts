@@ -64,6 +64,7 @@ interface UpOptions extends AskOptions {
   readonly trustProxy?: readonly string[];
   readonly world?: string;
   readonly defaultWorld?: string;
+  readonly keepPublished?: true;
   readonly shards?: number;
   readonly acceptMissingSpends?: true;
   readonly for?: number;
@@ -109,6 +110,7 @@ export function upCommand(program: Command, script: string): void {
     .option('--only <nodes>', 'the nodes that run on this machine, if there are several machines: global-1,eu', names);
   withLinkOptions(withJoinOptions(up), 'with --only: ')
     .option('--world <file>', 'your features: a module whose default export lists them', folder)
+    .option('--keep-published', 'after a publish, let later starts ignore an older --world, as on several machines')
     // `npm start` in a clone names the demo this way.
     .addOption(new Option('--default-world <file>').argParser(folder).hideHelp())
     .option(
@@ -197,6 +199,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
     playersPort,
     trustProxy,
     acceptsLossOf: options.acceptLoss,
+    keepsPublished: options.keepPublished,
   };
   process.exitCode = await besidePage(options, (servePage) => runUp({ ...run, servePage }, ports));
 }
@@ -241,7 +244,8 @@ function joinOptionsOf(options: UpOptions): Omit<JoinOptions, 'folder'> {
   if (gateway === undefined && (site ?? url ?? playersMax) !== undefined)
     throw new StartError('--site, --url and --players-max describe a gateway. Add --gateway, or leave them out.');
   if (gateway !== undefined && join === undefined) throw new StartError('--gateway needs a world. Add --join MACHINE.');
-  if (join !== undefined && (dryRun || (topology ?? only ?? backup) !== undefined))
+  // All machines share one service file, whose `--topology small` counts only for a new world.
+  if (join !== undefined && (dryRun || (topologyOf(topology).topologyFile ?? only ?? backup) !== undefined))
     throw new StartError(
       '--join gets everything from the world. Leave --topology, --only, --backup and --dry-run out.',
     );

@@ -81,6 +81,8 @@ export interface RunOptions extends ShowOptions, NodeStartOptions, BotsOptions, 
   readonly isWan: boolean;
   /** Members that are given up where they can't run, and their group not without them. */
   readonly acceptsLossOf?: readonly string[] | undefined;
+  /** A world on one machine records each publish, so that no restart with an older file takes it back. */
+  readonly keepsPublished?: boolean | undefined;
   /** Its logs are to have other rules than before. */
   readonly isChanging?: boolean;
 }
@@ -147,6 +149,7 @@ export class Run {
     this.#supervisor = this.#openSupervisor();
     this.#keeper = new MachineKeeper({
       clock: ports.clock,
+      started: options,
       local: () => this.#world,
       world: () => this.#watch && this.#changeable(this.#watch),
       serveMachines: () => this.#serveMachines(),
@@ -307,6 +310,7 @@ export class Run {
       learn: (topology) => this.#local.learner.learn(topology),
       changeTopology: (change, by) => askAnyNode(this.#changeable(watch), change, watch.view, by),
       home: this.#local.home,
+      keepsPublished: this.#options.keepsPublished,
       machines: this.#apart?.machines,
       inHandElsewhere: () => this.#apart?.machines.inHand ?? this.#apart?.machines.ahead,
       event: (text) => this.#show.event(text),

@@ -204,7 +204,7 @@ function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs 
   ];
 }
 
-export interface UpPlanOptions extends DefaultWorldOptions {
+export interface UpPlanOptions extends DefaultWorldOptions, Pick<JoinOptions, 'token'> {
   readonly folder: string;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
@@ -265,6 +265,7 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
   const file = read && (await fileForStart(reported, read, here === undefined));
+  refuseOtherFeatures(options, reported, file);
   if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);
@@ -294,6 +295,15 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   const changes = [...lines, ...added, ...historyChanges(former, world)];
   const passedOver = published === undefined ? undefined : named?.file;
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
+}
+
+/** Other features on an invited machine would begin a change that nobody has tried, and no copy would move to it. */
+function refuseOtherFeatures({ token, joined }: UpPlanOptions, world?: World, file?: WorldFile): void {
+  if (token === undefined || joined === undefined || file === undefined || file.digest === world?.own?.digest) return;
+  throw new StartError(
+    `${file.file} differs from the features that the world runs, so this machine hasn't started. ` +
+      "Copy the world's version of your project here, or leave --world out. Then start it with the same token.",
+  );
 }
 
 function historyChanges(former: World | undefined, { regionHistoryBytes: bytes }: World): readonly string[] {

@@ -95,6 +95,7 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
     ),
   );
   assert.equal((await ask(`${viaTls}/v1/status`)).status, 404);
+  assert.equal((await ask(`${viaTls}/readyz`)).status, 200);
 
   class TrustingSocket extends WebSocket {
     constructor(url: string) {

@@ -1,8 +1,10 @@
 // The keys of invited machines, with real TLS: pins, renewals, and links that a running node opens to the network.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { type Applicant, openInviteServer, presentToken } from '../../src/adapters/node/http/invite-server.ts';
+import { MachineCaller, openMachineServer } from '../../src/adapters/node/http/machine-server.ts';
 import { Certificates } from '../../src/adapters/node/keys/certificates.ts';
 import { pinOf } from '../../src/adapters/node/keys/machine-authority.ts';
 import { PLAIN } from '../../src/adapters/node/peers/peer-wire.ts';
@@ -14,8 +16,9 @@ import { seedTopology } from '../../src/services/topology/topology.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { whyNoLoopbackMachines } from '../support/loopback-machines.ts';
 import type { Ending } from '../support/players.ts';
+import { runCommand } from '../support/program.ts';
 import { folderOf } from '../support/real-world.ts';
-import { until } from '../support/wait-until.ts';
+import { PATIENCE_MS, until } from '../support/wait-until.ts';
 
 async function openedFolder(t: Ending) {
   const folder = folderOf(t);
@@ -56,6 +59,48 @@ test('a machine renews an expired certificate without any other, and leaves a fr
   const { cert } = open().credentials;
   await keepCertificates(world);
   assert.equal(readFileSync(`${world.folder}/certs/eu.crt`, 'utf8'), cert);
+});
+
+test('a machine replaces a certificate that it has issued while its clock was ahead', async (t) => {
+  const world = await openedFolder(t);
+  const open = (): Certificates => new Certificates({ folder: world.folder, name: 'eu', world: 'w' });
+  const nextYearMs = Date.now() + 365 * 86_400_000;
+  const clock = t.mock.method(Date, 'now', () => nextYearMs);
+  await keepCertificates(world);
+  clock.mock.restore();
+  assert.throws(open, /begins on/);
+  await keepCertificates(world);
+  assert.doesNotThrow(open);
+});
+
+test("an open connection loses its rights when its authority's machine leaves", async (t) => {
+  const [staying, leaving] = [await openedFolder(t), await openedFolder(t)];
+  await certify(leaving.own, 'operator', { ...leaving, days: 1, renewsAll: true });
+  for (const { folder } of [staying, leaving])
+    writeFileSync(`${folder}/certs/authority.crt`, staying.own.certificate + leaving.own.certificate);
+  const to = { host: '127.0.0.1', port: await freeBasePort(), world: 'w', names: ['eu'] };
+  const certificates = new Certificates({ folder: staying.folder, name: 'eu', world: 'w' });
+  const server = await openMachineServer({ ...to, hosts: [to.host], certificates }, async (_, { name }) => name);
+  t.after(() => server.close());
+  const caller = new MachineCaller(new Certificates({ folder: leaving.folder, name: 'operator', world: 'w' }));
+  t.after(() => caller.close());
+  assert.deepEqual(await caller.ask(to, {}, PATIENCE_MS), { kind: 'answered', answer: 'operator' });
+  await keepCertificates(staying);
+  await setImmediate();
+  assert.deepEqual(await caller.ask(to, {}, PATIENCE_MS), { kind: 'answered', answer: '' });
+});
+
+test('a used folder refuses a new token, and a public address needs a firewall', async (t) => {
+  const { folder } = await openedFolder(t);
+  const said = async (...words: string[]): Promise<string> => (await runCommand([...words, '--data', folder])).err;
+  writeFileSync(`${folder}/world.key`, '');
+  const token = `bm1.${'s'.repeat(24)}.${'p'.repeat(43)}@127.0.0.1`;
+  const joining = ['--topology', 'small', '--join', '127.0.0.1', '--token', token];
+  assert.match(await said('up', ...joining), /this new token wasn't used/);
+  // No world runs in this folder, so the address is only read.
+  const inviting = ['invite', '10.0.0.2', '203.0.113.9', '--data', folderOf(t)];
+  assert.match((await runCommand(inviting)).err, /203.0.113.9 is a public address/);
+  assert.match((await runCommand([...inviting, '--behind-firewall'])).err, /No world/i);
 });
 
 test('an opened node takes plain links only at its former address', { skip: whyNoLoopbackMachines }, async (t) => {

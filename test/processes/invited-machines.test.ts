@@ -1,11 +1,14 @@
 // A world goes from one machine to three while it's played. Each machine is a network namespace.
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { InvitedWorld, isSound, OUTSIDE, talliesOf, WORLD } from '../support/invited-world.ts';
 import { isOfRules } from '../../src/services/open-rules.ts';
 import { S3_ENV, withS3 } from '../support/s3-server.ts';
+import { findProgram } from '../../src/adapters/servers/server-process.ts';
+import { findWorld } from '../../src/host/world-folder.ts';
+import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { type Playing, whyNoMachines } from '../support/machines.ts';
 import { untilNight } from '../support/nightly.ts';
@@ -17,6 +20,7 @@ const BOTS = `${QUEST}/bots/main.ts`;
 const LOST_MS_MAX = 10_000;
 // The machines' processes inherit it.
 Object.assign(process.env, S3_ENV);
+const NGINX = findProgram('nginx');
 const skip = untilNight || whyNoMachines();
 
 /** Takes quest with its bots from one machine to three. No call may fail meanwhile. */
@@ -117,6 +121,58 @@ test('quest loses all three disks, returns from S3, and spreads again', { skip: 
   await world.settledOn(1, 2, 3);
 });
 
+const withNginx = { skip: skip || (NGINX === undefined && 'nginx is not installed') };
+
+test("the unit's command runs three machines behind nginx, and survives a new key", withNginx, async (t) => {
+  const world = new InvitedWorld(t);
+  const { hostOf } = world.machines;
+  const project = linkedProject(t);
+  const source = readFileSync(WORLD, 'utf8').replaceAll('../../examples/', './');
+  cpSync(QUEST, `${project}/quest`, { recursive: true });
+  writeFileSync(`${project}/world.ts`, source);
+  assert.equal(deploy(project, 'systemd', 'nginx', '--domain', 'localhost', '--topology', 'small').status, 0);
+  const unit = readFileSync(`${project}/deploy/my-game.service`, 'utf8');
+  const [, command = ''] = /^ExecStart=.+ up (.+) \$UP_OPTIONS$/m.exec(unit) ?? [];
+  const words = command
+    .replace(/ --data \S+/, '')
+    .replace('world.ts', `${project}/world.ts`)
+    .split(' ');
+  const first = [...words, '--trust-proxy', hostOf(OUTSIDE)];
+  world.up(1, ...first);
+  await world.until(1, isSound);
+
+  // From here on, the project's file is outdated on all machines.
+  const next = `${project}/next.ts`;
+  writeFileSync(next, source.replace('grouped, nearby,', "grouped, news: feature('linearizable', {}), nearby,"));
+  await world.run(1, 'publish', next, '--no-tests', '--no-simulation');
+  const printed = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
+  const [second = [], third = []] = printed.map((line) => [...words, ...line.slice(line.indexOf('--join'))]);
+  assert.ok(second.includes(hostOf(OUTSIDE)), 'new machines trust the same load balancer');
+  appendFileSync(next, 'export const unpublished = 1;\n');
+  assert.match((await world.attempt(2, 'up', ...second, '--world', next)).err, /differs from the features/);
+  world.up(2, ...second);
+  world.up(3, ...third);
+  await world.settledOn(1, 2, 3);
+
+  // Another test covers nginx's TLS.
+  const site = readFileSync(`${project}/deploy/nginx.conf`, 'utf8').replaceAll(/ ssl(?=;)|ssl_.+/g, '');
+  const main = `daemon off; master_process off; pid nginx.pid; events {} http { access_log off;\n${site}}`;
+  writeFileSync(`${project}/main.conf`, main);
+  world.machines.serve(2, NGINX ?? 'nginx', '-p', project, '-e', 'stderr', '-c', 'main.conf');
+  await world.finish(await world.play(OUTSIDE, 'ann', `ws://${hostOf(2)}:443`), 'behind nginx', ['grouped']);
+
+  await world.run(2, 'down', '--all');
+  await Promise.all([1, 2, 3].map((machine) => world.crash(machine)));
+  await world.run(2, 'replace-key');
+  for (const machine of [1, 3]) cpSync(`${world.folderOf(2)}/world.key`, `${world.folderOf(machine)}/world.key`);
+  assert.match((await world.attempt(2, 'up', ...third)).err, /this new token wasn't used/);
+  for (const [at, line] of [first, second, third].entries()) world.up(at + 1, ...line);
+  await world.settledOn(1, 2, 3);
+  for (const machine of [1, 2, 3]) assert.ok(findWorld(world.folderOf(machine))?.own?.versions['news']);
+  const [again] = await talliesOf(await world.play(OUTSIDE, 'ann', `ws://${hostOf(2)}:443`));
+  assert.ok(Number(again?.result) > 1);
+});
+
 test('nine nodes with shards and a zone spread through wrong tokens and crashes', { skip }, async (t) => {
   const world = new InvitedWorld(t);
   const { hostOf, folder } = world.machines;
@@ -148,13 +204,16 @@ test('nine nodes with shards and a zone spread through wrong tokens and crashes'
     `${hostOf(3)} is invited, and hasn't joined yet`,
   ]);
 
+  await world.run(1, 'backup', `${folder}/while-invited`);
+
   const player = await world.play(1, 'near', 'ws://127.0.0.1:8408');
   world.up(3, ...third);
   assert.equal((await world.settledOn(1, 2, 3)).nodes.length, 10);
   await world.finish(player, 'the move', ['grouped', 'nearby']);
   await world.crash(3);
-  world.up(3, ...third);
+  world.up(3, ...third, '--players-port', '8480');
   await world.settledOn(1, 2, 3);
+  await world.finish(await world.play(3, 'late', 'ws://127.0.0.1:8480'), 'at a later port', ['grouped']);
 
   // A further machine comes and goes, and an operator's own computer gets a certificate.
   const [fourth = []] = await world.invite(3, hostOf(4));

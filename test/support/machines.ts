@@ -44,6 +44,8 @@ export interface Machines {
   hear(machine: number, program: string, ...words: string[]): Promise<string>;
   /** Runs one that begins with a line once it is ready, and ends with another one when it is told to. */
   play(machine: number, program: string, ...words: string[]): Promise<Playing>;
+  /** Runs a program of the system there until the test ends. */
+  serve(machine: number, program: string, ...words: string[]): void;
   /** The kernel drops all that comes to the machine or leaves it. */
   cut(machine: number): void;
   join(machine: number): void;
@@ -99,8 +101,12 @@ export function openMachines(
     ip('-n', space, 'addr', 'add', `${hostOf(machine)}/24`, 'dev', 'eth0');
     ip('-n', space, 'link', 'set', 'eth0', 'up');
   }
-  const launch = (machine: number, words: readonly string[]): ChildProcessByStdio<null, Readable, Readable> => {
-    const inside = ['netns', 'exec', spaceOf(machine), process.execPath, ...words];
+  const launch = (
+    machine: number,
+    words: readonly string[],
+    command = process.execPath,
+  ): ChildProcessByStdio<null, Readable, Readable> => {
+    const inside = ['netns', 'exec', spaceOf(machine), command, ...words];
     const env = { ...process.env, BLUEMARBLE_LAUNCHER: String(process.pid) };
     const child = spawn('ip', inside, { stdio: ['ignore', 'pipe', 'pipe'], env });
     t.after(() => child.kill('SIGKILL'));
@@ -141,6 +147,7 @@ export function openMachines(
         },
       };
     },
+    serve: (machine, command, ...words) => void launch(machine, words, command).stderr.resume(),
     cut: (machine) => rule(spaceOf(machine), RULES),
     join: (machine) => rule(spaceOf(machine), 'delete table ip cut'),
   };

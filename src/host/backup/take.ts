@@ -18,6 +18,7 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { unfinishedChanges } from '../../services/changes/unfinished-changes.ts';
+import { invitationClauses } from '../../services/topology/network.ts';
 import { replaceNode } from '../../services/topology/replacement.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { CommandPorts } from '../ask.ts';
@@ -139,20 +140,25 @@ function removeUnfinished(draft: string): void {
 }
 
 /** Copies of regions follow their primaries: one that is left out must not be the only one that knows its region's end. */
-async function calm({ view }: Parts, { clock, stopped }: StoppablePorts): Promise<void> {
+async function calm({ view, world }: Parts, { clock, stopped }: StoppablePorts): Promise<void> {
   let hindrance: string | undefined;
   await pauseUntil(clock, CALM_MS_MAX, async () => {
-    hindrance = hindranceIn(await view());
+    hindrance = hindranceIn(await view(), world.topology);
     stopped.throwIfAborted();
     return hindrance === undefined;
   });
   if (hindrance !== undefined) throw new StartError(hindrance);
 }
 
-function hindranceIn(view: WorldView | undefined): string | undefined {
+/** An invitation moves no data, and may stay open for long. */
+function firstChange(unfinished: readonly string[], topology: Topology): string | undefined {
+  return unfinished.find((clause) => !invitationClauses(topology).includes(clause));
+}
+
+function hindranceIn(view: WorldView | undefined, topology: Topology): string | undefined {
   if (view === undefined) return undefined;
   if (view.inHand !== undefined) return `${view.inHand}: take the backup when that is done.`;
-  const [change] = view.unfinished ?? [];
+  const change = firstChange(view.unfinished ?? [], topology);
   if (change !== undefined) return `${change}: take the backup when that is done.`;
   const away = view.nodes.filter(({ condition }) => condition === 'away').map(({ name }) => name);
   const led = view.groups.find(({ leader }) => leader === undefined);
@@ -259,7 +265,7 @@ async function describe(
   draft: string,
 ): Promise<readonly ChecksummedFile[]> {
   const { topology: latest } = withKeptTopologies({ folder: draft, topology: world.topology });
-  const [change] = isRunning ? unfinishedChanges(latest) : [];
+  const change = isRunning ? firstChange(unfinishedChanges(latest), latest) : undefined;
   if (change !== undefined || latest.nodes.some(({ id }) => world.topology.nodes.every((node) => node.id !== id)))
     throw new StartError(
       `No backup was made, because ${change ?? 'a node was added'}. Take it again when that is done.`,

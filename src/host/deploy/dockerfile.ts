@@ -17,6 +17,8 @@ export function dockerfile(project: Project): string {
 # Pass secrets with --env-file. To publish changed features, build again, and run:
 #
 #   docker run --rm --network host --pid container:${name} --volume ${name}:/data ${name} publish ${worldFile} --data /data
+#
+# On a further machine, end \`docker run\` with the line that \`bluemarble invite\` has printed, from \`up\` on.
 FROM node:26${needsGit ? '' : '-slim'} AS packages
 WORKDIR /game
 COPY . .
@@ -31,7 +33,7 @@ ENV PATH=/game/node_modules/.bin:$PATH
 USER ${IMAGE_USER}:${IMAGE_USER}
 VOLUME /data
 ENTRYPOINT ["bluemarble"]
-CMD ${JSON.stringify(upWords(project, '/data'))}
+CMD ${JSON.stringify([...upWords(project, '/data'), '--keep-published'])}
 `;
 }
 

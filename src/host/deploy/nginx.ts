@@ -8,6 +8,7 @@ export function nginxSite({ name, topology }: Pick<Project, 'name' | 'topology'>
 #   certbot certonly --nginx -d ${domain} --deploy-hook 'nginx -s reload'
 #   cp ${OUT}/nginx.conf /etc/nginx/conf.d/${name}.conf && nginx -t && nginx -s reload
 #
+# If several machines share that name, certbot needs a DNS plugin in place of --nginx.
 # Each player takes two connections. Raise worker_connections and worker_rlimit_nofile in /etc/nginx/nginx.conf to fit.
 upstream ${name} {
   # A player stays with one gateway, and gets the next one while it is down.
@@ -22,6 +23,8 @@ server {
   ssl_certificate_key /etc/letsencrypt/live/${domain}/privkey.pem;
   ssl_protocols TLSv1.2 TLSv1.3;
 
+  # A load balancer asks here, because nginx also answers while this machine's nodes are down.
+  location = /readyz { proxy_pass http://${name}; proxy_next_upstream error timeout http_503; access_log off; }
 ${nginxLocations(name).replaceAll(/^/gm, '  ')}
 }
 `;

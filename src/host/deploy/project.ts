@@ -114,5 +114,6 @@ function refuseOutsidePackages(dependencies: Readonly<Record<string, unknown>>):
 function plainName(given: unknown): string {
   const last = typeof given === 'string' ? (given.toLowerCase().split('/').at(-1) ?? '') : '';
   const name = last.replaceAll(/[^a-z\d]+/g, '-').replace(/^[^a-z]+/, '');
-  return name.slice(0, NAME_LENGTH_MAX).replace(/-$/, '') || 'game';
+  // Many workspaces call their top package `root`, and the unit would run as that user.
+  return name.slice(0, NAME_LENGTH_MAX).replace(/^root-?$|-$/, '') || 'game';
 }

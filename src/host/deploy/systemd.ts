@@ -11,6 +11,10 @@ export function systemdUnit(project: Project): string {
 #   sudo -u ${name} npx bluemarble status --data /var/lib/${name}
 #
 # The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble deploy nginx\`.
+# A further machine gets the same project and unit. Before its first start, copy the end of the line that
+# \`bluemarble invite\` has printed into /etc/${name}.env:
+#
+#   UP_OPTIONS=--join 10.0.0.1 --token bm1...
 [Unit]
 Description=${name}, a BlueMarble world
 After=network-online.target time-sync.target
@@ -24,7 +28,8 @@ StateDirectory=${name}
 StateDirectoryMode=0700
 # This is the user's home. If the machine's Node.js is too old, the first start downloads a newer one there.
 CacheDirectory=${name}
-# Put secrets into this file, such as AWS_SECRET_ACCESS_KEY. Further options of \`up\` go into its UP_OPTIONS.
+# Put secrets into this file, such as AWS_SECRET_ACCESS_KEY, and let only root read it.
+# Further options of \`up\` go into its UP_OPTIONS.
 EnvironmentFile=-/etc/${name}.env
 ExecStart=/usr/bin/env node_modules/.bin/bluemarble ${upWords(project, `/var/lib/${name}`).join(' ')} $UP_OPTIONS
 # The supervisor hands its logs over, and then ends its nodes.

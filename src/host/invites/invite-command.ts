@@ -1,6 +1,7 @@
 // `bluemarble invite`: makes a token for each new machine, and prints the line that starts it.
 //
 // Invariant: a token's secret goes only to standard output. The supervisor gets its digest.
+import { isPublicHost } from '../../adapters/node/http/player-address.ts';
 import { digestOfSecret } from '../../adapters/node/keys/machine-authority.ts';
 import { systemEntropy } from '../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -12,9 +13,13 @@ import { printResult } from '../lines.ts';
 import { type InviteAnswer, type InviteQuestion, VALID_MS_MAX } from './invite-desk.ts';
 import { SECRET_BYTES, tokenText } from './use-token.ts';
 
+const AS_SERVICE = 'For the unit of `bluemarble deploy`, put the words from --join on into its UP_OPTIONS instead.';
+
 export interface InviteOptions extends AskOptions, Pick<InviteQuestion, 'host' | 'replaces' | 'validMs'> {
   /** Says that the operator has named the data folder. The printed lines then name it too. */
   readonly isFolderNamed: boolean;
+  /** The operator says that a firewall closes the ports at public addresses. */
+  readonly hasFirewall: boolean;
 }
 
 /** Returns the exit code. Throws `StartError` for options that don't go together. */
@@ -27,6 +32,7 @@ export async function invite(
   if (validMs > VALID_MS_MAX) throw new StartError('A token lasts 24h at most. Give --valid a shorter span.');
   if (replaces !== null && hosts.length > 1)
     throw new StartError('One machine replaces one. Name only one with --replace.');
+  if (validMs > 0 && !options.hasFirewall) await refusePublic([options.host ?? [], hosts].flat());
   const secrets = hosts.map((host) => ({
     host,
     secret: Buffer.from(systemEntropy.bytes(SECRET_BYTES)).toString('base64url'),
@@ -46,9 +52,9 @@ export async function invite(
     terminal.note(`${answer.kind === 'no-world' ? noWorld(folder) : answer.sentence}${again}\n`);
     return answer.kind === 'refused' && answer.isUsage === true ? EXIT_USAGE : EXIT_NOT_DONE;
   }
-  const { join, pin, playersPort } = answer;
+  const { join, pin, playersPort, trustProxy = [] } = answer;
   const joined = hosts.filter((host) => !answer.hosts.includes(host));
-  const known = joined.map((host) => `${host} has joined already.`);
+  const known = joined.map((host) => `${host} has nodes already. If its data folder is empty, add --replace ${host}.`);
   if (validMs === 0) {
     const ended = answer.hosts.map((host) => `No token for ${host} is valid now.`);
     printResult(terminal, isJson, { cancelled: answer.hosts, joined }, [...known, ...ended]);
@@ -60,15 +66,27 @@ export async function invite(
   const endsAt = new Date(answer.endsAtMs).toISOString();
   const data = options.isFolderNamed ? ` --data ${shellWord(folder)}` : '';
   const up = `npx bluemarble up${data}${playersPort === undefined ? '' : ` --players-port ${playersPort}`}`;
+  const proxies = trustProxy.length === 0 ? '' : ` --trust-proxy ${shellWord(trustProxy.join())}`;
   const lines = invited.flatMap(({ host, token }) => [
-    `On ${host}, with an empty data folder:`,
-    `  ${up} --join ${shellWord(join)} --token ${token}`,
+    `On ${host}, in your project and with an empty data folder:`,
+    `  ${up} --join ${shellWord(join)}${proxies} --token ${token}`,
   ]);
   const ending = `Keep each line secret until its machine has joined, which it can do until ${endsAt}.`;
   printResult(terminal, isJson, { join, invited, joined, endsAt }, [
     ...known,
     ...lines,
-    ...(invited.length > 0 ? [ending] : []),
+    ...(invited.length > 0 ? [AS_SERVICE, ending] : []),
   ]);
   return 0;
+}
+
+/** Each node serves its status and audit pages at its machine's address, and asks for no key. */
+async function refusePublic(hosts: readonly string[]): Promise<void> {
+  for (const host of hosts) {
+    if (!(await isPublicHost(host))) continue;
+    throw new StartError(
+      `Nothing was changed, because ${host} is a public address. Everybody could read the world's status there. ` +
+        "Use a private network. Or close the world's ports to all but your machines, and add --behind-firewall.",
+    );
+  }
 }

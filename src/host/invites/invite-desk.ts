@@ -34,11 +34,12 @@ import {
 } from '../../services/topology/network.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
+import { publishedAfter } from '../code/kept-code.ts';
 import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
 import { keepCertificates, machineAuthority } from '../machines/own-certificates.ts';
 import { orRefuse } from '../refusals.ts';
 import { replacementHindrance } from '../repair/replacing.ts';
-import { KEY_FILE, type World } from '../world-folder.ts';
+import { findWorld, KEY_FILE, type World } from '../world-folder.ts';
 
 export const VALID_MS_MAX: number = 24 * 3_600_000;
 
@@ -64,6 +65,7 @@ export type InviteAnswer =
       readonly hosts: readonly string[];
       readonly endsAtMs: number;
       readonly playersPort?: number | undefined;
+      readonly trustProxy?: readonly string[] | undefined;
     }
   | NotDone;
 
@@ -103,16 +105,17 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
   if (typeof planned === 'string') throw new StartError(planned);
   const hindrance = await whyNotReplace(world, replaces);
   if (hindrance !== undefined) return { kind: 'refused', sentence: hindrance };
-  // Each node needs its certificate in the moment in which it adopts the topology.
-  if (opening !== null)
+  if (opening !== null) {
+    // Each node needs its certificate in the moment in which it adopts the topology.
     await keepCertificates({ folder, topology: planned, here: planned.nodes.map(({ name }) => name) });
+    recordPublished(world);
+  }
   const answer = await answerChange(world, { kind: 'wish', wish, by });
   if ('sentence' in answer) return answer;
   const digests = planned.network?.invitations.map(({ digest }) => digest) ?? [];
   const hosts = invitations.filter(({ digest }) => digests.includes(digest)).map(({ host }) => host);
   const join = topology.operatorPort === undefined ? own.host : atHost(own.host, topology.operatorPort);
-  const playersPort = planned.network?.localAddresses.find(({ isPublic }) => isPublic)?.port;
-  return { kind: 'invited', join, playersPort, pin: pinOf(own.authority), hosts, endsAtMs };
+  return { kind: 'invited', join, pin: pinOf(own.authority), hosts, endsAtMs };
 }
 
 /** A wrong token costs no poll and no entry in a log. */
@@ -172,6 +175,15 @@ async function planOpening(
     );
   const { certificate: authority } = await machineAuthority(folder, host);
   return { machines: [{ host, authority }], invitations: [], successions: [], localAddresses };
+}
+
+/** One machine keeps no record of its publishes. Several need it to recognise an outdated world file. */
+function recordPublished({ home }: GrowingWorld): void {
+  if (home === undefined) return;
+  const { topology, own, stock, published } = home.world();
+  if (own === undefined) return;
+  const last = { number: published?.number ?? 0, own, former: findWorld(home.folder)?.inForce ?? [] };
+  home.publish(topology, { own, stock, published: publishedAfter(last, own, undefined) });
 }
 
 function ownMachine({ folder, topology }: World, { host }: InviteQuestion): Network['machines'][number] {

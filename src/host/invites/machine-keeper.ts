@@ -13,7 +13,7 @@ import type { TroubleView } from '../../wire/status/world-view.ts';
 import { THE_WORLD } from '../audit/topology-changes.ts';
 import { answerChange, type GrowingWorld } from '../growth/change-desk.ts';
 import { keepCertificates } from '../machines/own-certificates.ts';
-import { isHere, type World } from '../world-folder.ts';
+import { isHere, type NodeStartOptions, type World } from '../world-folder.ts';
 import {
   type Admission,
   answerApplicant,
@@ -28,6 +28,8 @@ const STARTING: NotDone = { kind: 'later', sentence: 'The world is still startin
 
 export interface MachineKeeperOptions {
   readonly clock: Clock;
+  /** Invited machines get the same options for players. */
+  readonly started: NodeStartOptions;
   local(): World;
   /** Returns `undefined` while the world starts. */
   world(): GrowingWorld | undefined;
@@ -90,9 +92,10 @@ export class MachineKeeper {
     try {
       const answer = await answerInvite(world, this.#o.local(), question);
       await this.follow();
-      return answer.kind === 'invited' && this.#fault !== undefined
-        ? { kind: 'refused', sentence: this.#fault }
-        : answer;
+      if (answer.kind !== 'invited') return answer;
+      if (this.#fault !== undefined) return { kind: 'refused', sentence: this.#fault };
+      const { playersPort, trustProxy } = this.#o.started;
+      return { ...answer, playersPort, trustProxy };
     } catch (cause) {
       return cause instanceof StartError
         ? { kind: 'refused', sentence: cause.message, isUsage: true }

@@ -80,7 +80,7 @@ export class NodeAddresses implements ListeningPorts {
     const topology = this.#o.topology();
     const self = findNode(topology, this.#o.plan.id);
     if (self === undefined || networkOf(topology) === undefined) return [];
-    const addresses = [...this.#ownAt(self.host), ...localAddressesOf(topology, self)];
+    const addresses = [...this.#ownAt(self.host), ...localAddressesOf(topology, self, this.#o.playersPort)];
     const wanted = new Set(addresses.map(keyOf));
     // A draining node turns players away, so it must not keep an address that a proxy uses.
     const freed = [...this.#servers].filter(([key]) => !wanted.has(key));
@@ -119,11 +119,19 @@ function keyOf({ host, port, isPublic }: HttpAddress): string {
 }
 
 /** Returns the loopback addresses at which this node serves players. */
-function localAddressesOf(topology: Topology, self: NodePlan): readonly LocalAddress[] {
+function localAddressesOf(
+  topology: Topology,
+  self: NodePlan,
+  playersPort: number | undefined,
+): readonly LocalAddress[] {
   const near = topology.nodes.filter(
     (node) => node.host === self.host && node.kind === 'region' && node.isDraining !== true,
   );
   const [heir] = near;
   const { localAddresses = [] } = networkOf(topology) ?? {};
-  return localAddresses.filter(({ node }) => (near.find(({ name }) => name === node) ?? heir)?.id === self.id);
+  const kept = localAddresses.filter(({ node }) => (near.find(({ name }) => name === node) ?? heir)?.id === self.id);
+  // The world may have got its --players-port and its proxy only after the invitation.
+  const isNew = playersPort !== undefined && localAddresses.every(({ port }) => port !== playersPort);
+  if (!isNew || self.isDraining === true) return kept;
+  return [...kept, { node: self.name, host: '127.0.0.1', port: playersPort, isPublic: true }];
 }

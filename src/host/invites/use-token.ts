@@ -4,11 +4,11 @@
 // Invariant: the machine's authority is on disk before the world hears of it, so a start that was cut off can repeat.
 // No message repeats the token.
 import { keepOutOfGit } from '../../adapters/node/files/keep-out-of-git.ts';
-import { hasFile, makeFolder } from '../../adapters/node/files/process-files.ts';
+import { hasFile, makeFolder, publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { presentToken } from '../../adapters/node/http/invite-server.ts';
 import { whyNotOwnAddress } from '../../adapters/node/http/listen.ts';
 import { CERTS_FOLDER } from '../../adapters/node/keys/certificates.ts';
-import { hasMachineAuthority } from '../../adapters/node/keys/machine-authority.ts';
+import { digestOfSecret } from '../../adapters/node/keys/machine-authority.ts';
 import type { Pem } from '../../adapters/node/keys/tls-files.ts';
 import { writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
@@ -20,6 +20,8 @@ import { findWorld, KEY_FILE } from '../world-folder.ts';
 import { type Admission, invitePort } from './invite-desk.ts';
 
 export const SECRET_BYTES = 18;
+/** Holds the digest of the token that has admitted this folder. A service file keeps that token for years. */
+const USED_FILE = '.token.json';
 const TOKEN = /^bm1\.([\w-]{24})\.([\w-]{43})@([^@\s]+)$/;
 
 export interface Token {
@@ -34,21 +36,27 @@ export function tokenText({ secret, pin, host }: Token): string {
   return `bm1.${secret}.${pin}@${host}`;
 }
 
-/** Does nothing in a folder that has a world. Throws `StartError` for what an operator must change. */
+/** Does nothing in a folder that has joined with this token. Throws `StartError` for what an operator must change. */
 export async function useToken({ folder, join = [] }: JoinOptions, text: string, ports: CommandPorts): Promise<void> {
-  if (findWorld(folder) !== undefined) return;
   const token = parseToken(text);
-  const { host } = token;
+  const [host, digest] = [token.host, digestOfSecret(token.secret)];
+  const used = readJson(folder, USED_FILE);
+  const hasWorld = findWorld(folder) !== undefined;
+  if ((hasWorld || hasFile(`${folder}/${KEY_FILE}`)) && !(used.kind === 'json' && used.value === digest))
+    throw new StartError(
+      `${folder} belongs to a world already, so this new token wasn't used. To join with it, move that folder away. ` +
+        'To start the folder as it is, leave --join and --token out.',
+    );
+  if (hasWorld) return;
   const why = await whyNotOwnAddress(host);
   if (why !== undefined)
     throw new StartError(`This token is for the machine ${host}, but ${why.message}. Use this machine's own line.`, {
       cause: why,
     });
-  if (hasFile(`${folder}/${KEY_FILE}`) && !hasMachineAuthority(folder))
-    throw new StartError(`${folder} has a ${KEY_FILE} already. Choose an empty folder with --data.`);
-  keepOutOfGit(makeFolder(folder), [CERTS_FOLDER, '*.key']);
+  keepOutOfGit(makeFolder(folder), [CERTS_FOLDER, '*.key', USED_FILE]);
   const own = await machineAuthority(folder, host);
   const { topology, key } = await keepAsking(() => askInviter(join, own, token), ports);
+  publishJson(folder, USED_FILE, digest);
   writeWorldKey(`${folder}/${KEY_FILE}`, Buffer.from(key, 'base64'));
   const here = topology.nodes.filter((node) => node.host === host).map(({ name }) => name);
   await keepCertificates({ folder, topology, here });

@@ -87,11 +87,11 @@ export async function certify(
   const found = readPem(files);
   const endsAtMs = found === undefined ? 0 : endOfCertificate(found, authority);
   const generation = validGeneration(topology, name);
-  const isRevoked =
-    found !== undefined &&
-    endsAtMs > 0 &&
-    generationOf(certificatesIn(found.certificate, files.certificate)[0]) < generation;
-  const isNew = renewsAll || isRevoked || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
+  const [held] = found === undefined || endsAtMs === 0 ? [] : certificatesIn(found.certificate, files.certificate);
+  const isRevoked = generationOf(held) < generation;
+  // A clock that was ahead has issued it. A clock that is even behind the authority's beginning is wrong now.
+  const isEarly = !hasBegun(held) && hasBegun(certificatesIn(authority.certificate, AUTHORITY_FILE)[0]);
+  const isNew = renewsAll || isRevoked || isEarly || endsAtMs - Date.now() < LEFT_MIN * days * DAY_MS;
   const reported = (endMs: number): Certified => {
     return { name, folder: o.folder, endsAt: new Date(endMs).toISOString(), isNew };
   };
@@ -102,4 +102,8 @@ export async function certify(
   makeFolder(folder);
   writePem(files, issued);
   return reported(endOfCertificate(issued, authority));
+}
+
+function hasBegun(certificate: { readonly validFrom: string } | undefined): boolean {
+  return certificate !== undefined && Date.parse(certificate.validFrom) <= Date.now();
 }

@@ -135,7 +135,7 @@ export async function publishCode(
     home.publish(topology, {
       own,
       stock: todaysStock(next.features),
-      published: world.machines && publishedNow(world.machines, home, own),
+      published: publishedNow(world, home, own),
     });
     void notifyOthers(world, home, { step: 'take' });
     return (await giveToNodes(world, home, digest)) ?? (await inForce(world, home));
@@ -290,7 +290,9 @@ async function whyOtherMachinesBlock(
 }
 
 /** Returns the record to publish. A repeated command reuses the last record, unless a machine now runs other code. */
-function publishedNow({ reports }: Pick<Machines, 'reports'>, home: WorldHome, own: OwnFeatures): PublishedCode {
+function publishedNow(world: ChangeableWorld, home: WorldHome, own: OwnFeatures): PublishedCode | undefined {
+  if (world.machines === undefined && world.keepsPublished !== true) return undefined;
+  const reports: Machines['reports'] = world.machines?.reports ?? new Map();
   const { own: before, published } = home.world();
   const goBy = [
     before,

@@ -35,6 +35,8 @@ export interface WorldHome {
 
 export interface ChangeableWorld {
   readonly clock: Clock;
+  /** It's true after `up --keep-published`. */
+  readonly keepsPublished?: boolean | undefined;
   topology(): Topology;
   /** Polls all nodes and machines. */
   view(options?: LookOptions): Promise<WorldView>;

@@ -3,6 +3,7 @@
 // A change travels from a command to a supervisor, and on to one of its nodes. To add a kind, write its `ChangeKind`,
 // and add it to `TopologyChange` and `KINDS`.
 import { InvalidInputError } from '../../base/errors.ts';
+import { withoutLeftMachines } from '../topology/network.ts';
 import type { Topology } from '../topology/topology.ts';
 import { type AddNodes, addNodes, type SetNode, setNode } from './added-nodes.ts';
 import { type AddShard, addShard } from './added-shards.ts';
@@ -71,7 +72,7 @@ export function parseChange(input: unknown): TopologyChange {
 }
 
 export function withChange(now: Topology, change: TopologyChange, facts: ChangeFacts): Topology | string {
-  return kindOf(change.kind).edit(now, change, facts);
+  return kindOf(change.kind).edit(withoutLeftMachines(now), change, facts);
 }
 
 /** See `ChangeKind.warnings`. */

@@ -107,7 +107,11 @@ export const settleMachines: ChangeKind<SettleMachines> = {
     const invitations = before.invitations.filter((each) => isLive(now, each, nowMs));
     const network = { ...before, machines: trustedMachines(now), invitations };
     const joined = invitations.filter(({ isAccepted }) => isAccepted).map(({ host }) => host);
-    const awaited = now.nodes.filter(({ host, isDraining }) => joined.includes(host) && isDraining !== true);
+    // A machine that is being replaced has lost its accepted invitation, but logs would still move to it.
+    const successors = network.successions.map(({ to }) => to);
+    const awaited = now.nodes.filter(
+      ({ name, host, isDraining }) => (joined.includes(host) || successors.includes(name)) && isDraining !== true,
+    );
     const isDue =
       joined.length > 0 &&
       storingHosts(now).size >= MACHINES_MIN &&

@@ -70,7 +70,8 @@ function sharesOf(now: Topology): readonly (readonly NodePlan[])[] {
   const dealt = [...Map.groupBy(staying, ({ site }) => site).values()].flatMap((ofSite) =>
     DEALT_KINDS.flatMap((kind) => ofSite.filter((node) => addedKindOf(node) === kind)),
   );
-  return [1, 2].map((machine) => dealt.filter((_, at) => at % MACHINES_MIN === machine));
+  const shares = [1, 2].map((machine) => dealt.filter((_, at) => at % MACHINES_MIN === machine));
+  return shares.filter(({ length }) => length > 0);
 }
 
 /** An operator may have drained either node meanwhile. */

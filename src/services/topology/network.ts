@@ -90,6 +90,13 @@ export function trustedMachines(topology: Placed): Network['machines'] {
   return machines.filter(({ host }) => topology.nodes.some((node) => node.host === host));
 }
 
+/** Forgets the authorities of machines that have left. A new node at such an address must not bring one back. */
+export function withoutLeftMachines<World extends Placed>(topology: World): World {
+  const [network, machines] = [networkOf(topology), trustedMachines(topology)];
+  if (network === undefined || network.machines.length === machines.length) return topology;
+  return { ...topology, network: { ...network, machines } };
+}
+
 /** Returns a clause for each machine that the world waits for. */
 export function invitationClauses(topology: Placed): readonly string[] {
   const { invitations = [] } = networkOf(topology) ?? {};

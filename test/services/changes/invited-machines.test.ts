@@ -10,6 +10,7 @@ import { INVALID_TOKEN } from '../../../src/services/changes/invited-machines.ts
 import { goalOf } from '../../../src/services/changes/log-members.ts';
 import { changedParts, withParts } from '../../../src/services/changes/topology-parts.ts';
 import { memberChanges, unfinishedChanges } from '../../../src/services/changes/unfinished-changes.ts';
+import { onOneMachine } from '../../../src/services/restore/restored-topology.ts';
 import { type Invitation, networkOf, trustedMachines } from '../../../src/services/topology/network.ts';
 import { onThreeNodes } from '../../../src/services/topology/small-topology.ts';
 import { storeCopies } from '../../../src/services/topology/store-plan.ts';
@@ -124,6 +125,35 @@ test('a world that is restored on one machine trusts none of its former machines
   assert.equal(hostsOf(again), 'a');
   assert.equal(tried(again, admit('c')), INVALID_TOKEN);
   assert.deepEqual(nodesHere({ topology: restored }, again), ['node-1', 'node-2', 'node-3']);
+});
+
+test("a new node at a drained machine's address doesn't bring its authority back", () => {
+  const drained = { ...changed(SMALL, invite('b'), admit('b')), nodes: changed(SMALL, invite('b')).nodes };
+  const place = { host: 'b', site: null, httpPort: null, peerPort: null, url: null, playersMax: null };
+  const gateway = { kind: 'add-nodes', nodes: ['gate'], role: 'gateway', joins: [], ...place } as const;
+  assert.equal(hostsOf(changed(drained, gateway)), 'a');
+});
+
+test('no copy moves to a new machine that waits for its replacement', () => {
+  const waiting = changed(SMALL, invite('bc'), admit('b'), admit('c'), invite('c', { replaces: 'c' }));
+  assert.deepEqual(memberChanges(accepted(tried(waiting, SETTLE, 'c'))), []);
+  assert.deepEqual(plannedRisks(changed(waiting, admit('c', 'new'), SETTLE)), []);
+});
+
+test('a world that is restored halfway through its move spreads again', () => {
+  for (const world of [SMALL, NINE]) {
+    const restored = onOneMachine(changed(world, invite('bc'), admit('b')), 7_400);
+    assert.deepEqual(plannedRisks(changed(restored, invite('de'), admit('d'), admit('e'), SETTLE)), []);
+  }
+});
+
+test('each machine gets a node, also if the world has too few to share', () => {
+  const nodes = SMALL.nodes.slice(0, 1);
+  const ids = nodes.map(({ id }) => id);
+  const groups = SMALL.groups.map((group) => ({ ...group, members: ids }));
+  const regions = SMALL.regions.map((region) => ({ ...region, copies: ids }));
+  const invited = accepted(tried({ ...SMALL, nodes, groups, regions }, invite('b')));
+  assert.equal(hostsOf(accepted(tried(invited, admit('b')))), 'ab');
 });
 
 test("an invitation that couldn't work is refused", () => {

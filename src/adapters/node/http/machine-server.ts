@@ -2,11 +2,13 @@
 //
 // `host/machines` calls, and each machine's supervisor serves. Both ends must show a certificate of the world's
 // authority. Requests and answers are JSON, which only the host interprets.
+import type { X509Certificate } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Agent, createServer, request, type Server } from 'node:https';
 import { checkServerIdentity, type PeerCertificate, type TLSSocket } from 'node:tls';
 
 import {
+  AUTHORITY_FILE,
   type CertificateHolder,
   type Certificates,
   certifiedName,
@@ -14,6 +16,7 @@ import {
   holderOf,
   OPERATOR,
 } from '../keys/certificates.ts';
+import { certificatesIn } from '../keys/tls-files.ts';
 import type { ControlAnswer } from '../processes/control.ts';
 import { listen } from './listen.ts';
 
@@ -27,7 +30,7 @@ const JSON_TYPE = 'application/json';
 
 type Shown = Pick<Certificates, 'credentials'>;
 
-/** `holder` has an empty name if the certificate names no node. */
+/** `holder` has an empty name if the certificate names no node, or if its authority counts no more. */
 export type AnswerHolder = (question: unknown, holder: CertificateHolder) => Promise<unknown>;
 
 export interface MachineServerPlan {
@@ -68,9 +71,13 @@ export async function openMachineServer(
 
 function serverWith(certificates: Shown, answer: AnswerHolder): Server {
   let shown = certificates.credentials;
+  const authorities = new Authorities(shown.ca);
   const strict = { minVersion: VERSION, requestCert: true, rejectUnauthorized: true } as const;
   const server = createServer({ ...shown, ...strict, keepAliveTimeout: IDLE_MS_MAX }, (question, response) => {
-    void serveOne(question, response, answer);
+    authorities.follow(certificates.credentials.ca);
+    const peer = (question.socket as TLSSocket).getPeerX509Certificate();
+    const name = peer === undefined || authorities.hasDropped(peer) ? '' : (holderOf(peer.subjectAltName)?.name ?? '');
+    void serveOne(question, response, (asked) => answer(asked, { name, generation: generationOf(peer) }));
   });
   server.maxConnections = CONNECTIONS_MAX;
   // Before TLS begins on it.
@@ -78,18 +85,45 @@ function serverWith(certificates: Shown, answer: AnswerHolder): Server {
     const { credentials } = certificates;
     if (credentials !== shown) server.setSecureContext({ ...credentials, minVersion: VERSION });
     shown = credentials;
+    authorities.follow(credentials.ca);
   });
   // Whoever is not believed is told by TLS itself.
   server.on('tlsClientError', () => undefined);
   return server;
 }
 
-async function serveOne(question: IncomingMessage, response: ServerResponse, answer: AnswerHolder): Promise<void> {
-  const shown = (question.socket as TLSSocket).getPeerX509Certificate();
-  const holder = { name: holderOf(shown?.subjectAltName)?.name ?? '', generation: generationOf(shown) };
+/** Remembers the authorities that a server has trusted. TLS checks only new connections, and an open one can last. */
+class Authorities {
+  #text = '';
+  #trusted: readonly X509Certificate[] = [];
+  #dropped: readonly X509Certificate[] = [];
+
+  constructor(text: string) {
+    this.follow(text);
+  }
+
+  follow(text: string): void {
+    if (text === this.#text) return;
+    const trusted = certificatesIn(text, AUTHORITY_FILE);
+    const isGone = ({ publicKey }: X509Certificate): boolean =>
+      !trusted.some((each) => each.publicKey.equals(publicKey));
+    this.#dropped = [...this.#dropped, ...this.#trusted].filter(isGone);
+    [this.#text, this.#trusted] = [text, trusted];
+  }
+
+  hasDropped(peer: X509Certificate): boolean {
+    return this.#dropped.some((each) => peer.checkIssued(each) && peer.verify(each.publicKey));
+  }
+}
+
+async function serveOne(
+  question: IncomingMessage,
+  response: ServerResponse,
+  answer: (question: unknown) => Promise<unknown>,
+): Promise<void> {
   const asked = await jsonIn(question, QUESTION_BYTES_MAX);
   response.writeHead(asked.kind === 'json' ? 200 : 400, { 'Content-Type': JSON_TYPE });
-  response.end(asked.kind === 'json' ? JSON.stringify((await answer(asked.value, holder)) ?? null) : '');
+  response.end(asked.kind === 'json' ? JSON.stringify((await answer(asked.value)) ?? null) : '');
 }
 
 export interface MachineAddress {

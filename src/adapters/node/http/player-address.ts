@@ -3,6 +3,7 @@
 // `players.ts` asks it for each link, and gateways limit new accounts by it.
 // 1. Players can write anything into X-Forwarded-For. So it counts from the right, and only as far as proxies are trusted.
 // 2. An address of a private network is no player's own: it's a proxy, an office or a test.
+import { lookup } from 'node:dns/promises';
 import { BlockList, isIP, SocketAddress } from 'node:net';
 import type { RequestOrigin } from './http-calls.ts';
 
@@ -32,6 +33,12 @@ export function playerAddress({ socket, headers }: RequestOrigin, proxies: Block
     return family === 'ipv4' ? address : homeOf(address);
   }
   return undefined;
+}
+
+/** Says whether this address or name lies outside of private networks. A name that DNS doesn't know yet passes. */
+export async function isPublicHost(host: string): Promise<boolean> {
+  const found = await lookup(host, { all: true }).catch(() => []);
+  return found.some(({ address }) => ![LOOPBACK, PRIVATE].some((list) => list.check(address, familyOf(address))));
 }
 
 /** Returns one spelling for each address. Some load balancers add the port. */
