@@ -15,7 +15,9 @@ import { spread, table } from '../spread.ts';
 import { programOf, ROOT, sideNamed } from '../whole-game/sides.ts';
 
 const DAY_MS = 86_400_000;
-const WARM_UP_MS = 4_000;
+const WARM_UP_MS = 8_000;
+/** The compiler keeps the nodes busy for the first minute. */
+const WARM_UP_TURNS = 3;
 
 interface Sent {
   readonly atMs: number;
@@ -30,8 +32,9 @@ export async function benchGame(
   const [side, proxy] = [sideNamed('small'), await countingProxy(address)];
   const world = side.start(players, await freeBasePort());
   prove(world instanceof TemporaryWorld, 'the game runs in no world');
-  // The first turn only warms up. The order of the others changes, so a drift favours neither side.
-  const turns = [true, ...Array.from({ length: 2 * rounds }, (_, at) => at % 4 === 0 || at % 4 === 3)];
+  // The order of the turns changes, so a drift favours neither side.
+  const counted = Array.from({ length: 2 * rounds }, (_, at) => at % 4 === 0 || at % 4 === 3);
+  const turns = [...Array.from({ length: WARM_UP_TURNS }, () => true), ...counted];
   const timesMs: number[] = [];
   const servers = switched(world, proxy.address, turns, timesMs);
   const times = { warmUpMs: WARM_UP_MS, forMs: seconds * 1_000 };
@@ -44,7 +47,7 @@ export async function benchGame(
     const sent = proxy.sent.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
     return { ...step, isOn: turns[at], sent, perDay: DAY_MS / (toMs - fromMs) };
   });
-  const [off = [], on = []] = [false, true].map((isOn) => measured.slice(1).filter((step) => step.isOn === isOn));
+  const [off = [], on = []] = [false, true].map((isOn) => measured.slice(WARM_UP_TURNS).filter((step) => step.isOn === isOn));
   const rows = Object.entries({ off, on }).map(([backup, own]) => ({
     backup,
     'processor ms a second': spread(own.map(({ cores }) => 1_000 * cores)),

@@ -10,6 +10,8 @@ import { LoadError } from './load-report.ts';
 
 /** An order fails after so long without an answer or another bot. */
 const SILENT_MS_MAX = 60_000;
+/** A check may have to wait for a game's timers. */
+const CHECK_MS_MAX = 180_000;
 const SHOWN_CHARS_MAX = 2_000;
 const OVERLOADED =
   "The bots' process didn't answer for a minute. Look for a loop that never waits, or try fewer players.";
@@ -17,7 +19,7 @@ const SILENCES: Readonly<Record<BotsOrder['kind'], string>> = {
   enter: 'No bot has entered for a minute. Make `startBot` return once its bot plays, or try fewer players.',
   begin: OVERLOADED,
   end: OVERLOADED,
-  check: "`checkBots` didn't return within a minute. Make it wait for less.",
+  check: "`checkBots` didn't return within three minutes. Make it wait for less.",
 };
 
 export interface BotsStart {
@@ -53,8 +55,9 @@ export class BotsProcess {
   /** Give one order at a time. Throws `LoadError` if the bots fail or stay silent. */
   ask<Order extends BotsOrder>(order: Order, entered?: (players: number) => void): Promise<BotsAnswers[Order['kind']]> {
     const { promise, resolve, reject } = Promise.withResolvers<BotsAnswers[Order['kind']]>();
+    const silentMs = order.kind === 'check' ? CHECK_MS_MAX : SILENT_MS_MAX;
     const arm = (): (() => void) =>
-      this.#clock.wakeAt(this.#clock.monotonicMs() + SILENT_MS_MAX, () => reject(new LoadError(SILENCES[order.kind])));
+      this.#clock.wakeAt(this.#clock.monotonicMs() + silentMs, () => reject(new LoadError(SILENCES[order.kind])));
     let disarm = arm();
     this.#heard = (message) => {
       if (message.kind === 'answer') resolve(message.value as BotsAnswers[Order['kind']]);
