@@ -117,7 +117,11 @@ function spawnNpm(words, options, node) {
   const folders = (node === undefined ? [] : [path.dirname(node)]).concat(process.env.PATH || []);
   options.env = Object.assign({}, process.env, { PATH: folders.join(path.delimiter) });
   if (/^np[mx](-cli)?\.c?js$/.test(path.basename(script))) {
-    return childProcess.spawnSync(node || process.env.npm_node_execpath || process.execPath, [script].concat(words), options);
+    return childProcess.spawnSync(
+      node || process.env.npm_node_execpath || process.execPath,
+      [script].concat(words),
+      options,
+    );
   }
   if (process.platform !== 'win32') return childProcess.spawnSync('npm', words, options);
   // There npm is a batch file, and its shell splits paths at spaces.

@@ -47,7 +47,9 @@ export async function benchGame(
     const sent = proxy.sent.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
     return { ...step, isOn: turns[at], sent, perDay: DAY_MS / (toMs - fromMs) };
   });
-  const [off = [], on = []] = [false, true].map((isOn) => measured.slice(WARM_UP_TURNS).filter((step) => step.isOn === isOn));
+  const [off = [], on = []] = [false, true].map((isOn) =>
+    measured.slice(WARM_UP_TURNS).filter((step) => step.isOn === isOn),
+  );
   const rows = Object.entries({ off, on }).map(([backup, own]) => ({
     backup,
     'processor ms a second': spread(own.map(({ cores }) => 1_000 * cores)),

@@ -11,12 +11,12 @@ import test from 'node:test';
 import { WebSocket } from 'ws';
 import { issue } from '../../src/adapters/pki/authority.ts';
 import { findProgram } from '../../src/adapters/servers/server-process.ts';
+import type waving from '../../bin/new-game/world.ts';
 import { connect } from '../../src/client/index.ts';
 import { authority } from '../support/certificates.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { CLIENT, TestIssuer } from '../support/issuer.ts';
-import { valueOf } from '../support/players.ts';
 import { runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, until, up } from '../support/real-world.ts';
 import { PATIENCE_MS, waitUntil } from '../support/wait-until.ts';
@@ -103,10 +103,14 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
     }
   }
   const urls = [`wss://localhost:${secure}/v1/ws`];
-  const client = connect({ urls, WebSocket: TrustingSocket, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
-  t.after(() => client.close());
-  valueOf(await client.register({ name: 'ann', password: 'long enough' }));
-  valueOf(await client.call('waves.wave', null));
+  const entrance = connect<typeof waving>(urls, {
+    WebSocket: TrustingSocket,
+    deadlineMs: PATIENCE_MS,
+    unavailableMs: PATIENCE_MS,
+  });
+  const me = await entrance.enter({ name: 'ann', password: 'long enough' });
+  t.after(() => me.session.close());
+  await me.waves.wave().orThrow();
 
   const query = new URLSearchParams({ nonce: 'n'.repeat(43), to: 'http://127.0.0.1:1/done' });
   const { to: page } = await ask(`${viaTls}/v1/log-in/google?${query}`);
@@ -127,11 +131,12 @@ test('behind nginx, players play, log-ins return there, and a key needs TLS', { 
   ]);
   assert.equal(shop.code, 0, shop.err);
   const headers = { Authorization: `Bearer ${shop.out}`, 'Idempotency-Key': 'order-1', 'X-Forwarded-Proto': 'https' };
-  const order = JSON.stringify({ args: { player: client.player, gold: 5 }, why: 'order 1' });
+  const order = JSON.stringify({ args: { player: me.session.player, gold: 5 }, why: 'order 1' });
   const buy = (origin: string) => ask(`${origin}/v1/calls/holdings.give`, { method: 'POST', headers }, order);
   const refused = await buy(viaHttp);
   assert.equal(refused.status, 403, refused.body);
   const bought = await buy(viaTls);
   assert.equal(bought.status, 200, bought.body);
+  me.session.close();
   await end(world, 'SIGINT');
 });

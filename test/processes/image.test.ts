@@ -5,11 +5,11 @@ import { cpSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } 
 import { dirname, join, matchesGlob, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
+import type waving from '../../bin/new-game/world.ts';
 import { connect } from '../../src/client/index.ts';
 import { letServersIn } from '../support/engines.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { untilNight } from '../support/nightly.ts';
-import { valueOf } from '../support/players.ts';
 import { runCommand } from '../support/program.ts';
 import { allUp, end, folderOf, until } from '../support/real-world.ts';
 import { PATIENCE_MS } from '../support/wait-until.ts';
@@ -53,14 +53,15 @@ test("an image has the game's packages and no secret, and plays and publishes wi
   await until(world, allUp);
   assert.notEqual(statSync(join(data, 'world.key')).uid, 0);
   const urls = [`ws://127.0.0.1:${port + 80}/v1/ws`];
-  const client = connect({ urls, deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
-  t.after(() => client.close());
-  valueOf(await client.register({ name: 'ann', password: 'long enough' }));
-  valueOf(await client.call('waves.wave', null));
+  const entrance = connect<typeof waving>(urls, { deadlineMs: PATIENCE_MS, unavailableMs: PATIENCE_MS });
+  const me = await entrance.enter({ name: 'ann', password: 'long enough' });
+  t.after(() => me.session.close());
+  await me.waves.wave().orThrow();
 
   const file = join(game, 'waves.ts');
   writeFileSync(file, readFileSync(file, 'utf8').replace('best:', 'season: () => 2, best:'));
   shell(game, `bluemarble publish world.ts --data ${data}`, { uid, gid });
-  assert.equal(valueOf(await client.call('waves.season', null)), 2);
+  assert.match(await (await fetch(`http://127.0.0.1:${port + 80}/v1/calls`)).text(), /"season"/);
+  assert.equal((await me.waves.wave().orThrow()).count, 2);
   assert.equal(await end(world, 'SIGTERM'), 0, await world.err);
 });

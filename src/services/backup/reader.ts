@@ -132,7 +132,9 @@ export async function findEntry(bucket: Bucket, wanted: WantedEntry): Promise<Fo
   for (const { id, logs, faults } of ranked(await readCatalogs(bucket), timeline)) {
     const begun = [...logs.values()]
       .flat()
-      .filter((each) => each.name === log && each.after.index < index && (each.log !== STORE || each.shelf.node === node));
+      .filter(
+        (each) => each.name === log && each.after.index < index && (each.log !== STORE || each.shelf.node === node),
+      );
     for (const stretch of begun.toReversed()) {
       if (index > stretch.last.index || (term !== undefined && termAt(stretch, index) !== term)) continue;
       const path = await reader.pathTo(stretch, (base) => base.index < index);

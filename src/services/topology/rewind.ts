@@ -51,7 +51,7 @@ const withBranch = object({
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean() })),
 });
 
-/** It leaves out a missing branch, because earlier releases can't read that field. */
+/** It leaves out a missing branch, because releases before 0.3.0 can't read that field. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),

@@ -39,6 +39,9 @@ test('a running world starts its backup without an election, and an orderly stop
   assert.equal((await last.readStore()).size, 4);
   const earlier = await findCut(bucket, { atMs: timeOfMoment(first.moment) });
   assert.deepEqual([earlier.topology.backup?.keepMs, last.topology.backup?.keepMs], [60_000, 90_000]);
-  assert.deepEqual((await listBackup(bucket)).map(({ spans }) => spans.length), [1]);
+  assert.deepEqual(
+    (await listBackup(bucket)).map(({ spans }) => spans.length),
+    [1],
+  );
   assert.deepEqual(world.failures, []);
 });

@@ -72,7 +72,10 @@ test('a world of many machines comes back on one, without its gateways and its l
   const nodes = [...topology.nodes, gate].map((node) => ({ ...node, ...place, host: `10.0.0.${node.id}` }));
   const back = onOneMachine(restoredTopology({ ...topology, nodes, lost: [nodeId(5)] }, restore), 8000);
   assert.deepEqual(validateTopology(back, stockFeatures), []);
-  assert.deepEqual(back.nodes.map(({ id }) => id), [1, 2, 3, 4, 71, 6, 7, 8, 9]);
+  assert.deepEqual(
+    back.nodes.map(({ id }) => id),
+    [1, 2, 3, 4, 71, 6, 7, 8, 9],
+  );
   assert.ok(back.nodes.every(({ host, url }) => host === '127.0.0.1' && url === undefined));
 });
 
