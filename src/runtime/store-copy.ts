@@ -238,6 +238,8 @@ export class StoreCopy implements Group {
 
   /** Brings all that this copy has to the disks of all copies, and theirs to this one. `done` learns whether it has. */
   exchangeWithAll(done: (isExchanged: boolean) => void): void {
+    // A link may have been silent when its node became a copy. It never broke, so nobody reports it.
+    for (const { node, isUp } of this.#gossip.standing()) if (!isUp && this.#o.peers.connected(node)) this.up(node);
     if (this.#refuses('all')) return done(false);
     this.#ask({ request: undefined, answer: ({ kind }) => done(kind === 'answered'), reply: NONE }, { level: 'all' });
     this.#loop.wake();

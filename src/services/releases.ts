@@ -43,6 +43,8 @@ export class Releases {
   #rules: AnnouncedRules;
   #isTogether: boolean;
   readonly #said = new Map<NodeId, Announcement>();
+  /** These links stand. A short stall makes them look silent, and no later event would repeat an announcement. */
+  readonly #standing = new Set<NodeId>();
   readonly #survey: ReleaseSurvey;
   readonly #changed: (() => void)[] = [];
   /** By call, since somebody last came, went or spoke. */
@@ -100,6 +102,7 @@ export class Releases {
   }
 
   up(node: NodeId): void {
+    this.#standing.add(node);
     this.#sayTo([node]);
     this.#note(node, undefined);
   }
@@ -115,6 +118,7 @@ export class Releases {
   }
 
   lost(node: NodeId): void {
+    this.#standing.delete(node);
     this.#note(node, undefined);
   }
 
@@ -180,7 +184,7 @@ export class Releases {
   }
 
   #sayToLinked(): void {
-    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => isLinked(this.#o.peers, id)));
+    this.#sayTo(this.#others.map(({ id }) => id).filter((id) => this.#standing.has(id) || isLinked(this.#o.peers, id)));
   }
 
   #sayTo(nodes: readonly NodeId[]): void {
