@@ -1,6 +1,6 @@
 // The files of `bluemarble deploy` keep a publish through a restart, and never run a world as root.
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { findWorld } from '../../src/host/world-folder.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';
@@ -32,12 +32,16 @@ test('a container that restarts with its old image keeps the published features'
   assert.match(await second.err, /is older than the published features/);
 });
 
-test('a project called root gets another user', (t) => {
+test('a project called root gets another user, and learns which secrets its effects need', (t) => {
   const project = linkedProject(t);
   writeFileSync(
     `${project}/package.json`,
     JSON.stringify({ name: 'root', type: 'module', dependencies: { bluemarble: '*' } }),
   );
-  assert.equal(deploy(project, 'systemd').status, 0);
+  cpSync(new URL('../../examples/herald.ts', import.meta.url), `${project}/herald.ts`);
+  const imports = "import { world } from 'bluemarble'; import { herald } from './herald.ts';";
+  writeFileSync(`${project}/world.ts`, `${imports} export default world({ herald }, { apiLevel: 3, stock: [] });`);
+  const { stdout, stderr } = deploy(project, 'systemd');
+  assert.match(stdout, /Your effects need [A-Z_]+ in/, stderr);
   assert.match(readFileSync(`${project}/deploy/game.service`, 'utf8'), /^User=game$/m);
 });

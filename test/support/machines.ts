@@ -178,7 +178,8 @@ const RULES = `table ip cut {
 
 /** What runs a program that lies beside this file. */
 function ofTests(program: string): readonly string[] {
-  return [...process.execArgv, fileURLToPath(new URL(program, import.meta.url))];
+  const flags = process.execArgv.filter((flag) => !flag.startsWith('--test'));
+  return [...flags, fileURLToPath(new URL(program, import.meta.url))];
 }
 
 function rule(space: string, rules: string): void {

@@ -3,6 +3,7 @@ import { secretFolders, writeProjectFile } from '../../adapters/node/files/deplo
 import { readTextFile } from '../../adapters/node/files/text-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 import { printResult } from '../lines.ts';
 import { printTopology } from '../topology-file.ts';
 import { dockerfile, dockerignore } from './dockerfile.ts';
@@ -40,9 +41,12 @@ export async function writeDeployment(options: DeployOptions, terminal: Terminal
     );
   }
   for (const { file, text, state } of files) if (state !== 'unchanged') writeProjectFile(`${folder}/${file}`, text);
+  const effects = project.features.filter(hasEffects).flatMap((feature) => [...feature.effects.values()]);
+  const secrets = [...new Set(effects.flatMap((effect) => effect.secrets))];
   printResult(terminal, isJson, { name: project.name, files: files.map(({ file, state }) => ({ file, state })) }, [
     ...files.map(({ file, state }) => `${state.padEnd(9)} ${file}`),
     'The files begin with the commands that use them.',
+    ...(secrets.length === 0 ? [] : [`Your effects need ${secrets.join(', ')} in each server's environment.`]),
     ...(project.hasS3 ? [] : ['To back up to S3, first add @aws-sdk/client-s3 to your dependencies.']),
   ]);
 }

@@ -2,13 +2,17 @@
 import { OUT, PLAYERS_PORT, type Project, upWords } from './project.ts';
 
 export function systemdUnit(project: Project): string {
-  const { name, install } = project;
+  const { name, install, worldFile } = project;
   return `# Runs ${name} on this machine. Install Node.js, copy the project to /srv/${name}, and run there as root:
 #
 #   ${install}
 #   useradd --system --home-dir /var/cache/${name} ${name}
 #   cp ${OUT}/${name}.service /etc/systemd/system/ && systemctl enable --now ${name}
 #   sudo -u ${name} npx bluemarble status --data /var/lib/${name}
+#
+# To publish changed features, copy the project here again, and run:
+#
+#   sudo -u ${name} npx bluemarble publish ${worldFile} --data /var/lib/${name}
 #
 # The world listens on 127.0.0.1:${PLAYERS_PORT}, for a proxy: run \`bluemarble deploy nginx\`.
 # A further machine gets the same project and unit. Before its first start, copy the end of the line that

@@ -100,8 +100,8 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
   const endsAtMs = question.validMs && world.clock.wallMs() + question.validMs;
   const terms = { endsAtMs, inviter: own.host, replaces, isAccepted: false };
   const invitations = question.machines.map((machine) => ({ ...machine, ...terms }));
-  const wish: InviteMachines = { kind: 'invite-machines', opening, invitations };
-  const planned = inviteMachines.edit(topology, wish, { running: [] });
+  const change: InviteMachines = { kind: 'invite-machines', opening, invitations };
+  const planned = inviteMachines.edit(topology, change, { running: [] });
   if (typeof planned === 'string') throw new StartError(planned);
   const hindrance = await whyNotReplace(world, replaces);
   if (hindrance !== undefined) return { kind: 'refused', sentence: hindrance };
@@ -110,7 +110,7 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
     await keepCertificates({ folder, topology: planned, here: planned.nodes.map(({ name }) => name) });
     recordPublished(world);
   }
-  const answer = await answerChange(world, { kind: 'wish', wish, by });
+  const answer = await answerChange(world, { kind: 'wish', wish: change, by });
   if ('sentence' in answer) return answer;
   const digests = planned.network?.invitations.map(({ digest }) => digest) ?? [];
   const hosts = invitations.filter(({ digest }) => digests.includes(digest)).map(({ host }) => host);
@@ -121,19 +121,19 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
 /** A wrong token costs no poll and no entry in a log. */
 export async function answerApplicant(world: GrowingWorld, folder: string, applicant: Applicant): Promise<Admission> {
   const { authority, secret } = applicant;
-  const wish: AdmitMachine = {
+  const change: AdmitMachine = {
     kind: 'admit-machine',
     digest: digestOfSecret(secret),
     authority,
     nowMs: world.clock.wallMs(),
   };
-  const invitation = invitationFor(world.topology(), wish);
+  const invitation = invitationFor(world.topology(), change);
   if (invitation === undefined) return { kind: 'refused', sentence: INVALID_TOKEN };
   const { host, replaces, isAccepted } = invitation;
   if (!applicant.isAt(host)) return { kind: 'refused', sentence: `This token works only from the address ${host}.` };
   const hindrance = isAccepted ? undefined : await whyNotReplace(world, replaces);
   if (hindrance !== undefined) return { kind: 'later', sentence: hindrance };
-  const answer = await answerChange(world, { kind: 'wish', wish, by: host });
+  const answer = await answerChange(world, { kind: 'wish', wish: change, by: host });
   if ('sentence' in answer) return { kind: 'later', sentence: answer.sentence };
   const topology = world.topology();
   if (!trustedMachines(topology).some((machine) => machine.authority === authority))

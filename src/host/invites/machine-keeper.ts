@@ -138,11 +138,11 @@ export class MachineKeeper {
   /** The world is polled only if the change could do something. */
   async #settle(): Promise<void> {
     const { folder, topology } = this.#o.local();
-    const wish: SettleMachines = { kind: 'settle-machines', nowMs: this.#o.clock.wallMs() };
-    if (settleMachines.edit(topology, wish, { running: topology.nodes.map(({ name }) => name) }) === topology) return;
+    const change: SettleMachines = { kind: 'settle-machines', nowMs: this.#o.clock.wallMs() };
+    if (settleMachines.edit(topology, change, { running: topology.nodes.map(({ name }) => name) }) === topology) return;
     const world = this.#o.world();
     if (world === undefined || world.isEnding() || !hasMachineAuthority(folder)) return;
-    const answer = await answerChange(world, { kind: 'wish', wish, by: THE_WORLD });
+    const answer = await answerChange(world, { kind: 'wish', wish: change, by: THE_WORLD });
     const refusal = answer.kind === 'refused' ? answer.sentence : undefined;
     if (refusal !== undefined && refusal !== this.#refusal) world.event(`the new machines wait. ${refusal}`);
     this.#refusal = refusal;

@@ -5,16 +5,19 @@ import { goalOf } from '../../services/changes/log-members.ts';
 import { listed } from '../../services/changes/unfinished-changes.ts';
 import { storeCopies } from '../../services/topology/store-plan.ts';
 import { machineLosses } from '../../services/topology/machine-losses.ts';
-import { MACHINES_MIN } from '../../services/topology/network.ts';
+import { MACHINES_MIN, networkOf } from '../../services/topology/network.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import type { MachineView, WorldView } from '../../wire/status/world-view.ts';
 
 const SPREAD = 'run `bluemarble members all --spread`';
+const WAIT = 'wait for the changes that `bluemarble status` lists';
 
 /** Returns the risks of a running world. Nodes that are down add to them. */
-export function presentRisks({ machines = [], nodes }: Pick<WorldView, 'machines' | 'nodes'>): readonly string[] {
+export function presentRisks(view: Pick<WorldView, 'machines' | 'nodes' | 'unfinished'>): readonly string[] {
+  const { machines = [], nodes, unfinished = [] } = view;
+  const cure = unfinished.length === 0 ? SPREAD : WAIT;
   const isWhole = nodes.every(({ condition }) => condition === 'up');
-  return sentencesOf(machines, isWhole ? SPREAD : 'first bring all nodes back');
+  return sentencesOf(machines, isWhole ? cure : 'first bring all nodes back');
 }
 
 /** Completes "The world survives". Returns `undefined` for the view of an older supervisor. */
@@ -32,7 +35,10 @@ export function plannedRisks(topology: Topology): readonly string[] {
   const groups = topology.groups.map((plan) => ({ ...plan, members: goalOf(plan) }));
   const regions = topology.regions.map((plan) => ({ ...plan, copies: goalOf(plan) }));
   const store = topology.storeWanted ?? storeCopies(topology);
-  return sentencesOf(machineLosses({ ...topology, groups, regions, store }), `${SPREAD} while the world runs`);
+  // Copies move to invited machines by themselves.
+  const isJoining = networkOf(topology)?.invitations.some(({ isAccepted }) => isAccepted) === true;
+  const cure = isJoining ? WAIT : `${SPREAD} while the world runs`;
+  return sentencesOf(machineLosses({ ...topology, groups, regions, store }), cure);
 }
 
 /** A world on one machine gets no sentence, because its operator knows. */

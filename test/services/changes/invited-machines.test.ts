@@ -82,6 +82,7 @@ for (const world of [SMALL, NINE]) {
 
 test('no copy moves until the nodes of a third machine run, and status says what is missing', () => {
   const two = changed(SMALL, invite('b'), admit('b'), SETTLE);
+  assert.match(plannedRisks(two).join(), /add a third machine, and wait/);
   assert.deepEqual(unfinishedChanges(two), [
     'b has joined, and waits for a third machine. Run `bluemarble invite HOST`',
   ]);
