@@ -1,5 +1,6 @@
 // `bluemarble rows`: finds rows in any log, corrects one, or brings a table's rows back from the backup.
 import type { Command } from 'commander';
+import { bucketAddress } from '../adapters/buckets/address.ts';
 import { systemClock as clock } from '../adapters/node/clock.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { AskOptions as Asking, CommandPorts } from '../host/ask.ts';
@@ -38,7 +39,7 @@ export function rowsCommand(program: Command): void {
     .action(running(async () => (await commands()).correctRow, { to: null }));
   onTable(rows, 'restore', "Previews how a table's rows differ from a past moment, or carries a preview out.")
     .option('--at <time>', 'the moment to preview, in UTC: 14:05, "2026-05-01 14:05" or "10m ago"', pastTime)
-    .option('--backup <address>', "the backup's folder or s3:// address (default: the world's own)")
+    .option('--backup <address>', "the backup's folder or s3:// address (default: the world's own)", bucketAddress)
     .option('--do <preview>', 'carry out the preview with this ID')
     .option(...WHY)
     .action(running(async () => (await import('../host/staff/rows/restore-command.ts')).restoreRows));

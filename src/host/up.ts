@@ -26,6 +26,7 @@ import {
   refusalOf,
   tryChange,
 } from './publish/change-trial.ts';
+import { sweepPreviews } from './staff/rows/saved-preview.ts';
 import { claimWorld } from './claim.ts';
 import { withFormerCode, type AskOthers, askOthers, type KnownWorld, refuseFewerShards } from './joining/joining.ts';
 import { fileForStart, isSameFiles, readAsInWorld } from './code/code-levels.ts';
@@ -131,9 +132,11 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
     for (const line of lossLines(logs)) terminal.note(`${line}\n`);
   };
   const claim = await claimWorld(world, { clock, answer: (question) => run.answer(question), prepare: tryIt });
+  const sweeps = sweepPreviews(world.folder, ports);
   try {
     return await run.toItsEnd();
   } finally {
+    await sweeps.stop();
     await claim.release();
   }
 }

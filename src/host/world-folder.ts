@@ -54,6 +54,8 @@ const OWN_NAMES = [
     'archive.db*',
     'players.json',
     'players-*.json',
+    'row-previews',
+    'owed-erasures.json',
   ],
   ['control.json', '*.sock', '*.stderr', '*.retired-*', '*.draft', '*.tmp', '.backup', '.from-backup*', '.publish'],
 ].flat();

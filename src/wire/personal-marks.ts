@@ -33,6 +33,14 @@ export function namesPlayers(mark: PersonalMark): boolean {
   return mark.kind === 'list' ? namesPlayers(mark.of) : mark.kind === 'player';
 }
 
+/** Returns whether a value lacks a column or field that can name players. */
+export function lacksPlayers(mark: PersonalMark, value: unknown): boolean {
+  if (value === undefined) return namesPlayers(mark);
+  if (mark.kind === 'list') return Array.isArray(value) && value.some((each) => lacksPlayers(mark.of, each));
+  if (mark.kind !== 'fields' || value === null) return false;
+  return Object.entries(mark.of).some(([name, of]) => lacksPlayers(of, (value as Values)[name]));
+}
+
 export function isAbout(marks: PersonalMarks, row: Values, player: number): boolean {
   return playersNamedIn(marks, row).includes(player);
 }

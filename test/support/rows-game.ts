@@ -30,5 +30,12 @@ export const camp = feature('regional', {
 export const wall = feature('convergent', {
   posts: table({ player: t.player.key, text: t.text(20), likes: t.counter }),
 }).commands({ post: ({ posts, player }) => void posts.put({ player, text: 'rude' }) });
+export const diary = feature('tunable', { pages: table({ player: t.player.key, text: t.text(20) }) }).commands({
+  note: ({ pages, player }) => void pages.put({ player, text: 'rain' }),
+});
+export const fair = feature('linearizable', {
+  bids: table({ lot: t.int.key, bidder: t.player.withheld, points: t.int }),
+  raids: table({ raid: t.int.key, members: t.list(t.player, 200), points: t.int }),
+}).commandsBy('operator', { write });
 
-export default world({ farm, camp, wall }, { apiLevel: 3 });
+export default world({ farm, camp, wall, diary, fair }, { apiLevel: 3 });

@@ -18,6 +18,7 @@ import { loadOrCreateWorldKey } from '../../src/adapters/node/keys/world-key.ts'
 import type { AskOptions, CommandPorts } from '../../src/host/ask.ts';
 import { KEY_FILE } from '../../src/host/world-folder.ts';
 import type { Secrets } from '../../src/runtime/ports.ts';
+import { makeCallerKey } from '../../src/services/outside/caller-key.ts';
 import { issueKey } from '../../src/services/outside/service-key.ts';
 import { withAllFeatures } from '../../src/presets/world-topology.ts';
 import { seedTopology } from '../../src/services/topology/topology.ts';
@@ -139,6 +140,14 @@ export class StaffedWorld {
   ask(call: string, args: unknown, more: Partial<OutsideCall> = {}): Promise<StaffAnswer> {
     const key = issueKey(this.#secrets, { name: 'ole', endsAtMs: this.seed.clock.wallMs() + 60_000, calls: undefined });
     return this.#call({ call, args, key, id: `ole-${(this.#made += 1)}`, by: 'ole', why: 'a test', ...more });
+  }
+
+  /** Adds a lead who owns these players. */
+  async keyOfLead(name: string, players: readonly number[]): Promise<string> {
+    const { number: keyNumber, text } = makeCallerKey(this.#secrets, { bytes: (count) => new Uint8Array(count) }, name);
+    const limits = { goldADay: 0, itemsADay: 0, callsAMinute: 60, endsAtMs: this.seed.clock.wallMs() + 3_600_000 };
+    await this.valueOf('staff.addCaller', { name, role: 'lead', may: [], keyNumber, players, ...limits });
+    return text;
   }
 
   confirm(staffCall: number): Promise<StaffAnswer> {

@@ -410,7 +410,8 @@ export class OutsideCalls {
     const players = await this.#recordedPlayers(rest.players, call.name);
     if (players.kind !== 'done') return players;
     const shownArgs = shownArgsOf(withoutHiddenColumns(call, asked.args));
-    const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX;
+    const mayBeOwn = rest.keyNumber !== 0 && this.#o.rows?.omitsPlayers(call, asked.args) === true;
+    const needsSecond = call.needsSecond === true || rest.players.length > PLAYERS_MAX || mayBeOwn;
     const wanted = {
       ...rest,
       log,

@@ -9,7 +9,7 @@ import { STORE } from '../../wire/calls/levels.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal, STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/events/skipped-events.ts';
-import { isOwnFeature } from '../../world/stock-mark.ts';
+import { isOwnFeature, studioFeatures } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
 import { type GroupCall, isOfStore } from '../calls/group-calls.ts';
@@ -28,7 +28,7 @@ import {
   type RowsRestore,
 } from '../../wire/staff/row-search.ts';
 import { searchTable } from './table-search.ts';
-import { readableBy } from '../../wire/personal-marks.ts';
+import { lacksPlayers, readableBy } from '../../wire/personal-marks.ts';
 import { NOBODY } from '../../world/rows/row-filter.ts';
 
 export interface RowCallsOptions {
@@ -71,9 +71,8 @@ export class RowCalls {
   /** Returns whether a search shows as much as `rows-of` does, which only operators may ask. */
   isWide({ of, where, hidden }: RowSearch): boolean {
     const feature = this.#featureOf(of);
-    return (
-      hidden === true || Object.keys(where ?? {}).length === 0 || (feature !== undefined && !isOwnFeature(feature))
-    );
+    const isBuiltIn = feature !== undefined && studioFeatures([feature]).length === 0;
+    return hidden === true || Object.keys(where ?? {}).length === 0 || isBuiltIn;
   }
 
   /** `send` asks one log. */
@@ -94,7 +93,7 @@ export class RowCalls {
   }
 
   #featureOf(of: string): Feature | undefined {
-    return this.#o.features().find(({ name }) => of.startsWith(`${name}.`));
+    return this.#o.features().find(({ name }) => name === of.split('.', 1)[0]);
   }
 
   /** Why staff can't make such a correction; `undefined` for all other calls. */
@@ -106,6 +105,17 @@ export class RowCalls {
     return args
       .map(({ of, was, set }) => faultOf(features, of, { before: was, set, nowMs }))
       .find((fault) => fault !== undefined);
+  }
+
+  /** Returns whether a corrected row may name players whom its call leaves out. One could be the caller's own. */
+  omitsPlayers({ name, feature }: GroupCall, args: unknown): boolean {
+    const omits = (of: string, was: unknown): boolean => {
+      const plan = (this.#featureOf(of) as Partial<Correctable> | undefined)?.plans?.get(of.split('.')[1] ?? '');
+      return lacksPlayers({ kind: 'fields', of: plan?.personal ?? {} }, was);
+    };
+    if (name === EDIT_ROWS) return areEdits(args) && args.some(({ of, was }) => omits(of, was));
+    const given = args as RowCorrection;
+    return name.endsWith(`.${CORRECT}`) && omits(`${feature.name}.${given.table}`, given.was);
   }
 
   /** Whom corrected rows are about; `undefined` for all other calls. */

@@ -18,6 +18,7 @@ import {
 import type { Correctable } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
 import { holdsText, RowFilter } from '../../world/rows/row-filter.ts';
+import { isOwnFeature } from '../../world/stock-mark.ts';
 import { isOfStore } from '../calls/group-calls.ts';
 import { openHomes } from '../topology/homes.ts';
 import type { Topology } from '../topology/topology.ts';
@@ -58,9 +59,11 @@ export function logsOfTable(
   const [first = 0, homes] = [groups.find(holds)?.number, openHomes(topology)];
   const isSpread = homes.includes(first) && (of === undefined || feature.slots?.owned.includes(of) === true);
   const numbers = isSpread ? homes : [first];
+  // Regions have only copies of a group's feature, such as the sanctions.
+  const holders = feature.promise === 'regional' ? regions.filter(holds) : [];
   return [
     ...groups.flatMap(({ number, name }) => (numbers.includes(number) ? { number, log: name, region: null } : [])),
-    ...regions.filter(holds).map(({ number, name, zoneOf }) => {
+    ...holders.map(({ number, name, zoneOf }) => {
       return { number, log: name, region: regions.find((each) => each.number === zoneOf)?.name ?? name };
     }),
   ];
@@ -68,13 +71,9 @@ export function logsOfTable(
 
 export async function searchTable(search: RowSearch, o: TableSearchOptions): Promise<Outcome<Searched>> {
   const { feature, region } = o;
-  const plans = (feature as Partial<Correctable> | undefined)?.plans;
-  const plan = plans?.get(search.of.slice(search.of.indexOf('.') + 1));
+  const plan = searchedPlans(feature).get(search.of.slice(search.of.indexOf('.') + 1));
   const all = feature === undefined ? [] : logsOfTable(o.topology, feature, search.of);
-  if (plan === undefined || all.length === 0) {
-    const help = plans === undefined ? 'Name it as feature.table' : `Its feature has ${[...plans.keys()].join(', ')}`;
-    return refused('bad-arguments', `this world has no table ${search.of}. ${help}`);
-  }
+  if (plan === undefined || all.length === 0) return refused('bad-arguments', whyNoTable(search.of, feature));
   const logs = all.filter((each) => region === undefined || each.region === null || each.region === region);
   if (logs.length === 0) return refused('bad-arguments', `there is no region "${region}"`);
   try {
@@ -92,6 +91,21 @@ export async function searchTable(search: RowSearch, o: TableSearchOptions): Pro
     isMoving: looks.some(({ isMoving }) => isMoving),
     texts: Object.entries(plan.columns).flatMap(([name, schema]) => (holdsText(formOf(schema)) ? name : [])),
   });
+}
+
+/** Accounts and proofs show no tables, because their rows would help a thief. */
+function searchedPlans(feature: (Feature & Partial<Correctable>) | undefined): Correctable['plans'] {
+  return new Map([...(feature?.plans ?? [])].filter(([table]) => Object.hasOwn(feature?.shownTables ?? {}, table)));
+}
+
+function whyNoTable(of: string, feature: Feature | undefined): string {
+  if (feature === undefined) return `this world has no table ${of}. Name it as feature.table`;
+  const tables = [...searchedPlans(feature).keys()];
+  if (tables.length > 0) return `this world has no table ${of}. Its feature has ${tables.join(', ')}`;
+  const help = isOwnFeature(feature)
+    ? 'Ask its queries with `bluemarble call`'
+    : 'Use `bluemarble who` or `export` for a player, and `audit item` for an item';
+  return `${feature.name} has no tables that staff can search. ${help}`;
 }
 
 /** Asks logs that share rows. It looks again until no row is under way, or those of its first look have arrived. */

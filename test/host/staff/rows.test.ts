@@ -1,10 +1,13 @@
 // `bluemarble rows` against the gateway of a whole world.
 import assert from 'node:assert/strict';
+import { utimesSync } from 'node:fs';
 import test from 'node:test';
+import { systemClock } from '../../../src/adapters/node/clock.ts';
+import { stockFeatures } from '../../../src/presets/registry.ts';
 import { PastTable } from '../../../src/host/staff/rows/past-table.ts';
 import { correctRow, findRows } from '../../../src/host/staff/rows/row-commands.ts';
 import { restoredTable } from '../../../src/host/staff/rows/row-differences.ts';
-import { SavedPreview } from '../../../src/host/staff/rows/saved-preview.ts';
+import { SavedPreview, sweepPreviews } from '../../../src/host/staff/rows/saved-preview.ts';
 import { TableRestore } from '../../../src/host/staff/rows/table-restore.ts';
 import { findWorld } from '../../../src/host/world-folder.ts';
 import { LinkedHomes, type Loose } from '../../support/linked-homes.ts';
@@ -115,6 +118,80 @@ test('staff find, correct and restore rows without naming a log', async (t) => {
     const { staffCall } = await set('farm.scores', ['player=2'], ['note=cheats', 'points=6']);
     const [{ shownArgs }] = rowsIn(await find('staff.calls', [`staffCall=${staffCall}`]));
     assert.deepEqual(JSON.parse(shownArgs).set, { points: 6 });
+  });
+});
+
+test('searches and corrections keep to what staff may see and do', async (t) => {
+  const world = await StaffedWorld.open(t, game);
+  const { find, set } = commandsOf(world);
+  const ann = await world.enter();
+  const lead = { key: await world.keyOfLead('mara', [ann.player]) };
+
+  await t.test('an operator lists every stock table but those with secrets', async () => {
+    const tables = stockFeatures.flatMap(({ name, shownTables = {} }) =>
+      Object.keys(shownTables).map((table) => `${name}.${table}`),
+    );
+    assert.ok(tables.includes('mail.letters'));
+    for (const table of tables) assert.partialDeepStrictEqual(await find(table, []), { code: 0, err: '' });
+    for (const table of ['accounts.accounts', 'proofs.devices', 'holdings.items', 'friends.friends', 'chat'])
+      assert.match((await find(table, [], { hidden: true })).err, /no tables that staff can search.*bluemarble who/);
+  });
+
+  await t.test('a sanction is listed once, although every log has a copy', async () => {
+    await world.valueOf('moderation.mute', { player: ann.player, forMs: 60_000, reason: 'rude' });
+    await world.seed.clock.live(1_000);
+    assert.equal((await find('sanctions.list', [])).rows.length, 1);
+  });
+
+  await t.test('a tunable row is found and corrected', async () => {
+    await ann.play('diary.note');
+    assert.equal((await set('diary.pages', ['text=rain'], ['text=sun'])).code, 0);
+    assert.deepEqual(rowsIn(await find('diary.pages', ['player=1'])), [{ player: 1, text: 'sun' }]);
+  });
+
+  await t.test('a row of many players changes only after a second person has confirmed', async () => {
+    const members = Array.from({ length: 101 }, (_, at) => at + 2);
+    await world.valueOf('fair.write', steps(['raids', 'put', { raid: 1, members, points: 1 }]));
+    const { err } = await set('fair.raids', ['raid=1'], ['points=2']);
+    assert.equal((await find('fair.raids', ['points=2'])).rows.length, 0);
+    assert.equal((await world.confirm(Number(/confirm (\d+)/.exec(err)?.[1]))).kind, 'done');
+    assert.equal((await find('fair.raids', ['points=2'])).rows.length, 1);
+  });
+
+  await t.test("a lead alone can't correct a row whose hidden column names their own player", async () => {
+    await world.valueOf('fair.write', steps(['bids', 'put', { lot: 1, bidder: ann.player, points: 1 }]));
+    const edit = { was: { lot: 1, points: 1 }, set: { points: 99 } };
+    const correct = (more: object) =>
+      world.ask('fair.$correct', { ...edit, table: 'bids', was: { ...edit.was, ...more } }, lead);
+    assert.equal((await correct({})).kind, 'waiting');
+    assert.match(JSON.stringify(await correct({ bidder: ann.player })), /a player of mara/);
+    assert.partialDeepStrictEqual(await correct({ bidder: 7 }), { reason: 'changed-since' });
+    const edits = [{ ...edit, of: 'fair.bids', key: 1 }];
+    assert.equal((await world.ask('$edit-rows', edits, { ...lead, region: 'economy' })).kind, 'waiting');
+  });
+
+  await t.test('a lead makes only narrow searches, and no restore', async () => {
+    const search = (args: object) => world.ask('$find-rows', { of: 'fair.bids', where: { lot: 1 }, ...args }, lead);
+    assert.equal((await search({})).kind, 'done');
+    const refused = { reason: 'not-allowed' };
+    for (const wide of [{ where: {} }, { hidden: true }, { of: 'looks.looks', where: { player: 1 } }])
+      assert.partialDeepStrictEqual(await search(wide), refused);
+    assert.partialDeepStrictEqual(await world.ask('fair.$restore', { table: 'bids', at: '', rows: [] }, lead), refused);
+  });
+
+  await t.test('a preview is removed after a day', async () => {
+    const scope = { table: 'farm.ovens', where: { name: 'ann' }, region: undefined, address: undefined, atMs: 0 };
+    const [old = '', fresh = ''] = [25, 23].map((hours) => {
+      const [id, then] = [SavedPreview.save(world.folder, scope, []), new Date(Date.now() - hours * 3_600_000)];
+      utimesSync(`${world.folder}/row-previews/${id}`, then, then);
+      return id;
+    });
+    await world.run(async ({ folder }, { terminal }) => {
+      await sweepPreviews(folder, { terminal, clock: systemClock }).stop();
+      return 0;
+    });
+    assert.throws(() => new SavedPreview(world.folder, old), /Previews last a day/);
+    assert.deepEqual(new SavedPreview(world.folder, fresh).scope.where, scope.where);
   });
 });
 

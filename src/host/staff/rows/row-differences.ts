@@ -54,7 +54,9 @@ export function restoredTable(features: readonly Feature[], of: string): Restore
     throw new StartError(`Copies of ${of} change apart, so a restore could overwrite a newer write. Use \`rows set\`.`);
   const plan = feature?.tableFault === undefined ? undefined : feature.plans.get(table);
   if (feature === undefined || plan === undefined)
-    throw new StartError(`Your own features have no table ${of}. Stock tables can't be restored alone.`);
+    throw new StartError(
+      `Your own features have no table ${of}. Stock and hand-written features go back only with the whole world.`,
+    );
   const fault = feature.tableFault(table, features);
   if (fault !== undefined) throw new StartError(`Nothing was changed: ${fault}.`);
   return { feature, table, plan, features };

@@ -1,11 +1,21 @@
 // Keeps the preview of a restore, and how far the restore has got, in the world's folder.
 //
-// The files have digests in place of rows, so an erasure has no row to blank there.
+// The files have digests in place of rows. The searched values may still be a player's, so previews expire.
 // Invariant: one preview changes each row at most once, even if a player has undone the change since.
-import { makeWithParents, namesIn, publishJson, readJson } from '../../../adapters/node/files/process-files.ts';
+import { changedAtMs } from '../../../adapters/node/code/kept-copies.ts';
+import {
+  makeWithParents,
+  namesIn,
+  publishJson,
+  readJson,
+  removeFile,
+  removeFolder,
+} from '../../../adapters/node/files/process-files.ts';
 import { digest, systemEntropy } from '../../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../../adapters/node/start-error.ts';
 import type { RowValues } from '../../../wire/personal.ts';
+import type { CommandPorts } from '../../ask.ts';
+import { repeat } from '../../waits.ts';
 import type { Difference } from './row-differences.ts';
 
 const PREVIEWS = 'row-previews';
@@ -14,6 +24,9 @@ const PREVIEW_FILE = 'preview.json';
 const FILE_BYTES_MAX: number = 256 * 1024 * 1024;
 /** These are 96 bits. */
 const DIGEST_LENGTH = 16;
+/** A preview stays this long after it was made, or last sent a change. */
+const KEPT_MS = 86_400_000;
+const SWEEP_MS = 3_600_000;
 
 export interface RestoreScope {
   /** Names the table as `feature.table`. */
@@ -91,8 +104,27 @@ export class SavedPreview {
   #read(name: string): unknown {
     const found = readJson(this.#folder, name, FILE_BYTES_MAX);
     if ('value' in found) return found.value;
-    throw new StartError(`${this.#folder}/${name} can't be read, so nothing was changed. Make a preview with --at.`);
+    throw new StartError(
+      `${this.#folder}/${name} can't be read, so nothing was changed. Previews last a day. Make a new one with --at.`,
+    );
   }
+}
+
+/** Removes expired previews at once, and then hourly. */
+export function sweepPreviews(worldFolder: string, { clock, terminal }: CommandPorts): { stop(): Promise<void> } {
+  const all = `${worldFolder}/${PREVIEWS}`;
+  return repeat(clock, SWEEP_MS, () => {
+    try {
+      for (const id of namesIn(all).filter((name) => /^[\da-f]{8}$/.test(name))) {
+        if (changedAtMs(`${all}/${id}`) > clock.wallMs() - KEPT_MS) continue;
+        // A preview that had lost only its notes would change rows a second time.
+        removeFile(`${all}/${id}`, PREVIEW_FILE);
+        removeFolder(`${all}/${id}`);
+      }
+    } catch (cause) {
+      terminal.note(`Old previews can't be removed, and may have players' data. Delete ${all}. (${String(cause)})\n`);
+    }
+  });
 }
 
 function newId(bytes: number): string {
