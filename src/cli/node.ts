@@ -209,15 +209,20 @@ async function start(options: NodeOptions, parent: ParentLink | undefined): Prom
   });
   // Nobody has listened for the supervisor's message so far.
   takeSkips();
-  await awaitOwedErasures(options.data, node, logger);
-  await ports.open();
-  startForgetting(options, node, nodePorts, history);
   endInOrder(logger, parent, async () => {
     await node.stop();
     await ports.close();
     folder.release();
   });
+  await awaitOwedErasures(worldFolder, { node, clock: systemClock, logger, report: (why) => reportWait(why, parent) });
+  await ports.open();
+  startForgetting(options, node, nodePorts, history);
   await reportReady(node, logger, parent);
+}
+
+function reportWait(sentence: string, parent: ParentLink | undefined): void {
+  if (parent === undefined) process.stderr.write(`${sentence}\n`);
+  else parent.report({ kind: 'waiting', sentence });
 }
 
 async function reportReady(node: WorldNode, logger: OwnedLogger, parent: ParentLink | undefined): Promise<void> {

@@ -49,6 +49,7 @@ interface UpOptions extends AskOptions {
   readonly bots?: string;
   readonly backup?: string;
   readonly at?: PastTime;
+  readonly again?: string;
   readonly trial: boolean;
   readonly topology?: string;
   readonly only?: readonly string[];
@@ -184,8 +185,8 @@ async function start(options: UpOptions, script: string): Promise<void> {
     process.exitCode = await dryRun(settings, ports);
     return;
   }
-  const from =
-    backup === undefined ? undefined : { ...settings, address: backup, at: options.at, isSealed: options.trial };
+  const { at, again, trial: isSealed } = options;
+  const from = backup === undefined ? undefined : { ...settings, address: backup, at, again, isSealed };
   const restoredMs = from && (await (await import('./restore-options.ts')).beginFrom(from, ports));
   const run = {
     ...settings,
@@ -214,6 +215,7 @@ function withBackupOptions(up: Command): Command {
   return up
     .option('--backup <address>', 'create the world from a backup: a folder, or s3://BUCKET/PREFIX', bucketAddress)
     .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
+    .option('--again <timeline>', 'with --at: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false);
 }
 

@@ -32,7 +32,7 @@ export interface NodeProcessOptions {
 
 export interface ProcessEvent {
   readonly node: string;
-  readonly kind: 'ready' | 'restarting' | 'failed' | 'killed' | 'paused' | 'resumed' | 'ended';
+  readonly kind: 'waiting' | 'ready' | 'restarting' | 'failed' | 'killed' | 'paused' | 'resumed' | 'ended';
   /** One sentence, or the last words of the process; empty when the kind says it all. */
   readonly words: string;
 }
@@ -221,6 +221,8 @@ export class NodeProcess implements NodeControl {
       if (this.#condition === 'starting') this.#condition = 'up';
       this.#cause = undefined;
       this.#notify('ready');
+    } else if (message.kind === 'waiting' && 'sentence' in message) {
+      this.#notify('waiting', String(message.sentence));
     } else if (message.kind === 'begun') {
       this.#hasBegun = true;
     } else if (message.kind === 'failed' && 'sentence' in message) {

@@ -29,7 +29,8 @@ export function momentOf(written: string, nowMs: number): number | undefined {
   }
   const [, day, clock = '00:00', zone = 'Z'] = DATE.exec(text) ?? [];
   const atMs = day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${zone}`);
-  return Number.isNaN(atMs) ? undefined : atMs;
+  // `Date.parse` turns 30 February into a day of March.
+  return Number.isNaN(atMs) || !timeText(Date.parse(`${day}`)).startsWith(`${day}`) ? undefined : atMs;
 }
 
 /** Formats a time so that `momentOf` reads it again. */

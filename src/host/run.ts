@@ -229,7 +229,7 @@ export class Run {
     const watch = this.#watch;
     if (watch === undefined) {
       const kind = isChangeQuestion(question) ? 'later' : 'refused';
-      return { kind, sentence: 'The world is still starting: try again in a second.' };
+      return { kind, sentence: this.#supervisor.whyWaiting ?? 'The world is still starting: try again in a second.' };
     }
     if (isChangeQuestion(question)) return answerChange(this.#changeable(watch), question);
     const answer = await answerOperator(
@@ -578,6 +578,7 @@ export class Run {
   }
 
   #notify({ node, kind, words }: ProcessEvent): void {
+    if (kind === 'waiting') return this.#show.progress(words);
     if (kind === 'restarting') this.#hangs.ended(node);
     if (kind === 'ready' && this.#watch === undefined) {
       const { facts } = this.#supervisor;

@@ -40,6 +40,7 @@ export class Supervisor {
   /** The node that each process runs. A successor has the same name and another ID. */
   readonly #plans = new Map<string, NodePlan>();
   #isStopped = false;
+  #whyWaiting: string | undefined;
   #checkStart: (fault?: string) => void = () => {};
   #cancelStart: () => void = () => {};
 
@@ -52,6 +53,11 @@ export class Supervisor {
 
   get facts(): readonly NodeFacts[] {
     return [...this.#nodeControls.values()].map((nodeControl) => nodeControl.facts);
+  }
+
+  /** Says why no node gets ready, if the nodes have reported that. */
+  get whyWaiting(): string | undefined {
+    return this.#whyWaiting;
   }
 
   nodeControl(name: string): NodeProcess | undefined {
@@ -143,6 +149,10 @@ export class Supervisor {
       clock: options.clock,
       start: (listener) => options.start(plan, listener),
       notify: (event) => {
+        // All nodes report the same wait, again and again.
+        if (event.kind === 'waiting' && event.words === this.#whyWaiting) return;
+        if (event.kind === 'waiting') this.#whyWaiting = event.words;
+        if (event.kind === 'ready') this.#whyWaiting = undefined;
         options.notify(event);
         this.#checkStart();
       },
@@ -229,7 +239,8 @@ export class Supervisor {
     const late = this.facts.filter(({ condition }) => condition !== 'up').map(({ name }) => name);
     return (
       `Not ready after ${startMs / 1_000} s: ${late.join(', ')}. See log.jsonl in the folder of each node. ` +
-      'If they are still replaying their logs, give `bluemarble up` a longer --start-limit, such as 30m.'
+      (this.#whyWaiting ??
+        'If they are still replaying their logs, give `bluemarble up` a longer --start-limit, such as 30m.')
     );
   }
 }

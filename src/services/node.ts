@@ -33,7 +33,7 @@ import { watchUse } from './links/node-use.ts';
 import { RecentMax } from '../base/recent-max.ts';
 import { nextTickMs } from '../base/ticks.ts';
 import { openRegionNode } from './region-node.ts';
-import { untilErased } from './restore/later-erasures.ts';
+import { unerasedLogs } from './restore/later-erasures.ts';
 import { isInLog, isSparse } from './topology/beside-0.2.0.ts';
 import { holdersOf } from './topology/growth.ts';
 import { KnownTopology, lostSentence } from './topology/lineage.ts';
@@ -58,8 +58,8 @@ export interface WorldNode {
   isReady(): boolean;
   /** Resolves when the node is ready for the first time. */
   whenReady(): Promise<void>;
-  /** Resolves once every log has applied the world's first `count` erasures. */
-  whenErased(count: number): Promise<void>;
+  /** Names the logs that haven't applied the world's first `count` erasures. */
+  unerasedLogs(count: number): Promise<readonly string[]>;
   /** Returns the node's status, as `/v1/status` shows it. */
   status(): NodeStatus;
   /** Returns the node's status as Prometheus metrics. */
@@ -176,7 +176,7 @@ function startNode(given: GivenSetting, version: string, probe: NodeProbe): Worl
     players: role.players,
     isReady: () => role.isReady(),
     whenReady: () => pollUntilReady(setting, role),
-    whenErased: (count) => untilErased(count, { clock, route: role.route, topology: () => known.now }),
+    unerasedLogs: (count) => unerasedLogs(count, role.route, known.now),
     status,
     metrics: () => metricsText(status(), known.now),
     operate: (message) => role.operated(message),

@@ -2,7 +2,17 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, globSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -10,6 +20,7 @@ import { text } from 'node:stream/consumers';
 import test, { type TestContext } from 'node:test';
 import { connect } from '../../src/client/index.ts';
 import { timeText } from '../../src/host/past-time.ts';
+import { noteOwedErasures } from '../../src/host/backup/owed-erasures.ts';
 import { withBackupAt } from '../../src/host/backup/past-world.ts';
 import { findWorld, nodeCommand } from '../../src/host/world-folder.ts';
 import { listBackup } from '../../src/services/backup/reader.ts';
@@ -93,6 +104,14 @@ class Studio {
     return me;
   }
 
+  /** A second person confirms the call that a command's output names. */
+  async confirm(world: Up, output: string): Promise<void> {
+    const [, call] = /confirm (\d+)/.exec(output) ?? assert.fail(output);
+    const key = (await this.start(['key', 'ole', '--all', '--data', world.folder]).out).trim();
+    const url = `http://127.0.0.1:${portOf(world)}/v1/call/staff.confirm?confirms=${call}`;
+    assert.ok((await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${key}` } })).ok);
+  }
+
   /** Returns a time whose moment has everything so far, once the bucket has that moment. */
   async backedUp(): Promise<string> {
     const moment = Math.ceil(Date.now() / 1_000) + 1;
@@ -133,10 +152,7 @@ async function playUntilBadPublish(studio: Studio): Promise<Up> {
   assert.equal(await ann.farm.harvest({ fields: 1 }).orThrow(), 102);
   await assert.rejects(ann.farm.harvest({ fields: 9 }).orThrow(), { reason: 'faulty-call' });
   for (const me of [ann, bob]) me.session.close();
-  const [, call] = /confirm (\d+)/.exec(await studio.run(['erase', 'bob', '--in', '0', '--why', 'asked'])) ?? [];
-  const key = (await studio.start(['key', 'ole', '--all']).out).trim();
-  const url = `http://127.0.0.1:${portOf(live)}/v1/call/staff.confirm?confirms=${call}`;
-  assert.ok((await fetch(url, { method: 'POST', headers: { authorization: `Bearer ${key}` } })).ok);
+  await studio.confirm(live, await studio.run(['erase', 'bob', '--in', '0', '--why', 'asked']));
   await studio.backedUp();
   return live;
 }
@@ -156,6 +172,10 @@ async function assertRestored(studio: Studio, world: Up, harvests: number): Prom
 }
 
 async function lookAtCopy(studio: Studio, live: Up): Promise<void> {
+  const notes = join(studio.project, '.bluemarble-past/notes');
+  mkdirSync(notes, { recursive: true });
+  assert.match(await studio.run(studio.words('dev --at 14:05'), 2), /files that may be yours/);
+  rmSync(notes, { recursive: true });
   const copy = studio.start(studio.words('dev --at 14:05'), '.bluemarble-past');
   await assertRestored(studio, copy, 2);
   const [ofCopy, ofLive] = [copy, live].map(({ folder }) => readFileSync(join(folder, 'world.key')));
@@ -170,6 +190,9 @@ async function repair(studio: Studio, live: Up): Promise<void> {
   const { names } = studio;
   const status = await studio.start(studio.words('status')).out;
   names['economy:812'] = /replay\s+([\w-]+:\d+)/.exec(status)?.[1] ?? assert.fail(status);
+  assert.match(await studio.run(studio.words('audit player 1')), /farm\.harvest/);
+  await studio.run(studio.words('close farm.harvest --why "bad publish"'));
+  assert.equal((await studio.run(studio.words('backup --list'))).match(/PUBLISH/g)?.length, 1);
   assert.match(await studio.run(studio.words('replay economy:812'), 1), /too many fields/);
   studio.save(GOOD);
   assert.match(await studio.run(studio.words('replay economy:812 --world world.ts')), /done: 111/);
@@ -178,6 +201,7 @@ async function repair(studio: Studio, live: Up): Promise<void> {
   const preview = await studio.run(studio.words('rows restore farm.crops --at 14:05'));
   names['5f3a9c01'] = /--do (\w+)/.exec(preview)?.[1] ?? assert.fail(preview);
   await studio.run(studio.words('rows restore farm.crops --do 5f3a9c01 --why "bad publish"'));
+  await studio.run(studio.words('open farm.harvest --why corrected'));
   const ann = await studio.player(live, 'ann');
   assert.equal(await ann.farm.mine().orThrow(), 2);
   ann.session.close();
@@ -192,6 +216,9 @@ async function assertRefusals(studio: Studio): Promise<void> {
   for (const file of globSync(`${damaged}/logs/**`)) if (statSync(file).isFile()) truncateSync(file, 20);
   assert.match(await refused(damaged, '--trial', '--at', studio.names['14:05'] ?? ''), /damaged/);
   assert.equal(existsSync(join(studio.project, 'restored')), false);
+  mkdirSync(join(studio.project, 'used/node-1'), { recursive: true });
+  const intoUsed = ['up', '--data', 'used', '--backup', studio.bucket, '--trial'];
+  assert.match(await studio.run(intoUsed, 2), /would overwrite node-1/);
 }
 
 async function goBackWholly(studio: Studio): Promise<Up> {
@@ -213,8 +240,16 @@ async function goBackWholly(studio: Studio): Promise<Up> {
   await assertRestored(studio, first, 2);
   await waitUntil('the restored world calls outside', () => studio.rings > 0);
   assert.equal(await end(first, 'SIGTERM'), 0, await first.out);
-  assert.match(await studio.run(['up', '--backup', studio.bucket, '--data', 'restored'], 2), /has a world already/);
-  const again = studio.start(words, 'restored');
+  const withoutTime = ['up', '--backup', studio.bucket, '--data', 'restored', '--world', 'world.ts'];
+  assert.match(await studio.run([...withoutTime, '--at', '1s ago'], 2), /has a world already/);
+  // No log will ever have so many erasures.
+  noteOwedErasures(first.folder, 99);
+  const again = studio.start(withoutTime, 'restored');
+  await waitUntil('a node reports its wait', () =>
+    readFileSync(`${again.folder}/node-1/log.jsonl`, 'utf8').includes('"count":99'),
+  );
+  const status = await studio.run(['status', '--data', 'restored'], 1);
+  rmSync(/erasures are done in auth\..* delete (\S+json)/.exec(status)?.[1] ?? assert.fail(status));
   await assertRestored(studio, again, 3);
   await assertOldNodeRefused(studio, again);
   return again;
@@ -239,13 +274,32 @@ async function loseAllDisks(studio: Studio, world: Up): Promise<void> {
   for (const pid of pids) process.kill(pid, 'SIGKILL');
   await end(world, 'SIGKILL');
   for (const name of ['restored', '.bluemarble', 'world.ts']) rmSync(join(studio.project, name), { recursive: true });
+  const forgotten = studio.words('up --backup s3://my-bucket/my-game --at 14:05 --data restored');
+  assert.match(await studio.run(forgotten, 2), /already restored with --at .* add --again \d+-\w+/);
   const back = studio.start(studio.words('up --backup s3://my-bucket/my-game --data restored'), 'restored');
   await assertRestored(studio, back, 4);
   const history = await studio.run(['audit', 'player', '1', '--data', 'restored']);
   assert.equal(history.match(/farm\.harvest/g)?.length, 4, history);
+  await undoAfterRestore(studio, back);
   await studio.run(['backup', 'once', '--data', 'restored']);
   // The exit code says that all goods add up, and that all copies agree.
   assert.equal(await end(back, 'SIGTERM'), 0, await back.out);
+}
+
+/** Ann has harvested four times, in three timelines. The harvest by the bad code was left behind. */
+async function undoAfterRestore(studio: Studio, world: Up): Promise<void> {
+  const data = ['--data', world.folder];
+  const gold = async (): Promise<number> =>
+    Number(/"gold":\s*(\d+)/.exec(await studio.run(['call', 'holdings.of', '{"player":1}', '--json', ...data]))?.[1]);
+  const before = await gold();
+  await studio.run(['undo', 'farm.harvest', '--from', '1h ago', '--rightful', '40', ...data]);
+  const carryOut = ['undo', '1', '--do', '--why', 'paid too much', ...data];
+  const asked = studio.start(carryOut);
+  await studio.confirm(world, (await asked.out) + (await asked.err));
+  const report = await studio.run(carryOut);
+  assert.equal(before - (await gold()), 40, report);
+  const preview = await studio.run([...studio.words('rows restore farm.crops --at 14:05'), ...data]);
+  assert.match(preview, /harvests 5 → 2/);
 }
 
 test('the runbook takes a bad publish back, and brings a lost world back', { skip: untilNight }, async (t) => {

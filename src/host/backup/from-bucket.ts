@@ -1,7 +1,7 @@
 // `bluemarble up --backup ADDRESS`: fills a new folder with a moment of a continuous backup.
 //
 // 1. The folder gets a world only after everything was fetched and replayed. An interrupted restore starts over.
-// 2. The same command continues the world that it has made, so it may stay in a service file.
+// 2. The same command continues the world that it has made, also without its `--at`. So it may stay in a service file.
 // 3. Two worlds must not both act for one game. While the old one runs, only a sealed copy may start.
 import { s3Address } from '../../adapters/buckets/address.ts';
 import { finishFolder, moveInto } from '../../adapters/node/files/backup-files.ts';
@@ -21,13 +21,13 @@ import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { listBackup } from '../../services/backup/reader.ts';
 import { formatDuration } from '../duration.ts';
-import { type PastTime, timeText } from '../past-time.ts';
+import { timeText } from '../past-time.ts';
 import { waitFor } from '../waits.ts';
 import { findWorld, WORLD_FILE } from '../world-folder.ts';
 import { OWNER } from './bucket-files.ts';
 import { CONTENTS_FILE, DRAFT, hasWorldAlready, WHOLE } from './contents.ts';
 import { withBackupAt } from './past-world.ts';
-import { type RestorePorts, type WantedMoment, writeMoment } from './write-moment.ts';
+import { type RestorePorts, type WantedMoment, writeMoment, writtenTime } from './write-moment.ts';
 
 /** Records the command that has made the world. */
 const RESTORED_FILE = '.from-backup.json';
@@ -38,8 +38,7 @@ const LOOKS = 4;
 /** Nodes replay all entries since a base state, and repeat erasures. */
 export const RESTORED_START_MS = 1_800_000;
 
-export interface BucketStart extends Omit<WantedMoment, 'atMs'> {
-  readonly at: PastTime | undefined;
+export interface BucketStart extends WantedMoment {
   /** The world's folder. */
   readonly folder: string;
   /** Says whether the operator has named nodes or a topology file. */
@@ -78,35 +77,41 @@ export async function beginFromBucket(start: BucketStart, ports: RestorePorts): 
   }
 }
 
-function commandOf({ address, at, isSealed }: BucketStart): object {
-  return { address, at: at?.text ?? 'now', isSealed };
-}
-
 function continueRestored(start: BucketStart, { terminal }: RestorePorts): void {
   const { folder } = start;
   const file = readJson(folder, RESTORED_FILE);
-  const { to, ...command }: Readonly<Record<string, unknown>> =
+  const { address, at, isSealed, to }: Readonly<Record<string, unknown>> =
     file.kind === 'json' ? { ...(file.value as object) } : {};
-  if (JSON.stringify(command) !== JSON.stringify(commandOf(start))) throw hasWorldAlready(folder);
+  const isSame = address === start.address && isSealed === start.isSealed && at === (writtenTime(start) ?? at);
+  if (!isSame) throw hasWorldAlready(folder);
   terminal.note(
     `This world was already restored to ${String(to)}, so it continues. To restore again, name a new folder with --data.\n`,
   );
 }
 
 async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePorts): Promise<void> {
-  const { address, at, folder, isSealed } = start;
+  const { address, folder, isSealed } = start;
   const { clock, terminal } = ports;
   if (!isSealed) await refuseRunning(bucket, ports);
   const beganMs = clock.monotonicMs();
   const draft = `${folder}/${DRAFT}`;
   removeFolder(draft);
   keepFolderOutOfGit(makeFolder(draft));
-  const to = timeText(await writeMoment(bucket, { ...start, atMs: at?.atMs }, draft, ports));
-  publishJson(draft, RESTORED_FILE, { ...commandOf(start), to });
+  const to = timeText(await writeMoment(bucket, start, draft, ports));
+  publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
   if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
+  refuseOverwriting(folder, namesIn(draft));
   finishFolder(draft, `${folder}/${WHOLE}`);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
+}
+
+/** Nodes without a supervisor keep their data in a folder without `world.json`. */
+function refuseOverwriting(folder: string, names: readonly string[]): void {
+  // `rm -r FOLDER/*` leaves the record of an earlier restore.
+  const taken = names.filter((name) => name !== RESTORED_FILE && hasFile(`${folder}/${name}`));
+  if (taken.length === 0) return;
+  throw new StartError(`A restore would overwrite ${taken.join(', ')} in ${folder}. Name a new folder with --data.`);
 }
 
 async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts): Promise<void> {

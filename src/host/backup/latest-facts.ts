@@ -19,7 +19,16 @@ import type { World } from '../world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
 import { fetchedCodeOf, fetchVersions, versionAt } from './world-versions.ts';
 
+export interface PlayedTimeline {
+  readonly rewind: Topology['rewind'];
+  readonly id: string;
+  /** The time of its newest moment. */
+  readonly endMs: number;
+}
+
 export interface LatestFacts {
+  /** Has the timelines with a moment, the newest last. */
+  readonly played: readonly PlayedTimeline[];
   readonly erasures: KnownErasures;
   readonly topology: Topology;
   readonly keepMs: number;
@@ -36,6 +45,7 @@ export async function latestFacts(
   const timelines = (await listBackup(bucket)).toSorted((a, b) => endOf(a) - endOf(b));
   let known: KnownErasures = { begun: new Set(), waiting: new Map() };
   let { topology } = world;
+  const played: PlayedTimeline[] = [];
   const warnings = timelines.filter(({ faults }) => faults.length > 0).map((each) => warningFor(endOf(each)));
   for (const timeline of timelines.filter(({ spans }) => spans.length > 0)) {
     const isOwn = timeline.id === cut.timeline;
@@ -44,6 +54,7 @@ export async function latestFacts(
     if (!isOwn) await fetchCode(bucket, timeline.id, folder);
     const last = versionAt(await fetchVersions(bucket, timeline.id, folder), Infinity);
     ({ topology } = last);
+    played.push({ id: timeline.id, rewind: topology.rewind, endMs: timeOfMoment(endOf(timeline)) });
     const end = log === undefined ? {} : await readableEnd(bucket, timeline, log, isOwn ? cut.moment : 0);
     if (end.damagedAfter !== undefined) warnings.push(warningFor(end.damagedAfter));
     if (log !== undefined && end.stored !== undefined) {
@@ -53,7 +64,12 @@ export async function latestFacts(
     if (!isOwn) removeFolder(folder);
   }
   const keepMs = timelines.at(-1)?.keepMs ?? DEFAULT_KEEP_MS;
-  return { erasures: known, topology, keepMs, warnings: [...new Set(warnings)] };
+  // Nodes upload no `world.json` for new salts or services, so the newest cut knows them better.
+  const newest = played.at(-1);
+  const end = newest && (await findCut(bucket, { timeline: newest.id, atMs: newest.endMs }).catch(ignoreDamage));
+  const isCutLater = newest?.id === cut.timeline && (world.topology.revision ?? 0) > (topology.revision ?? 0);
+  topology = end?.topology ?? (isCutLater ? world.topology : topology);
+  return { played, erasures: known, topology, keepMs, warnings: [...new Set(warnings)] };
 }
 
 function endOf({ spans }: Timeline): number {

@@ -15,6 +15,7 @@ import { byteCount, printResult } from '../lines.ts';
 import { readPlaces } from '../topology-file.ts';
 import { TOPOLOGY_FILE } from '../world-folder.ts';
 import { answered, BucketError } from './bucket-files.ts';
+import { publishTimes } from './world-versions.ts';
 
 interface Times {
   readonly fromMs: number;
@@ -24,6 +25,7 @@ interface Times {
 interface ListedTimeline extends Omit<Timeline, 'spans'> {
   readonly spans: readonly Times[];
   readonly gaps: readonly Times[];
+  readonly publishedAtMs: readonly number[];
 }
 
 /** Returns 1 if nothing can be restored, or if the bucket has a fault. Throws `StartError` without an address. */
@@ -35,7 +37,8 @@ export async function runListBackup(
   const address = given ?? addressIn(folder);
   const bucket = openBucket(address);
   try {
-    const [timelines, fileBytes] = [(await listBackup(bucket)).map(listed), await bytesOfFiles(bucket)];
+    const timelines = await Promise.all((await listBackup(bucket)).map((each) => listed(bucket, each)));
+    const fileBytes = await bytesOfFiles(bucket);
     const isEmpty = timelines.every(({ spans }) => spans.length === 0);
     const end = isEmpty ? `${address} has nothing to restore.` : `Code and audit logs take ${byteCount(fileBytes)}.`;
     printResult(terminal, isJson, { address, timelines, fileBytes }, [...timelines.flatMap(linesOf), end]);
@@ -61,13 +64,18 @@ async function bytesOfFiles(bucket: Bucket): Promise<number> {
   return (await answered(bucket.list('files/'))).reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-function listed({ id, world, keepMs, bytes, faults, spans: moments }: Timeline): ListedTimeline {
+async function listed(
+  bucket: Bucket,
+  { id, world, keepMs, bytes, faults, spans: moments }: Timeline,
+): Promise<ListedTimeline> {
   const spans = moments.map(({ from, to }) => ({ fromMs: timeOfMoment(from), toMs: timeOfMoment(to) }));
   const gaps = spans.slice(1).map(({ fromMs }, at) => ({ fromMs: spans[at]?.toMs ?? 0, toMs: fromMs }));
-  return { id, world, keepMs, bytes, spans, gaps, faults };
+  const [first] = spans;
+  const publishedAtMs = first ? (await publishTimes(bucket, id)).filter((atMs) => atMs > first.fromMs) : [];
+  return { id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults };
 }
 
-function linesOf({ id, world, keepMs, bytes, spans, gaps, faults }: ListedTimeline): readonly string[] {
+function linesOf({ id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults }: ListedTimeline): readonly string[] {
   const row = (label: string, { fromMs, toMs }: Times): string => `  ${label}  ${timeOf(fromMs)} to ${timeOf(toMs)}`;
   return [
     `${world}, timeline ${id}: keeps ${formatLongSpan(keepMs)}, ${byteCount(bytes)} of logs before compression`,
@@ -75,6 +83,7 @@ function linesOf({ id, world, keepMs, bytes, spans, gaps, faults }: ListedTimeli
       row('RESTORES', span),
       ...gaps.slice(at, at + 1).map((gap) => row('GAP     ', gap)),
     ]),
+    ...publishedAtMs.map((atMs) => `  PUBLISH   ${timeOf(atMs - (atMs % 1_000))}`),
     ...faults.map((fault) => `  FAULT     ${fault}`),
   ];
 }

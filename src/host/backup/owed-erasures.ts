@@ -1,28 +1,44 @@
 // Keeps a restored node's ports closed until the world has repeated its erasures.
 //
-// A restore leaves a note in each node's folder, so the wait outlasts restarts. Later starts find no note.
+// A restore leaves a note in the world's folder, so the wait outlasts restarts. It ends when the note is gone. The first
+// node that sees all erasures done removes it. If an erasure is stuck, the operator may remove it.
 import { publishJson, readJson, removeFile } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { Logger } from '../../runtime/ports.ts';
+import type { Clock, Logger } from '../../runtime/ports.ts';
 import type { WorldNode } from '../../services/node.ts';
+import { waitFor } from '../waits.ts';
 
 const FILE = 'owed-erasures.json';
+const LOOK_MS = 250;
+/** Most restored worlds are through before this time, and their operators need no advice. */
+const REPORT_MS = 15_000;
 
-export function noteOwedErasures(nodeFolder: string, count: number): void {
-  publishJson(nodeFolder, FILE, count);
+export function noteOwedErasures(worldFolder: string, count: number): void {
+  publishJson(worldFolder, FILE, count);
+}
+
+interface WaitingNode {
+  readonly node: Pick<WorldNode, 'unerasedLogs'>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Shows the operator why the node isn't ready. */
+  report(sentence: string): void;
 }
 
 /** Throws `StartError` if the note is damaged. */
-export async function awaitOwedErasures(
-  nodeFolder: string,
-  node: Pick<WorldNode, 'whenErased'>,
-  logger: Logger,
-): Promise<void> {
-  const note = readJson(nodeFolder, FILE);
-  if (note.kind === 'absent') return;
-  if (note.kind !== 'json' || typeof note.value !== 'number')
-    throw new StartError(`${FILE} in ${nodeFolder} is damaged. Restore the backup again, into a new folder.`);
-  logger.log('info', 'awaits-erasures', { count: note.value });
-  await node.whenErased(note.value);
-  removeFile(nodeFolder, FILE);
+export async function awaitOwedErasures(worldFolder: string, o: WaitingNode): Promise<void> {
+  const { node, clock, logger } = o;
+  const wayOut = `To open the world anyway, delete ${worldFolder}/${FILE}. Players may then see erased data until \`bluemarble erasures\` shows all done.`;
+  for (let reportAtMs = clock.monotonicMs() + REPORT_MS; ; await waitFor(clock, LOOK_MS).over) {
+    const note = readJson(worldFolder, FILE);
+    if (note.kind === 'absent') return;
+    if (note.kind !== 'json' || typeof note.value !== 'number')
+      throw new StartError(`${FILE} is damaged. Restore the backup again, into a new folder. ${wayOut}`);
+    const logs = await node.unerasedLogs(note.value);
+    if (logs.length === 0) return removeFile(worldFolder, FILE);
+    if (clock.monotonicMs() < reportAtMs) continue;
+    reportAtMs = clock.monotonicMs() + REPORT_MS;
+    logger.log('warn', 'awaits-erasures', { count: note.value, logs });
+    o.report(`The restored world lets nobody in until its erasures are done in ${logs.join(', ')}. ${wayOut}`);
+  }
 }

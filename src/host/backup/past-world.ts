@@ -18,7 +18,6 @@ import { withKeptTopologies } from '../logged-topology.ts';
 import { operatedWorld } from '../machines/operators-folder.ts';
 import type { World } from '../world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
-import { latestFacts } from './latest-facts.ts';
 import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
 
 export interface PastSource {
@@ -39,8 +38,6 @@ export interface PastWorld {
   readonly versions: readonly WorldVersion[];
   /** Fetches and replays a group, region or zone. It still has the data of players who were erased later. */
   open(log: number): Promise<PastLog>;
-  /** Returns all players whose erasure has begun, also after the moment. */
-  erasedPlayers(): Promise<ReadonlySet<number>>;
 }
 
 export interface PastOptions extends Pick<PastSource, 'atMs'> {
@@ -107,11 +104,6 @@ export async function openPastWorld(bucket: Bucket, source: PastSource, folder: 
     cut,
     versions,
     open: async (log) => openPastLog({ topology: world.topology, code }, log, await cut.read(log)),
-    async erasedPlayers() {
-      const { erasures, warnings } = await latestFacts(bucket, { world, cut });
-      if (warnings.length > 0) throw new StartError(warnings.join('\n'));
-      return erasures.begun;
-    },
   };
 }
 

@@ -27,6 +27,13 @@ export async function fetchVersions(
   return versions;
 }
 
+/** Returns the times at which a timeline got other code. A log may have switched some seconds earlier. */
+export async function publishTimes(bucket: Bucket, timeline: string): Promise<readonly number[]> {
+  const versions = await fetchVersions(bucket, timeline, '.');
+  const later = versions.slice(1).filter(({ world }, at) => world.own?.digest !== versions[at]?.world.own?.digest);
+  return later.map(({ atMs }) => atMs);
+}
+
 /** It never falls back to a file on this machine, which may have changed since. */
 export function fetchedCodeOf(world: World): Promise<WorldCode> {
   const { folder, own } = world;

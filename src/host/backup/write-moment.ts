@@ -18,6 +18,7 @@ import { isOnOneMachine, onOneMachine, restoredTopology } from '../../services/r
 import { type DiskLog, writeDisks } from '../../services/restore/write-disks.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { withEnginesOf, withHistory } from '../../services/topology/lineage.ts';
+import { networkOf } from '../../services/topology/network.ts';
 import { homeIn } from '../../services/topology/surroundings.ts';
 import { nodeName, parseTopology, type Topology } from '../../services/topology/topology.ts';
 import { erasures } from '../../system/erasures.ts';
@@ -25,17 +26,21 @@ import type { CommandPorts } from '../ask.ts';
 import { codeFolder, FORMER_MAX, type PublishedCode } from '../code/kept-code.ts';
 import { freeBasePort } from '../free-base-port.ts';
 import { count } from '../lines.ts';
-import { timeText } from '../past-time.ts';
+import { type PastTime, timeText } from '../past-time.ts';
 import { BASE_PORT, KEY_FILE, publishWorld, type World } from '../world-folder.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
+import { refuseRepeated } from './repeated-restore.ts';
 import { versionAt } from './world-versions.ts';
 
 const BRANCH_ID_BYTES = 6;
 
-export interface WantedMoment extends PastSource {
+export interface WantedMoment extends Omit<PastSource, 'atMs'> {
+  readonly at: PastTime | undefined;
+  /** Names the newest timeline, to give it up although this restore was made before. */
+  readonly again?: string | undefined;
   /** A sealed world is only a copy. It gets its own key and free ports, and calls nothing outside. */
   readonly isSealed: boolean;
 }
@@ -58,9 +63,11 @@ export async function writeMoment(
   folder: string,
   ports: RestorePorts,
 ): Promise<number> {
-  const past = await openPastWorld(bucket, wanted, folder);
+  const past = await openPastWorld(bucket, { ...wanted, atMs: wanted.at?.atMs }, folder);
   ports.terminal.note(`Fetching ${past.world.topology.world} as it was at ${timeText(past.atMs)} …\n`);
   const latest = await latestFacts(bucket, past);
+  const at = writtenTime(wanted);
+  if (at !== undefined && !wanted.isSealed) refuseRepeated(latest.played, { at, toMs: past.atMs, again: wanted.again });
   if (wanted.isSealed) loadOrCreateWorldKey(`${folder}/${KEY_FILE}`);
   else await fetchKey(bucket, folder);
   const restoring = { bucket, past, latest, ports };
@@ -74,16 +81,23 @@ export async function writeMoment(
   return past.atMs;
 }
 
-async function placedWorld({ address, isSealed }: WantedMoment, { past, latest, ports }: Restoring): Promise<World> {
-  const { world } = past;
+/** Returns the `--at` of a restore that goes back. It's `undefined` for the newest moment. */
+export function writtenTime({ at }: WantedMoment): string | undefined {
+  return at?.atMs === undefined ? undefined : at.text;
+}
+
+async function placedWorld(wanted: WantedMoment, { past, latest, ports }: Restoring): Promise<World> {
+  const [{ address, isSealed }, { world }, at] = [wanted, past, writtenTime(wanted)];
   // A machine that has left since must stay locked out. The bucket may be a copy of the one that the world wrote to.
   const { salts = world.topology.salts } = latest.topology;
   const backup = { ...world.topology.backup, to: address, keepMs: latest.keepMs };
   const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
   const id = Buffer.from(ports.entropy.bytes(BRANCH_ID_BYTES)).toString('hex');
-  const topology = restoredTopology(today, { id, isSealed, toMs: past.atMs, nowMs: ports.clock.wallMs() });
+  const topology = restoredTopology(today, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };
-  const basePort = isSealed ? await freeBasePort() : BASE_PORT;
+  // A world that grew by invitations began at its base port, and its proxy may still point there.
+  const realPort = networkOf(topology) === undefined ? BASE_PORT : world.basePort;
+  const basePort = isSealed ? await freeBasePort() : realPort;
   return { ...world, basePort, topology: onOneMachine(topology, basePort) };
 }
 
@@ -117,7 +131,7 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
 
 function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restoring): StoredState['entries'] {
   const { entries, due, added } = repeatErasures(accounts, latest.erasures, ports.clock.wallMs());
-  if (due > 0) for (const { id } of world.topology.nodes) noteOwedErasures(folderOf(world, id), due);
+  if (due > 0) noteOwedErasures(world.folder, due);
   if (added > 0) ports.terminal.note(`  The world repeats ${count(added, 'later erasure')} before anybody gets in.\n`);
   return entries;
 }

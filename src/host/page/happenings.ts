@@ -11,6 +11,7 @@ import type { ProcessEvent } from '../node-process.ts';
 
 const KEPT_MAX = 200;
 const OF_NODES = {
+  waiting: 'stopped',
   ready: 'back',
   restarting: 'failed',
   failed: 'failed',

@@ -4,8 +4,6 @@
 // Nodes then keep their ports closed until every log has erased these players.
 import { invariant } from '../../base/errors.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
-import { pauseFor } from '../../runtime/in-pieces.ts';
-import type { Clock } from '../../runtime/ports.ts';
 import { erasures, erasuresStanding, REPEATED_MAX, WAIT_DAYS_MAX } from '../../system/erasures.ts';
 import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { STORE } from '../../wire/calls/levels.ts';
@@ -13,12 +11,12 @@ import { encodeWith } from '../../wire/schema.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { logsOf } from '../changes/unfinished-changes.ts';
+import { STORE_NAME } from '../topology/store-plan.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
 import type { PastLog } from './past-log.ts';
 
 const DAY_MS = 86_400_000;
-const LOOK_MS = 250;
 /** `bluemarble erasures` shows this as the author. */
 const BY = 'restore';
 const STANDING = { name: `${erasures.name}.standing`, shape: erasuresStanding };
@@ -91,21 +89,15 @@ function commandOf(call: string, args: object): Uint8Array {
   return encodeCommand({ ...OF_A_SERVICE, call: `${erasures.name}.${call}`, args: encodeWith(schema, args) });
 }
 
-export interface ErasingWorld {
-  readonly clock: Clock;
-  readonly route: AskingRoute;
-  topology(): Topology;
-}
-
-/** Resolves once every log has applied the world's first `count` erasures. */
-export async function untilErased(count: number, { clock, route, topology }: ErasingWorld): Promise<void> {
-  const group = homeIn(topology(), erasures.name);
-  if (group === undefined) return;
-  for (;;) {
-    const standing = await askService(route, { group, mode: 'query' }, STANDING, {});
-    const through = standing.kind === 'done' ? standing.value.logs.filter(({ upTo }) => upTo >= count) : [];
-    const logs = new Set(through.map(({ log }) => log));
-    if (logs.has(STORE) && logsOf(topology()).every(({ number }) => logs.has(number))) return;
-    await pauseFor(clock, LOOK_MS);
-  }
+/** Names the logs that haven't applied the world's first `count` erasures, as far as this node can learn. */
+export async function unerasedLogs(count: number, route: AskingRoute, topology: Topology): Promise<readonly string[]> {
+  const group = homeIn(topology, erasures.name);
+  if (group === undefined) return [];
+  const standing = await askService(route, { group, mode: 'query' }, STANDING, {});
+  const through = standing.kind === 'done' ? standing.value.logs.filter(({ upTo }) => upTo >= count) : [];
+  const done = new Set(through.map(({ log }) => log));
+  // All other logs wait for the log of accounts.
+  const isAwaited = (log: number): boolean => !done.has(log) && (log === group || done.has(group));
+  const logs = [...logsOf(topology), { number: STORE, name: STORE_NAME }];
+  return logs.filter(({ number }) => isAwaited(number)).map(({ name }) => name);
 }

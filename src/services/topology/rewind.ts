@@ -23,9 +23,12 @@ export interface Branch {
   readonly id: string;
   /** Says whether the world is only a copy, which calls nothing outside. */
   readonly isSealed: boolean;
+  /** The restore's `--at`, as it was written. */
+  readonly at: string | null;
 }
 
-export interface MomentRestore extends Branch {
+export interface MomentRestore extends Omit<Branch, 'at'> {
+  readonly at?: string | undefined;
   /** The time that the world goes back to, in Unix ms. */
   readonly toMs: number;
   readonly nowMs: number;
@@ -48,7 +51,7 @@ const withBranch = object({
   atMs: time,
   kept: nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time })),
   keepsKeys: boolean(),
-  branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean() })),
+  branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
 /** It leaves out a missing branch, because releases before 0.3.0 can't read that field. */
@@ -69,7 +72,8 @@ export function isSealed(topology: Rewound): boolean {
 }
 
 /** Each restore must have a random `id`. */
-export function rewindToMoment({ toMs, nowMs, ...branch }: MomentRestore, before: Rewind | undefined): Rewind {
+export function rewindToMoment({ toMs, nowMs, at, ...rest }: MomentRestore, before: Rewind | undefined): Rewind {
+  const branch = { ...rest, at: at ?? null };
   return { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
 }
 

@@ -109,5 +109,6 @@ test('a time may have days, a zone or the word UTC', () => {
   const nowMs = Date.parse('2026-05-03T12:00Z');
   for (const text of ['2d ago', '48h', '2026-05-01 12:00 UTC', '2026-05-01T14:00+02:00'])
     assert.equal(momentOf(text, nowMs), nowMs - 2 * DAY_MS, text);
-  for (const text of ['', 'soon', '25:00', '2026-13-01']) assert.equal(momentOf(text, nowMs), undefined, text);
+  for (const text of ['', 'soon', '25:00', '2026-13-01', '2026-02-30'])
+    assert.equal(momentOf(text, nowMs), undefined, text);
 });
