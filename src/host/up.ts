@@ -122,6 +122,10 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
       `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
     );
   }
+  if (options.worldFile !== undefined && networkOf(world.topology) !== undefined)
+    terminal.note(
+      "This world has invited machines, so --world isn't read. `bluemarble publish` changes its features.\n",
+    );
   await keepCertificates(world);
   const run = new Run(world, { ...options, gameAddress, isChanging: toTry !== undefined }, ports);
   const tryIt = async (): Promise<void> => {
@@ -207,7 +211,7 @@ function linesOf({ world, former, changes, untried = [] }: PlannedWorld, { logs 
   ];
 }
 
-export interface UpPlanOptions extends DefaultWorldOptions, Pick<JoinOptions, 'token'> {
+export interface UpPlanOptions extends DefaultWorldOptions {
   readonly folder: string;
   /** A topology file of one's own; `undefined`: the world in the folder, or a new default one. */
   readonly topologyFile: string | undefined;
@@ -249,7 +253,7 @@ export interface PlannedWorld {
 /** What a start makes of the world in a folder: it writes nothing. Throws `StartError` for what can't be started. */
 export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers: AskOthers): Promise<PlannedWorld> {
   const found = foundWorld(wanted);
-  const options = withoutFirstPlaces(wanted, found);
+  const options = withoutFirstOptions(wanted, found);
   const { folder, topologyFile } = options;
   const worldFile = options.worldFile ?? (await defaultFileFor(found, options));
   const asking = options.joined?.here ?? namedHere(found, options.only);
@@ -268,7 +272,6 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
     reported?.published && isSaidBefore(reported, named) ? keptFile(folder, reported.published.own) : undefined;
   const read = published ?? named ?? keptInstead(reported, found) ?? (await rememberedFile(found));
   const file = read && (await fileForStart(reported, read, here === undefined));
-  refuseOtherFeatures(options, reported, file);
   if (file !== undefined && !isCodeKept(folder, file.digest)) await proveKept(file);
   const given = topologyWith(file?.features);
   const isTaken = reported === undefined || mayChange(reported, file);
@@ -300,15 +303,6 @@ export async function planUp(wanted: UpPlanOptions, entropy: Entropy, askOthers:
   return { former, world, changes, toTry: logs.length === 0 ? undefined : toTry, untried, passedOver, notes };
 }
 
-/** Other features on an invited machine would begin a change that nobody has tried, and no copy would move to it. */
-function refuseOtherFeatures({ token, joined }: UpPlanOptions, world?: World, file?: WorldFile): void {
-  if (token === undefined || joined === undefined || file === undefined || file.digest === world?.own?.digest) return;
-  throw new StartError(
-    `${file.file} differs from the features that the world runs, so this machine hasn't started. ` +
-      "Copy the world's version of your project here, or leave --world out. Then start it with the same token.",
-  );
-}
-
 function historyChanges(former: World | undefined, { regionHistoryBytes: bytes }: World): readonly string[] {
   if (former === undefined || former.regionHistoryBytes === bytes) return [];
   if (bytes === undefined) return ["each node keeps all of its regions' audit logs"];
@@ -334,11 +328,16 @@ function foundWorld(options: UpPlanOptions): World | undefined {
   return { ...found, topology: withHistory(joined.topology, found.topology), here: joined.here };
 }
 
-/** A service file may keep the `--port` and `--topology` that the world had before `invite` opened it. */
-function withoutFirstPlaces(options: UpPlanOptions, found: World | undefined): UpPlanOptions {
-  if (found === undefined || networkOf(found.topology) === undefined || options.basePort !== found.basePort)
-    return options;
-  return { ...options, basePort: undefined, topologyFile: undefined };
+/**
+ * A service file keeps the options that founded the world before `invite` opened it. Its world file may have changed,
+ * and one machine with other features would stop their calls on all machines.
+ */
+function withoutFirstOptions(options: UpPlanOptions, found: World | undefined): UpPlanOptions {
+  const topology = (found ?? options.joined)?.topology;
+  if (topology === undefined || networkOf(topology) === undefined) return options;
+  const hasFirstPort = found !== undefined && options.basePort === found.basePort;
+  const places = hasFirstPort && { basePort: undefined, topologyFile: undefined };
+  return { ...options, ...places, topologyName: undefined, worldFile: undefined, defaultFile: undefined };
 }
 
 /** A new gateway of the file may run on this machine. */
@@ -351,7 +350,7 @@ function keptInstead(reported: World | undefined, found: World | undefined): Wor
   if (reported?.own === undefined) return undefined;
   if (found !== undefined && found.here === undefined && !wasChanged(found.topology)) return undefined;
   const { folder, own } = reported;
-  const isAtHand = found !== undefined && hasFile(own.file);
+  const isAtHand = found !== undefined && networkOf(found.topology) === undefined && hasFile(own.file);
   return isAtHand || !isCodeKept(folder, own.digest) ? undefined : keptFile(folder, own);
 }
 

@@ -148,8 +148,8 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
   const printed = await world.invite(1, '--host', hostOf(1), hostOf(2), hostOf(3));
   const [second = [], third = []] = printed.map((line) => [...words, ...line.slice(line.indexOf('--join'))]);
   assert.ok(second.includes(hostOf(OUTSIDE)), 'new machines trust the same load balancer');
-  appendFileSync(next, 'export const unpublished = 1;\n');
-  assert.match((await world.attempt(2, 'up', ...second, '--world', next)).err, /differs from the features/);
+  const published = findWorld(world.folderOf(1))?.own?.digest;
+  for (const file of [next, `${project}/world.ts`]) appendFileSync(file, 'export const unpublished = 1;\n');
   world.up(2, ...second);
   world.up(3, ...third);
   await world.settledOn(1, 2, 3);
@@ -168,7 +168,7 @@ test("the unit's command runs three machines behind nginx, and survives a new ke
   assert.match((await world.attempt(2, 'up', ...third)).err, /this new token wasn't used/);
   for (const [at, line] of [first, second, third].entries()) world.up(at + 1, ...line);
   await world.settledOn(1, 2, 3);
-  for (const machine of [1, 2, 3]) assert.ok(findWorld(world.folderOf(machine))?.own?.versions['news']);
+  for (const machine of [1, 2, 3]) assert.equal(findWorld(world.folderOf(machine))?.own?.digest, published);
   const [again] = await talliesOf(await world.play(OUTSIDE, 'ann', `ws://${hostOf(2)}:443`));
   assert.ok(Number(again?.result) > 1);
 });

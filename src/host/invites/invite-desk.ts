@@ -34,12 +34,11 @@ import {
 } from '../../services/topology/network.ts';
 import { OPERATOR_PORT, type Topology } from '../../services/topology/topology.ts';
 import { integer, list, nullable, object, oneOf, type Schema, text } from '../../wire/schema.ts';
-import { publishedAfter } from '../code/kept-code.ts';
 import { answerChange, type ChangeAnswer, type GrowingWorld } from '../growth/change-desk.ts';
 import { keepCertificates, machineAuthority } from '../machines/own-certificates.ts';
 import { orRefuse } from '../refusals.ts';
 import { replacementHindrance } from '../repair/replacing.ts';
-import { findWorld, KEY_FILE, type World } from '../world-folder.ts';
+import { KEY_FILE, type World } from '../world-folder.ts';
 
 export const VALID_MS_MAX: number = 24 * 3_600_000;
 
@@ -108,7 +107,6 @@ export async function answerInvite(world: GrowingWorld, local: World, asked: unk
   if (opening !== null) {
     // Each node needs its certificate in the moment in which it adopts the topology.
     await keepCertificates({ folder, topology: planned, here: planned.nodes.map(({ name }) => name) });
-    recordPublished(world);
   }
   const answer = await answerChange(world, { kind: 'wish', wish: change, by });
   if ('sentence' in answer) return answer;
@@ -175,15 +173,6 @@ async function planOpening(
     );
   const { certificate: authority } = await machineAuthority(folder, host);
   return { machines: [{ host, authority }], invitations: [], successions: [], localAddresses };
-}
-
-/** One machine keeps no record of its publishes. Several need it to recognise an outdated world file. */
-function recordPublished({ home }: GrowingWorld): void {
-  if (home === undefined) return;
-  const { topology, own, stock, published } = home.world();
-  if (own === undefined) return;
-  const last = { number: published?.number ?? 0, own, former: findWorld(home.folder)?.inForce ?? [] };
-  home.publish(topology, { own, stock, published: publishedAfter(last, own, undefined) });
 }
 
 function ownMachine({ folder, topology }: World, { host }: InviteQuestion): Network['machines'][number] {
