@@ -7,7 +7,7 @@
 // entries, so that no promotion ever un-sends it.
 import { InvalidInputError } from '../base/errors.ts';
 import type { NodeId } from '../base/id.ts';
-import { encodeMarker } from '../base/moment.ts';
+import { encodeMarker, momentOfEntry } from '../base/moment.ts';
 import { decodeMessage, encodeMessage } from '../protocols/primary/codec.ts';
 import { type CopySummary, type Effects, type Proposed, RegionCopy } from '../protocols/primary/copy.ts';
 import type { Appointment } from '../protocols/primary/fencing.ts';
@@ -549,8 +549,11 @@ export class ReplicaSet implements Group, RuledLog {
 
   #lost(lost: Effects['lost'][number]): void {
     const { from, to } = lost;
+    const entries = to.sequence - from.sequence + 1;
+    // Markers are nobody's writes.
+    if (lost.entries.filter((entry) => momentOfEntry(entry) > 0).length === entries) return;
     this.#lostTails.setAside(lost);
-    const facts = { region: this.name, from, to, entries: to.sequence - from.sequence + 1 };
+    const facts = { region: this.name, from, to, entries };
     this.#options.logger.log('warn', 'region-lost-tail', facts);
   }
 

@@ -143,6 +143,30 @@ test('after a promotion nothing acknowledged at a quorum is missing, and the res
   copies.healthy();
 });
 
+test('lost markers count as lost writes only together with a command', () => {
+  for (const commands of [0, 1]) {
+    const [copies, moment] = [new Copies(), { now: 10, reach() {} }];
+    copies.kill(B);
+    copies.restart(B, { moment });
+    copies.clock.advance(500);
+    copies.kill(A);
+    assert.equal(copies.promote(2), B);
+    copies.restart(A);
+    copies.clock.advance(1_000);
+    for (const other of [A, C]) copies.network.cut(B, other);
+    moment.now = 12;
+    if (commands > 0) copies.propose(B, 1, 'one');
+    copies.clock.advance(500);
+    assert.equal(copies.set(B).inspect().applied, copies.set(A).inspect().applied + 1 + commands);
+    copies.kill(B);
+    copies.promote(3);
+    copies.restart(B);
+    copies.clock.advance(1_000);
+    assert.deepEqual(copies.set(B).inspect(), copies.set(A).inspect());
+    assert.equal(copies.set(B).status().lostTails.length, commands);
+  }
+});
+
 test('a primary that was fenced answers nothing any more, and what waits there is uncertain', () => {
   const copies = new Copies();
   copies.network.cut(A, B);

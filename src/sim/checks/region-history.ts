@@ -1,6 +1,7 @@
 // What a region promises beside what every log does: what it sets aside, who serves, and how safe and how new answers are.
 //
 // `region-invariants.ts` feeds one per region, and `answer-checker.ts` asks it of each answer.
+import { momentOfEntry } from '../../base/moment.ts';
 import { majority } from '../../base/quorum.ts';
 import type { LogWrite } from '../../protocols/raft/messages.ts';
 import type { RegionPlan } from '../../services/topology/topology.ts';
@@ -188,10 +189,18 @@ export class RegionHistory extends LogHistory {
       ({ fromSequence, toSequence, toEpoch }) =>
         fromSequence === from && toSequence >= before.sequence && toEpoch >= before.epoch,
     );
-    if (isKept) return;
+    if (isKept || this.#hasOnlyMarkers(before, from)) return;
     const kept = tails.map((tail) => `${tail.fromSequence} to ${tail.toEpoch}/${tail.toSequence}`);
     const what = `${node} drops ${from} to ${textOf(before)} from its log, and has set aside`;
     this.broken('TAIL', `${what} ${kept.join(', ') || 'nothing'}`);
+  }
+
+  #hasOnlyMarkers(last: LogPosition, from: number): boolean {
+    for (let sequence = from; sequence <= last.sequence; sequence++) {
+      const entry = this.at({ epoch: this.chain.epochAt(last, sequence) ?? 0, sequence });
+      if (entry === undefined || momentOfEntry(entry) === 0) return false;
+    }
+    return true;
   }
 }
 
