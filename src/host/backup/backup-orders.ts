@@ -9,6 +9,7 @@ import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key
 import { StartError } from '../../adapters/node/start-error.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
 import type { WorldNode } from '../../services/node.ts';
+import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
 import type { NodePlan, Topology } from '../../services/topology/topology.ts';
 import { askNode } from '../ask-node.ts';
 import { type BucketOwner, whyOf } from './bucket-files.ts';
@@ -18,6 +19,9 @@ const PATH = '/v1/backup';
 /** A node closes a connection that is silent for longer. */
 const ANSWER_MS_MAX = 30_000;
 const LOOK_MS_MAX = 5_000;
+const OLD_KEY =
+  "this world's key is from before 0.3.0, so a gateway's machine could sign this order too. " +
+  'First follow "Limit the gateways of an older world" in docs/upgrade/0.3.0.md';
 
 export type BackupOrder =
   | { readonly kind: 'look' }
@@ -37,7 +41,7 @@ export interface OrderKey {
 
 type OrderedNode = Pick<WorldNode, 'topology' | 'status' | 'changeTopology'>;
 
-/** Returns `undefined` if the node is down, runs an older release, or has another key. */
+/** Returns `undefined` if the node is down, lacks this route, or has another key. */
 export async function sendOrder(node: NodePlan, order: BackupOrder, key: OrderKey): Promise<OrderAnswer | undefined> {
   const query = new URLSearchParams({ order: JSON.stringify(order) }).toString();
   const answerMs = order.kind === 'look' ? LOOK_MS_MAX : ANSWER_MS_MAX;
@@ -54,7 +58,11 @@ export function withBackupOrders(
   if (staffHalfOf(key) === null) return routes;
   const answer = async (query: string): Promise<Uint8Array> => {
     const order = JSON.parse(new URLSearchParams(query).get('order') ?? '') as BackupOrder;
-    return new TextEncoder().encode(JSON.stringify(await carryOut(order, node, isSupervised)));
+    // A gateway may drain itself and keep its key. So it doesn't matter whether the topology has one now.
+    const isForgeable = order.kind !== 'look' && staffHalfOf(key) === undefined && !isOnOneMachine(node.topology());
+    const why = order.kind === 'set' ? `Nothing was changed, because ${OLD_KEY}.` : OLD_KEY;
+    const result: OrderAnswer = isForgeable ? { kind: 'refused', why } : await carryOut(order, node, isSupervised);
+    return new TextEncoder().encode(JSON.stringify(result));
   };
   return {
     wordFor: (path, query = '') =>
