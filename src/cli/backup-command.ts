@@ -65,10 +65,10 @@ async function runContinuous({ data, json: isJson, to, keep, stop, list, wait }:
     const { runListBackup } = await import('../host/backup/list-backup.ts');
     return runListBackup(list === true ? undefined : bucketAddress(list), asked, terminal);
   }
-  const wish = { to: to === undefined ? to : bucketAddress(to), keepMs: keep, stops: stop === true, waitMs: wait };
+  const request = { to: to === undefined ? to : bucketAddress(to), keepMs: keep, stops: stop === true, waitMs: wait };
   const { runSetBackup } = await import('../host/growth/set-backup.ts');
   const { systemClock: clock } = await import('../adapters/node/clock.ts');
-  return runSetBackup({ ...asked, ...wish }, { clock, terminal });
+  return runSetBackup({ ...asked, ...request }, { clock, terminal });
 }
 
 async function runOnce(into: string, { data, check, json: isJson }: BackupOptions): Promise<number> {

@@ -51,6 +51,7 @@ import type {
   StoreStatus,
 } from '../wire/status/status.ts';
 import type { Fault } from '../world/entry-work.ts';
+import type { ReceiptFile } from './backup/shelf-guard.ts';
 import type { AskingRoute } from './calls/group-calls.ts';
 import type { NodeLinks } from './links/node-links.ts';
 import type { Reconciler } from './changes/reconciler.ts';
@@ -148,6 +149,8 @@ export interface NodePorts {
   openLog?(group: string): CommandLog;
   /** Opens the bucket of a continuous backup. Without it, the node ships nothing. */
   readonly openBucket?: ((address: string) => Bucket) | undefined;
+  /** Notes how far the node has shipped. Without it, a copy of the node's disk goes unnoticed. */
+  readonly backupReceipt?: ReceiptFile | undefined;
   /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
   /** Says why the bucket lacks audit lines, for `status`. */

@@ -4,42 +4,20 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import { loadOrCreateWorldKey, supervisorToken } from '../../src/adapters/node/keys/world-key.ts';
 import { troublesOf } from '../../src/wire/status/troubles.ts';
+import { gatewaysOf, run, untilBackedUp, worldFile } from '../support/backed-world.ts';
 import { freeBasePort } from '../support/free-base-port.ts';
 import { CORRECTED, hangingWorld, speaker } from '../support/hanging-world.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
 import { PROGRAM, runCommand } from '../support/program.ts';
-import { allUp, end, folderOf, until, up, type Up } from '../support/real-world.ts';
+import { allUp, end, folderOf, until, up } from '../support/real-world.ts';
 import { S3_ENV, startS3, withS3 } from '../support/s3-server.ts';
-import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
 Object.assign(process.env, S3_ENV);
-
-async function run(folder: string, ...words: string[]): Promise<string> {
-  const { code, out, err } = await runCommand([...words, '--data', folder]);
-  assert.equal(code, 0, `${words.join(' ')}: ${out}${err}`);
-  return out;
-}
-
-function worldFile(t: TestContext): string {
-  const file = join(studioFolder(t), 'world.ts');
-  writeFileSync(file, hangingWorld(CORRECTED));
-  return file;
-}
-
-async function gatewaysOf(world: Up): Promise<readonly string[]> {
-  const { nodes } = await until(world, (view) => allUp(view) && view.spareNodes === 1);
-  return nodes.flatMap(({ playersAt }) => playersAt ?? []);
-}
-
-async function untilBackedUp(world: Up): Promise<void> {
-  const nowMs = Date.now();
-  await until(world, ({ backup }) => (backup?.newestAtMs ?? 0) > nowMs);
-}
 
 const skip = untilNight || withS3.skip;
 

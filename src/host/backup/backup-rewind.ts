@@ -5,6 +5,7 @@
 import { systemClock } from '../../adapters/node/clock.ts';
 import { publishJson, readJson } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
+import { copiedId } from '../../services/backup/backup-id.ts';
 import { withBackup } from '../../services/topology/backup-plan.ts';
 import { rewindToBackup } from '../../services/topology/rewind.ts';
 import { editedOffline } from '../logged-topology.ts';
@@ -21,9 +22,11 @@ export function noteRewind(folder: string, takenAtMs: number): void {
     throw new StartError(`The backup has no ${WORLD_FILE}, so no world was started. Use another backup.`);
   }
   const keepsKeys = (world.stock?.['accounts'] ?? 1) < FIRST_PAUSING_VERSION;
+  const { backupId } = world.topology;
+  const copy = { ...world.topology, ...(backupId && { backupId: copiedId(backupId, String(takenAtMs)) }) };
   const topology = {
     // This may be a copy for tests. Its moments would hide the real world's in their common bucket.
-    ...editedOffline(world.topology, withBackup(world.topology, undefined)),
+    ...editedOffline(world.topology, withBackup(copy, undefined)),
     rewind: { ...rewindToBackup(takenAtMs, systemClock.wallMs(), world.topology.rewind), keepsKeys },
   };
   publishJson(folder, TOPOLOGY_FILE, topology);

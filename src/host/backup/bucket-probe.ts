@@ -2,6 +2,7 @@
 //
 // `backup-orders.ts` calls it. One node claims the bucket, and then every node must see that very claim.
 import type { Bucket } from '../../runtime/ports.ts';
+import { mayWrite } from '../../services/backup/backup-id.ts';
 import {
   answered,
   BucketError,
@@ -18,14 +19,16 @@ import {
 /** `isInUse` means that the world backs up to this address now. Throws `BucketError`. */
 export async function claimBucket(bucket: Bucket, claim: BucketOwner, isInUse: boolean): Promise<void> {
   const owner = await getJson(bucket, OWNER, bucketOwner);
-  if (owner?.id !== claim.id && (await listNames(bucket, KEYS)).length > 0) {
+  // A restored world may not have taken its bucket over yet.
+  const isOwn = owner !== undefined && (isInUse ? mayWrite(claim.id, owner.id) : owner.id === claim.id);
+  if (!isOwn && (await listNames(bucket, KEYS)).length > 0) {
     const named = owner === undefined ? '' : ` (${owner.world})`;
     throw new BucketError(
       `it has the backup of another world${named}. Name another folder or prefix, or restore that world with \`bluemarble up --backup\``,
     );
   }
   // The nodes would go on after the objects that are gone.
-  if (owner?.id !== claim.id && isInUse)
+  if (!isOwn && isInUse)
     throw new BucketError("it has lost this world's backup. Mount it again, or run `bluemarble backup --stop` first");
   await putJson(bucket, OWNER, claim);
 }

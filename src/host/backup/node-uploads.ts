@@ -6,8 +6,11 @@
 // 3. A failing audit log never stops the backup of the logs. `status` reports it.
 import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { forgottenPlayers } from '../../adapters/node/audit/audit-log-erasures.ts';
+import { SectorFile } from '../../adapters/node/files/sector-file.ts';
+import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { AuditHistory, Bucket, Clock, EngineAnswer } from '../../runtime/ports.ts';
+import { receipt, type ReceiptFile } from '../../services/backup/shelf-guard.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
 import type { NodePorts } from '../../services/node-role.ts';
@@ -15,11 +18,12 @@ import type { WorldNode } from '../../services/node.ts';
 import { holdersOf } from '../../services/topology/growth.ts';
 import { type Wait, waitFor } from '../waits.ts';
 import { uploadAuditLog } from './audit-uploads.ts';
-import { auditFolder, BucketError, bucketOwner, getJson, OWNER, whyOf } from './bucket-files.ts';
+import { ownerCheck } from './bucket-claim.ts';
+import { auditFolder, BucketError, whyOf } from './bucket-files.ts';
 import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
 import { WorldUploads } from './world-uploads.ts';
 
-const OWNER_CHECK_MS = 60_000;
+const RECEIPT_FILE = 'backup-receipt.json';
 /** A base waits this long for its audit log. A longer upload goes on in the background. */
 const HISTORY_WAIT_MS_MAX = 20_000;
 const RETRY_MS = 10_000;
@@ -27,8 +31,6 @@ const RETRY_MS = 10_000;
 const GAP_RETRY_MS = 300_000;
 /** A page takes a few milliseconds. */
 const REST_MS = 10;
-const NOT_CLAIMED =
-  "the bucket is empty, or isn't mounted here. If it was emptied, run `bluemarble backup --stop` and then `backup --to`";
 
 export interface NodeUploadsOptions extends NodeFactsOptions {
   readonly clock: Clock;
@@ -41,12 +43,28 @@ export interface NodeUploadsOptions extends NodeFactsOptions {
 /** Returns the ports through which a node backs up. */
 export function backupPorts(
   options: NodeUploadsOptions,
-): Pick<NodePorts, 'openBucket' | 'keepHistory' | 'historyTrouble'> {
+): Pick<NodePorts, 'openBucket' | 'backupReceipt' | 'keepHistory' | 'historyTrouble'> {
   const uploads = new NodeUploads(options);
   return {
     openBucket: (address) => uploads.open(address),
+    backupReceipt: receiptIn(new SectorFile(`${options.data}/${RECEIPT_FILE}`)),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
+  };
+}
+
+/** A damaged receipt counts as none, since it must not stop the backup. */
+function receiptIn(file: SectorFile): ReceiptFile {
+  return {
+    write: (value) => file.write(JSON.stringify(value)),
+    async read() {
+      try {
+        return receipt.parse(JSON.parse(await file.read()), 'receipt');
+      } catch (cause) {
+        if (cause instanceof InvalidInputError || cause instanceof SyntaxError) return undefined;
+        throw cause;
+      }
+    },
   };
 }
 
@@ -71,12 +89,13 @@ class NodeUploads {
 
   open(address: string): Bucket {
     const bucket = openBucketInThread(address);
-    const [checkOwner, uploadFiles] = [this.#ownerCheck(bucket), this.#fileUpload(bucket)];
+    const checkOwner = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId);
+    const uploadFiles = this.#fileUpload(bucket);
     const guarded: Bucket = {
-      put: (key, bytes) => after(checkOwner().then(uploadFiles), () => bucket.put(key, bytes)),
-      get: (key) => after(checkOwner(), () => bucket.get(key)),
-      list: (prefix, range) => after(checkOwner(), () => bucket.list(prefix, range)),
-      remove: (keys) => after(checkOwner(), () => bucket.remove(keys)),
+      put: (key, bytes) => after(checkOwner(true).then(uploadFiles), () => bucket.put(key, bytes)),
+      get: (key) => after(checkOwner(false), () => bucket.get(key)),
+      list: (prefix, range) => after(checkOwner(false), () => bucket.list(prefix, range)),
+      remove: (keys) => after(checkOwner(false), () => bucket.remove(keys)),
       close: () => {
         if (this.#bucket === guarded) this.#bucket = undefined;
         this.#troubles.clear();
@@ -135,18 +154,6 @@ class NodeUploads {
     } finally {
       cancel();
     }
-  }
-
-  #ownerCheck(bucket: Bucket): () => Promise<void> {
-    const { clock, node } = this.#o;
-    let checkedAtMs = -Infinity;
-    return async () => {
-      if (clock.monotonicMs() < checkedAtMs + OWNER_CHECK_MS) return;
-      const owner = await getJson(bucket, OWNER, bucketOwner);
-      if (owner === undefined) throw new BucketError(NOT_CLAIMED);
-      if (owner.id !== node().topology().backupId) throw new BucketError("the bucket has another world's backup");
-      checkedAtMs = clock.monotonicMs();
-    };
   }
 
   #fileUpload(bucket: Bucket): () => Promise<void> {

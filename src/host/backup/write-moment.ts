@@ -28,6 +28,7 @@ import { freeBasePort } from '../free-base-port.ts';
 import { count } from '../lines.ts';
 import { type PastTime, timeText } from '../past-time.ts';
 import { BASE_PORT, KEY_FILE, publishWorld, type World } from '../world-folder.ts';
+import { successorId } from './bucket-claim.ts';
 import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
@@ -86,14 +87,17 @@ export function writtenTime({ at }: WantedMoment): string | undefined {
   return at?.atMs === undefined ? undefined : at.text;
 }
 
-async function placedWorld(wanted: WantedMoment, { past, latest, ports }: Restoring): Promise<World> {
+async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }: Restoring): Promise<World> {
   const [{ address, isSealed }, { world }, at] = [wanted, past, writtenTime(wanted)];
   // A machine that has left since must stay locked out. The bucket may be a copy of the one that the world wrote to.
   const { salts = world.topology.salts } = latest.topology;
   const backup = { ...world.topology.backup, to: address, keepMs: latest.keepMs };
   const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
   const id = Buffer.from(ports.entropy.bytes(BRANCH_ID_BYTES)).toString('hex');
-  const topology = restoredTopology(today, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
+  // The nodes take the bucket over with this ID, which keeps the old world out.
+  const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id);
+  const owning = { ...today, ...(backupId && { backupId }) };
+  const topology = restoredTopology(owning, { id, isSealed, at, toMs: past.atMs, nowMs: ports.clock.wallMs() });
   if (!isSealed && isOnOneMachine(topology)) return { ...world, topology };
   // A world that grew by invitations began at its base port, and its proxy may still point there.
   const realPort = networkOf(topology) === undefined ? BASE_PORT : world.basePort;

@@ -30,7 +30,7 @@ const ID_BYTES = 12;
 const NO_NODE =
   'No node answers, so nothing was changed. The world must run this release: `bluemarble status` shows whether it does.';
 
-export interface BackupWish extends AskOptions {
+export interface BackupRequest extends AskOptions {
   /** The bucket's checked address. By default, the backup keeps its address. */
   readonly to: string | undefined;
   readonly keepMs: number | undefined;
@@ -59,22 +59,24 @@ interface SeenWorld {
 }
 
 /** Returns the exit code. Throws `StartError` for wrong usage. */
-export async function runSetBackup(wish: BackupWish, ports: CommandPorts): Promise<number> {
-  const report = await changeBackup(wish, ports);
-  const isDone = report.state === 'on' || report.state === 'off' || (report.state === 'starting' && wish.waitMs === 0);
-  if (wish.isJson || isDone) printResult(ports.terminal, wish.isJson, report, [report.text]);
+export async function runSetBackup(request: BackupRequest, ports: CommandPorts): Promise<number> {
+  const report = await changeBackup(request, ports);
+  const isDone =
+    report.state === 'on' || report.state === 'off' || (report.state === 'starting' && request.waitMs === 0);
+  if (request.isJson || isDone) printResult(ports.terminal, request.isJson, report, [report.text]);
   if (!isDone) ports.terminal.note(`${report.text}\n`);
   return isDone ? 0 : EXIT_NOT_DONE;
 }
 
-async function changeBackup(wish: BackupWish, ports: CommandPorts): Promise<BackupReport> {
-  const world = await lookAtWorld(wish.folder);
+async function changeBackup(request: BackupRequest, ports: CommandPorts): Promise<BackupReport> {
+  const world = await lookAtWorld(request.folder);
   if (typeof world === 'string') return refused(world);
-  const change = changeFor(wish, world.topology);
+  const change = changeFor(request, world.topology);
   const tried = setBackup.edit(world.topology, change, { running: [] });
-  const fault = typeof tried === 'string' ? tried : wish.to && (await probe(world, wish.to, change.id ?? '', ports));
+  const fault =
+    typeof tried === 'string' ? tried : request.to && (await probe(world, request.to, change.id ?? '', ports));
   if (fault !== undefined) return refused(fault);
-  const isChanged = await send(change, world, wish, ports);
+  const isChanged = await send(change, world, request, ports);
   if (typeof isChanged !== 'boolean') return isChanged;
   if (change.backup === null) {
     const left = world.topology.backup && ` ${world.topology.backup.to} keeps what it has, until you delete it.`;
@@ -82,7 +84,7 @@ async function changeBackup(wish: BackupWish, ports: CommandPorts): Promise<Back
   }
   const { to, keepMs } = change.backup;
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
-  const newestAtMs = await awaitMoment(world, to, wish.waitMs, ports);
+  const newestAtMs = await awaitMoment(world, to, request.waitMs, ports);
   if (newestAtMs === undefined) {
     const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.`;
     return { state: 'starting', isChanged, to, keepMs, text };
@@ -108,11 +110,11 @@ async function lookAgain(nodes: readonly NodePlan[], key: OrderKey): Promise<See
   return NO_NODE;
 }
 
-function changeFor(wish: BackupWish, { backup, backupId = newId() }: Topology): SetBackup {
-  if (wish.stops) return { kind: 'set-backup', backup: null };
-  const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS } = wish;
+function changeFor(request: BackupRequest, { backup, backupId = newId() }: Topology): SetBackup {
+  if (request.stops) return { kind: 'set-backup', backup: null };
+  const { to = backup?.to, keepMs = backup?.keepMs ?? DEFAULT_KEEP_MS } = request;
   if (to === undefined) throw new StartError('This world has no continuous backup yet. Name its address with --to.');
-  const [inner = '', outer = ''] = [to, wish.folder].map((path) => `${path.replaceAll('\\', '/')}/`);
+  const [inner = '', outer = ''] = [to, request.folder].map((path) => `${path.replaceAll('\\', '/')}/`);
   if (s3Address(to) === undefined && inner.startsWith(outer))
     throw new StartError(`${to} is inside the world's folder, and would be lost with it. Name another disk, or S3.`);
   return { kind: 'set-backup', backup: { to, keepMs }, id: backupId };
@@ -142,11 +144,12 @@ async function probe(
 async function send(
   change: SetBackup,
   { node, topology, key, isSupervised }: SeenWorld,
-  wish: BackupWish,
+  request: BackupRequest,
   ports: CommandPorts,
 ): Promise<boolean | BackupReport> {
   if (isSupervised) {
-    const { state, isChanged, text } = (await makeChange(change, { ...wish, waitMs: 0, finished: '' }, ports)).report;
+    const { state, isChanged, text } = (await makeChange(change, { ...request, waitMs: 0, finished: '' }, ports))
+      .report;
     return state === 'refused' || state === 'unknown' ? { state, isChanged, text } : isChanged;
   }
   const answer = await sendOrder(node, { kind: 'set', change, revision: topology.revision, by: userName() }, key);

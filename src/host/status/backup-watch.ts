@@ -30,7 +30,9 @@ export class BackupWatch {
   see(topology: Topology, statuses: readonly Report[], nowMs: number): BackupView | undefined {
     const { backup, groups, regions } = topology;
     const timeline = timelineOf(topology);
-    if (backup === undefined || timeline !== this.#timeline) {
+    // After the clock was set back, the remembered moments would hide a stalled backup.
+    const isAhead = timeOfMoment(this.#newest) > nowMs;
+    if (backup === undefined || timeline !== this.#timeline || isAhead) {
       [this.#timeline, this.#sinceMs, this.#newest, this.#hasStore] = [timeline, undefined, 0, false];
       this.#moments.clear();
     }

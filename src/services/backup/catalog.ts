@@ -3,20 +3,23 @@
 // The reader and retention both start here. A stretch serves the moments after its first base. It also serves earlier
 // ones if it continues another stretch, or begins with its log's first entry.
 import { type NodeId, nodeId } from '../../base/id.ts';
+import { majority } from '../../base/quorum.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { isDamage, valueOf } from './backup-error.ts';
 import {
-  findObject,
+  findEither,
   type Horizon,
   horizon,
   horizonKey,
   INDEX_FOLDER,
   type NodeIndex,
   type Shelf,
+  SPARE,
   type Stretch,
 } from './format.ts';
 import { fetchRange, keptOf, loadIndex } from './node-index.ts';
+import { type KeptStretch, withoutRemoved } from './removed-bundles.ts';
 import { firstMomentOf } from './timeline.ts';
 
 /** A span includes both of its moments. */
@@ -25,10 +28,7 @@ export interface MomentSpan {
   readonly to: number;
 }
 
-export interface LinkedStretch extends Stretch {
-  readonly shelf: Shelf;
-  /** Retention has removed the shelf's bundles before this one. */
-  readonly firstKept: number;
+export interface LinkedStretch extends KeptStretch {
   /** This stretch continues that one without a gap. */
   readonly former: LinkedStretch | undefined;
   /** The stretch begins with its log's first entry, so it needs no base. */
@@ -57,7 +57,8 @@ export function logKey(log: number, node?: NodeId): string {
 
 /** Returns the catalogs of all timelines, the oldest first. Throws `BackupError`. */
 export async function readCatalogs(bucket: Bucket): Promise<readonly Catalog[]> {
-  const shelves = valueOf(await bucket.list(INDEX_FOLDER)).flatMap(({ key }) => {
+  const keys = new Set(valueOf(await bucket.list(INDEX_FOLDER)).map(({ key }) => key.replace(SPARE, '')));
+  const shelves = [...keys].flatMap((key) => {
     const [, timeline, node] = /^(\d+-[\da-f]+)\/([1-9]\d{0,4})$/.exec(key.slice(INDEX_FOLDER.length)) ?? [];
     return timeline === undefined ? [] : [{ bucket, timeline, node: nodeId(Number(node)) }];
   });
@@ -74,7 +75,7 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
     if (!isDamage(cause)) throw cause;
     faults.push(cause.message);
   };
-  const kept = await findObject(bucket, horizonKey(id), horizon).catch(noteDamage);
+  const kept = await findEither(bucket, horizonKey(id), horizon).catch(noteDamage);
   const load = async (shelf: Shelf | undefined): Promise<Catalog['shelves']> => {
     const {
       index,
@@ -92,21 +93,33 @@ async function readCatalog(bucket: Bucket, id: string, all: readonly Shelf[]): P
       .filter(({ base, firstBundle }) => (base?.bundle ?? firstBundle) >= firstKept)
       .map((stretch) => ({ ...stretch, shelf, firstKept }));
   });
-  const byLog = Map.groupBy(stretches, ({ log, shelf }) => logKey(log, shelf.node));
-  const logs = new Map([...byLog].map(([key, own]) => [key, linked(own)]));
-  const spans = spansOf(logs, Math.max(firstMomentOf(id), kept?.from ?? 0));
+  const left = [...Map.groupBy(stretches, ({ shelf }) => shelf)].map(([shelf, own]) => withoutRemoved(shelf, own));
+  const logs = byLog((await Promise.all(left)).flat());
+  const first = Math.max(firstMomentOf(id), kept?.from ?? 0);
+  const spans = spansOf(logs, first);
+  // No sweep removes the newest moment, and a restore must not silently take an older one.
+  if (spans.at(-1)?.to !== spansOf(byLog(stretches), first).at(-1)?.to)
+    faults.push(`Objects of the timeline ${id} are missing.`);
   const { world = '', keepMs = 0 } = shelves.toSorted((a, b) => b.index.writtenMs - a.index.writtenMs)[0]?.index ?? {};
   return { bucket, id, world, keepMs, horizon: kept, shelves, logs, spans, faults };
 }
 
-function linked(stretches: readonly Omit<LinkedStretch, 'former' | 'isFromStart' | 'from'>[]): LinkedStretch[] {
+function byLog(stretches: readonly KeptStretch[]): Catalog['logs'] {
+  const groups = Map.groupBy(stretches, ({ log, shelf }) => logKey(log, shelf.node));
+  return new Map([...groups].map(([key, own]) => [key, linked(own)]));
+}
+
+function linked(stretches: readonly KeptStretch[]): LinkedStretch[] {
   const done: LinkedStretch[] = [];
   for (const stretch of stretches.toSorted((a, b) => a.last.timeMs - b.last.timeMs || a.last.index - b.last.index)) {
-    const { log, after, firstBase } = stretch;
+    const { log, after, firstBase, isShortened } = stretch;
     // An emptied disk starts a log again, and says nothing about the time before. A new copy of the store is blank.
     const isFromStart =
-      log !== STORE && after.index === 0 && stretches.every((other) => other.after.timeMs >= after.timeMs);
-    const former = done.findLast((other) => other.from < Infinity && continues(stretch, other));
+      !isShortened &&
+      log !== STORE &&
+      after.index === 0 &&
+      stretches.every((other) => other.after.timeMs >= after.timeMs);
+    const former = done.findLast((other) => !isShortened && other.from < Infinity && continues(stretch, other));
     const from = isFromStart ? 0 : 1 + Math.min(firstBase?.moment ?? Infinity, former?.last.moment ?? Infinity);
     done.push({ ...stretch, former, isFromStart, from });
   }
@@ -124,10 +137,6 @@ export function termAt({ terms }: Stretch, index: number): number | undefined {
   return terms.findLast(({ first }) => first <= index)?.term;
 }
 
-export function majorityOf(copies: readonly NodeId[]): number {
-  return copies.length === 0 ? 0 : Math.floor(copies.length / 2) + 1;
-}
-
 function spansOf(logs: Catalog['logs'], first: number): readonly MomentSpan[] {
   const spanOf = ({ from, last }: LinkedStretch): MomentSpan => ({ from: Math.max(first, from), to: last.moment });
   const served = new Map([...logs].map(([key, own]) => [key, coveredBy(1, own.map(spanOf))]));
@@ -137,7 +146,7 @@ function spansOf(logs: Catalog['logs'], first: number): readonly MomentSpan[] {
       const lasts = { from, to: (stretch.layouts[at + 1]?.from ?? stretch.last.moment + 1) - 1 };
       const copies = store.flatMap((node) => servedOf(STORE, node));
       const conditions = [[lasts], [spanOf(stretch)], ...needed.map((log) => servedOf(log))];
-      if (store.length > 0) conditions.push(coveredBy(majorityOf(store), copies));
+      if (store.length > 0) conditions.push(coveredBy(majority(store.length), copies));
       return coveredBy(conditions.length, conditions.flat());
     }),
   );

@@ -4,9 +4,9 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
-import type { Bucket } from '../../runtime/ports.ts';
+import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
 import { type Infer, integer, list, nullable, object, octets, type Schema, text } from '../../wire/schema.ts';
-import { BackupError, valueOf } from './backup-error.ts';
+import { BackupError, ignoreDamage, isDamage, valueOf } from './backup-error.ts';
 
 const FORMAT = 1;
 /** The size of an object limits its lists and texts long before this does. */
@@ -14,6 +14,8 @@ const LENGTH_MAX: number = 2 ** 27;
 /** A folder has this many bundles, since a bucket on a disk lists whole folders. */
 export const FOLDER_BUNDLES = 1_000;
 export const INDEX_FOLDER = 'index/';
+/** A damaged index would hide a node's whole history. So each has a copy with this ending, as a horizon has. */
+export const SPARE = '.spare';
 const LOGS_FOLDER = 'logs/';
 /** The host keeps each timeline's `world.json`, skips and audit logs here. */
 export const FILES_FOLDER = 'files/timelines/';
@@ -62,9 +64,10 @@ const stretch = object({
 });
 export type Stretch = Infer<typeof stretch>;
 
-/** An index sums up a node's bundles before the number `next`. */
+/** An index sums up a node's bundles before the number `next`. `writer` names the process that has stored it. */
 export const nodeIndex = object({
   world: name,
+  writer: text(1, 16),
   keepMs: count,
   writtenMs: count,
   next: count,
@@ -110,9 +113,9 @@ export function bundleKey(shelf: Shelf, number: number): string {
   return `${keyStart(shelf, number)}.bundle`;
 }
 
-/** Returns `undefined` for the key of anything but a bundle. */
-export function bundleNumber(key: string): number | undefined {
-  const found = /\/(\d{9})\/(\d{3})\.bundle$/.exec(key);
+/** Returns the bundle's number in the key of a bundle or a base. */
+export function numberIn(key: string): number | undefined {
+  const found = /\/(\d{9})\/(\d{3})\.[^/]+$/.exec(key);
   return found === null ? undefined : Number(found[1]) * FOLDER_BUNDLES + Number(found[2]);
 }
 
@@ -143,6 +146,34 @@ export async function findObject<Value>(
     reader.end();
     return value;
   });
+}
+
+/** Stores an object and its spare. The spare goes first, so it's never the older one. */
+export async function putBoth<Value>(
+  bucket: Bucket,
+  key: string,
+  schema: Schema<Value>,
+  value: Value,
+): Promise<EngineAnswer<null>> {
+  const spare = await bucket.put(key + SPARE, encodeObject(key + SPARE, schema, value));
+  return spare.kind === 'done' ? bucket.put(key, encodeObject(key, schema, value)) : spare;
+}
+
+/** Works like `findObject`, and takes the spare if the object is damaged or missing. */
+export async function findEither<Value>(
+  bucket: Bucket,
+  key: string,
+  schema: Schema<Value>,
+): Promise<Value | undefined> {
+  const findSpare = (): Promise<Value | undefined> => findObject(bucket, key + SPARE, schema);
+  return findObject(bucket, key, schema).then(
+    (found) => found ?? findSpare(),
+    async (cause: unknown) => {
+      const spare = isDamage(cause) ? await findSpare().catch(ignoreDamage) : undefined;
+      if (spare === undefined) throw cause;
+      return spare;
+    },
+  );
 }
 
 /** Throws `BackupError`, also for a missing object. */

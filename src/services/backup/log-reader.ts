@@ -100,7 +100,7 @@ export class LogReader {
         return (await this.#run(stretch, number)).base;
       } catch (cause) {
         if (!isDamage(cause)) throw cause;
-        // A sweep may have removed these while a full bucket refused its horizon. The search goes on after them.
+        // A sweep may just have removed these. The search goes on after them.
         if (number - first >= SKIPPED_MAX) return null;
       }
     }

@@ -15,13 +15,15 @@ import type { BackupStatus, ShippedLog } from '../../wire/status/backup-status.t
 import type { TopologyLog } from '../changes/topology-log.ts';
 import type { BackupPlan } from '../topology/backup-plan.ts';
 import { worldGroupOf } from '../topology/sites.ts';
+import { copiedId } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { Shelf } from './format.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
 import { sweep } from './retention.ts';
+import { type ReceiptFile, ShelfGuard } from './shelf-guard.ts';
 import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
-import { timelineOf, withTimeline } from './timeline.ts';
+import { randomName, timelineOf, withTimeline } from './timeline.ts';
 
 const SWEEP_EVERY_MS = 600_000;
 /** A node that restarts often must still sweep. */
@@ -41,12 +43,15 @@ export interface NodeBackupOptions extends LayoutSource {
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
   openBucket(address: string): Bucket;
+  readonly backupReceipt?: ReceiptFile | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
 }
 
 interface Target {
   readonly address: string;
+  readonly backupId: string | undefined;
   readonly shelf: Shelf;
+  readonly guard: ShelfGuard;
   readonly shipment: Shipment;
   readonly sweeping: BucketJob;
   sweptMs: number | undefined;
@@ -58,6 +63,7 @@ export class NodeBackup implements LogBackup {
   readonly #logs = new Map<number, BackedLog>();
   readonly #tails = new Map<number, LogTail>();
   readonly #opening = new BucketJob();
+  readonly #fencing = new BucketJob();
   #target: Target | undefined;
   #cancelTick: (() => void) | undefined;
   #shippedBytes = 0;
@@ -130,7 +136,7 @@ export class NodeBackup implements LogBackup {
     // Other leaders need this node's copies for their own last markers.
     await this.#waitUntil(() => tails.every((tail) => tail.hasReached(last)), LAST_MARKERS_MS_MAX);
     for (const tail of this.#tails.values()) this.#unfollow(tail);
-    shipment.tick([]);
+    shipment.tick([], true);
     await Promise.all([stopLogs(), this.#waitUntil(() => !shipment.isSending, LAST_UPLOAD_MS_MAX)]);
     this.#closeTarget();
   }
@@ -168,17 +174,20 @@ export class NodeBackup implements LogBackup {
     this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
     if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
     this.#target?.shipment.tick(this.#tails.values());
-    if (this.#target !== undefined) this.#sweepIfDue(this.#target, backup);
+    if (this.#target?.guard.isFenced === true) this.#fenceWorld(this.#target);
+    if (this.#target?.guard.isTrusted === true) this.#sweepIfDue(this.#target, backup);
     this.#report();
   }
 
   async #open({ to: address, keepMs }: BackupPlan): Promise<void> {
-    const { self: node, clock, logger, keepHistory, topology } = this.#o;
+    const { self: node, clock, entropy, logger, keepHistory, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
     const shelf = { bucket: this.#o.openBucket(address), timeline, node };
+    const guard = new ShelfGuard({ shelf, clock, name: randomName(entropy), file: this.#o.backupReceipt });
     const shipment = new Shipment({
       shelf,
+      guard,
       clock,
       keepHistory,
       limits: { ...SHIPPING_LIMITS, ...this.#o.limits },
@@ -195,7 +204,9 @@ export class NodeBackup implements LogBackup {
     });
     this.#target = {
       address,
+      backupId: topology().backupId,
       shelf,
+      guard,
       shipment,
       sweeping: new BucketJob(),
       sweptMs: undefined,
@@ -209,6 +220,18 @@ export class NodeBackup implements LogBackup {
     const last = Math.max(moment.now, momentAt(clock.wallMs()));
     const result = await topologyLog.change((now) => withTimeline(now, last, entropy));
     if (result.kind === 'refused') throw new Error(result.sentence);
+  }
+
+  /** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
+  #fenceWorld({ shelf, backupId, guard }: Target): void {
+    if (backupId === undefined || this.#o.topology().backupId !== backupId) return;
+    const fenced = { backupId: copiedId(backupId, guard.name) };
+    this.#fencing.run(async () => {
+      // A node that was down may only have missed a new timeline.
+      await this.#o.topologyLog.change((now) =>
+        now.backupId === backupId && timelineOf(now) === shelf.timeline ? { ...now, ...fenced } : now,
+      );
+    });
   }
 
   #closeTarget(): void {

@@ -6,14 +6,14 @@ import {
   type Bundle,
   bundle,
   bundleKey,
-  bundleNumber,
   type Chunk,
-  findObject,
+  findEither,
   type Horizon,
   indexKey,
   keyStart,
   type NodeIndex,
   nodeIndex,
+  numberIn,
   readObject,
   type Run,
   type Shelf,
@@ -36,11 +36,9 @@ export interface LoadedIndex {
 
 /** Reads a node's index, and adds its newer bundles. Throws `BackupError`. */
 export async function loadIndex(shelf: Shelf, firstKept: number): Promise<LoadedIndex> {
-  const { bucket } = shelf;
-  let index = await findObject(bucket, indexKey(shelf), nodeIndex);
+  let index = await findEither(shelf.bucket, indexKey(shelf), nodeIndex);
   const next = Math.max(index?.next ?? 0, firstKept);
-  const newer = valueOf(await bucket.list(shelfFolder(shelf), { after: keyStart(shelf, next) }));
-  const end = newer.reduce((most, { key }) => Math.max(most, (bundleNumber(key) ?? -1) + 1), next);
+  const end = await endOfShelf(shelf, next);
   if (index === undefined) return { index, end, indexed: next, fault: undefined };
   // Retention passes a stored index only to remove all of a silent node's bundles.
   if (next > index.next) index = { ...index, next, stretches: [] };
@@ -53,6 +51,15 @@ export async function loadIndex(shelf: Shelf, firstKept: number): Promise<Loaded
     if (!isDamage(cause)) throw cause;
     return { index, end, indexed: next, fault: cause.message };
   }
+}
+
+/** Returns the number after the shelf's last bundle, and at least `next`. */
+export async function endOfShelf(shelf: Shelf, next: number): Promise<number> {
+  const newer = valueOf(await shelf.bucket.list(shelfFolder(shelf), { after: keyStart(shelf, next) }));
+  return newer.reduce(
+    (most, { key }) => (key.endsWith('.bundle') ? Math.max(most, (numberIn(key) ?? 0) + 1) : most),
+    next,
+  );
 }
 
 export function readBundle(shelf: Shelf, number: number): Promise<Bundle> {

@@ -2,6 +2,8 @@
 //
 // `shipment.ts` opens one when a copy begins to lead. A bundle names a base only once it also has the base's last entry.
 // That proves the base committed, although a primary's state is ahead of its commits.
+import { timeOfMoment } from '../../base/moment.ts';
+import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
 import type { Base, Chunk, Layout, Run } from './format.ts';
 import { weightOf } from './log-reader.ts';
@@ -18,11 +20,11 @@ export class OpenStretch {
   /** It's `false` once the copy no longer leads. The chunks that wait are still shipped. */
   isOpen = true;
   backlogBytes = 0;
-  shipped: ShippedLog;
   readonly #serial: number;
   readonly #chunks: (Chunk & { readonly addedMs: number })[] = [];
   #firstBundle: number | undefined;
-  #bundled = { index: 0, moment: 0 };
+  #bundled = { index: 0, moment: 0, addedMs: 0 };
+  #stored = { moment: 0, addedMs: 0, hasBase: false };
   #layout: Layout | undefined;
   /** A reader may start at the base with this index, so the next marker repeats the layout. */
   #repeatAfter = Infinity;
@@ -34,7 +36,6 @@ export class OpenStretch {
   constructor(tail: LogTail, serial: number) {
     this.tail = tail;
     this.#serial = serial;
-    this.shipped = { log: tail.log.name, moment: 0, hasBase: false };
   }
 
   /** The oldest chunk has waited since this time. It's infinite if none waits. */
@@ -57,7 +58,8 @@ export class OpenStretch {
     const full = this.#chunks.findIndex((chunk) => (bytes += weightOf(chunk)) >= bytesMax);
     const chunks = this.#chunks.splice(0, full < 0 ? this.#chunks.length : full + 1);
     this.backlogBytes -= bytes;
-    this.#bundled = chunks.at(-1)?.last ?? this.#bundled;
+    const newest = chunks.at(-1);
+    if (newest !== undefined) this.#bundled = { ...newest.last, addedMs: newest.addedMs };
     if (this.#unnamed !== undefined && this.#unnamed.index <= this.#bundled.index) {
       [this.#base, this.#unnamed, this.#isBaseUnderWay] = [this.#unnamed, undefined, false];
     }
@@ -68,7 +70,14 @@ export class OpenStretch {
 
   /** The bucket has all runs that were taken. */
   stored(): void {
-    this.shipped = { ...this.shipped, moment: this.#bundled.moment, hasBase: this.#base !== null };
+    this.#stored = { ...this.#bundled, hasBase: this.#base !== null };
+  }
+
+  /** Moments run ahead after a clock was set back. The report then has the time at which the entries were collected. */
+  shipped(clock: Clock): ShippedLog {
+    const { moment, addedMs, hasBase } = this.#stored;
+    const collected = Math.floor((clock.wallMs() - clock.monotonicMs() + addedMs) / timeOfMoment(1));
+    return { log: this.tail.log.name, moment: Math.max(0, Math.min(moment, collected)), hasBase };
   }
 
   /** Each stretch begins with a base, so that it never depends on another for long. */

@@ -4,21 +4,14 @@
 // older moment by itself.
 import type { NodeId } from '../../base/id.ts';
 import { momentOfEntry, timeOfMoment } from '../../base/moment.ts';
+import { majority } from '../../base/quorum.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { parseTopology, type Topology } from '../topology/topology.ts';
 import { BackupError } from './backup-error.ts';
-import {
-  type Catalog,
-  type LinkedStretch,
-  logKey,
-  majorityOf,
-  type MomentSpan,
-  readCatalogs,
-  termAt,
-} from './catalog.ts';
+import { type Catalog, type LinkedStretch, logKey, type MomentSpan, readCatalogs, termAt } from './catalog.ts';
 import { decoded } from './format.ts';
 import { LogReader, type ReadLog } from './log-reader.ts';
 import { keptOf } from './node-index.ts';
@@ -112,7 +105,7 @@ export async function findCut(bucket: Bucket, { atMs, timeline }: WantedCut = {}
     async readStore() {
       const stretches = layout.store.flatMap((node) => serving(logKey(STORE, node)) ?? []);
       const copies = new Map<NodeId, StoredState>();
-      let spare = stretches.length - majorityOf(layout.store);
+      let spare = stretches.length - majority(layout.store.length);
       for (const stretch of stretches) {
         try {
           copies.set(stretch.shelf.node, (await read(stretch)).state);

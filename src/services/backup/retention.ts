@@ -8,14 +8,15 @@ import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { type Catalog, readCatalogs } from './catalog.ts';
 import {
-  encodeObject,
   type Horizon,
   horizon,
   horizonKey,
   indexKey,
   keyStart,
+  putBoth,
   type Shelf,
   shelfFolder,
+  SPARE,
   timelineFolders,
 } from './format.ts';
 import { LogReader } from './log-reader.ts';
@@ -67,17 +68,17 @@ async function trim(catalog: Catalog, wanted: number, retired: readonly number[]
   const { bucket, id, shelves, faults } = catalog;
   if (faults.length > 0) throw new BackupError('damaged', faults.join(' '));
   const kept = await horizonAt(catalog, Math.max(wanted, catalog.horizon?.from ?? 0));
-  const bytes = encodeObject(horizonKey(id), horizon, kept);
+  const announce = (): ReturnType<Bucket['put']> => putBoth(bucket, horizonKey(id), horizon, kept);
   // A full bucket may refuse the horizon until the removals have made room.
-  const announced = await bucket.put(horizonKey(id), bytes);
+  const announced = await announce();
   const emptied: string[] = [];
   for (const { shelf, index, indexed } of shelves) {
     const first = Math.min(keptOf(kept, shelf).first, announced.kind === 'done' ? Infinity : indexed);
     const isGone = first >= index.next && retired.includes(shelf.node);
-    if (isGone) emptied.push(indexKey(shelf));
+    if (isGone) emptied.push(indexKey(shelf), indexKey(shelf) + SPARE);
     await removeAll(bucket, shelfFolder(shelf), isGone ? undefined : keyStart(shelf, first));
   }
-  if (announced.kind !== 'done') valueOf(await bucket.put(horizonKey(id), bytes));
+  if (announced.kind !== 'done') valueOf(await announce());
   if (emptied.length > 0) valueOf(await bucket.remove(emptied));
 }
 
@@ -110,7 +111,7 @@ async function horizonAt(catalog: Catalog, from: number): Promise<Horizon> {
 async function removeTimeline(catalog: Catalog): Promise<void> {
   const { bucket, id } = catalog;
   const nothing = await horizonAt(catalog, endOf(catalog) + 1);
-  await bucket.put(horizonKey(id), encodeObject(horizonKey(id), horizon, nothing));
+  await putBoth(bucket, horizonKey(id), horizon, nothing);
   for (const folder of timelineFolders(id)) await removeAll(bucket, folder);
 }
 

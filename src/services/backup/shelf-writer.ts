@@ -12,23 +12,28 @@ import {
   bundleKey,
   bytes,
   encodeObject,
-  findObject,
+  findEither,
   FOLDER_BUNDLES,
   horizon,
   horizonKey,
   indexKey,
   type NodeIndex,
   nodeIndex,
+  putBoth,
   type Run,
   type Shelf,
 } from './format.ts';
 import { keptOf, loadIndex, withBundle } from './node-index.ts';
+import type { ShelfGuard } from './shelf-guard.ts';
 
 /** A reader fetches at most this many bundles besides the index. */
 const INDEX_EVERY_BUNDLES = 30;
+/** Two copies of a folder may open a shelf at once. So a writer checks the shelf before each of its first bundles. */
+const CHECKED_BUNDLES = 2;
 
 export interface ShelfWriterOptions {
   readonly shelf: Shelf;
+  readonly guard: ShelfGuard;
   facts(): Pick<NodeIndex, 'world' | 'keepMs' | 'writtenMs'>;
   stored(bytes: number): void;
 }
@@ -39,14 +44,16 @@ export class ShelfWriter {
   /** The stored index has the bundles before this one. */
   #indexed = -Infinity;
   #bytes: number;
+  #checksDue = CHECKED_BUNDLES;
   #staged: { readonly bundle: Bundle; readonly bytes: Uint8Array } | undefined;
 
+  /** Call it after the guard's first check. */
   static async open(options: ShelfWriterOptions): Promise<ShelfWriter> {
     const { shelf } = options;
     const { index = { bytes: 0, stretches: [] }, end } = await loadIndex(shelf, await firstKept(shelf));
     // The former writer may have been storing the bundle `end`, and a base for the next one.
     const next = Math.ceil((end + 2) / FOLDER_BUNDLES) * FOLDER_BUNDLES;
-    const writer = new ShelfWriter(options, { ...index, ...options.facts(), next });
+    const writer = new ShelfWriter(options, { ...index, ...options.facts(), writer: options.guard.name, next });
     await writer.flush();
     return writer;
   }
@@ -70,9 +77,16 @@ export class ShelfWriter {
 
   /** Stores the staged bundle, and the index if it is due. */
   async flush(): Promise<void> {
-    const { shelf } = this.#o;
+    const { shelf, guard } = this.#o;
     if (this.#staged !== undefined) {
+      // This writer has the whole index, and replaces a damaged one in its turn.
+      if (this.#checksDue > 0) await guard.check().catch(ignoreDamage);
+      const checksLeft = Math.max(0, this.#checksDue - 1);
+      // A copy may take the shelf while this node can't write, so a failure makes a check due.
+      this.#checksDue = checksLeft + 1;
+      await guard.announce(this.next, true);
       await this.#put(bundleKey(shelf, this.#index.next), this.#staged.bytes);
+      this.#checksDue = checksLeft;
       this.#index = withBundle(this.#index, this.#staged.bundle);
       this.#staged = undefined;
     }
@@ -82,7 +96,9 @@ export class ShelfWriter {
     const first = Math.min(await firstKept(shelf), this.#index.next - 1);
     const stretches = this.#index.stretches.filter(({ lastBundle }) => lastBundle >= first);
     const index = { ...this.#index, ...facts, stretches };
-    valueOf(await shelf.bucket.put(indexKey(shelf), encodeObject(indexKey(shelf), nodeIndex, index)));
+    await guard.announce(index.next, false);
+    await guard.check().catch(ignoreDamage);
+    valueOf(await putBoth(shelf.bucket, indexKey(shelf), nodeIndex, index));
     [this.#index, this.#indexed] = [index, index.next];
   }
 
@@ -100,6 +116,6 @@ export class ShelfWriter {
 
 /** A damaged horizon must not stop the backup. The sweeper reports it. */
 async function firstKept(shelf: Shelf): Promise<number> {
-  const kept = await findObject(shelf.bucket, horizonKey(shelf.timeline), horizon).catch(ignoreDamage);
+  const kept = await findEither(shelf.bucket, horizonKey(shelf.timeline), horizon).catch(ignoreDamage);
   return keptOf(kept, shelf).first;
 }

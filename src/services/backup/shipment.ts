@@ -4,6 +4,7 @@
 // It then begins again with new bases, as after a restart, and the backup has a gap.
 import type { Clock } from '../../runtime/ports.ts';
 import type { ShippedLog } from '../../wire/status/backup-status.ts';
+import { BackupError, isDamage } from './backup-error.ts';
 import { BaseUploads, type BaseUploadsOptions } from './base-uploads.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { LogTail } from './log-tail.ts';
@@ -14,6 +15,7 @@ import { ShelfWriter, type ShelfWriterOptions } from './shelf-writer.ts';
 const BUNDLE_BYTES: number = 4 * 1024 * 1024;
 /** Entries that wait longer count as trouble. */
 const SLOW_MS = 10_000;
+const NEW_TIMELINE_HELP = 'Run `bluemarble backup --stop`, and then `backup --to`.';
 
 export interface ShippingLimits {
   /** A log gets a new base after this time, or after half of the retention. Erased data leaves with the old one. */
@@ -50,6 +52,8 @@ export class Shipment {
   #behindMs: number | undefined;
   /** After a drop, nothing is collected until the bucket works again. */
   #hasDropped = false;
+  /** Each tick stores a bundle, even an empty one. So a copy of this node's folder soon lags behind the shelf. */
+  #isBundleDue = false;
   #isStopped = false;
 
   constructor(options: ShipmentOptions) {
@@ -70,11 +74,13 @@ export class Shipment {
   }
 
   shipped(tail: LogTail): ShippedLog | undefined {
-    return this.#open.get(tail)?.shipped;
+    return this.#open.get(tail)?.shipped(this.#o.clock);
   }
 
-  tick(tails: Iterable<LogTail>): void {
-    const { limits, facts } = this.#o;
+  /** A node that stops has no time for the guard's second check, and says so with `isLast`. */
+  tick(tails: Iterable<LogTail>, isLast: boolean = false): void {
+    const { limits, facts, guard } = this.#o;
+    if (guard.isFenced) return this.#forget();
     // Retention may remove the base of an older backlog.
     if (this.backlogBytes > limits.backlogBytesMax || this.#lagMs > facts().keepMs / 2) {
       this.#forget();
@@ -82,7 +88,8 @@ export class Shipment {
       this.#o.dropped();
     }
     for (const tail of tails) this.#collect(tail);
-    if (this.#behindMs !== undefined || this.#hasDropped) this.#bundleJob.run(() => this.#send());
+    this.#isBundleDue = !isLast;
+    if (!isLast || this.#behindMs !== undefined) this.#bundleJob.run(() => this.#send(isLast));
     this.#uploadBases();
   }
 
@@ -132,7 +139,13 @@ export class Shipment {
     this.#behindMs ??= nowMs;
   }
 
-  async #send(): Promise<void> {
+  async #send(isLast: boolean): Promise<void> {
+    if (this.#writing === undefined) {
+      await this.#o.guard.check().catch((cause: unknown) => {
+        throw isDamage(cause) ? new BackupError('damaged', `${cause.message} ${NEW_TIMELINE_HELP}`) : cause;
+      });
+      if (!this.#o.guard.isTrusted && !isLast) return;
+    }
     const writer = this.#writing?.writer ?? (await this.#openWriter());
     for (;;) {
       await writer.flush();
@@ -142,7 +155,8 @@ export class Shipment {
       for (const stretch of stretches) stretch.stored();
       const oldestMs = Math.min(...stretches.map((stretch) => stretch.oldestMs));
       [this.#stretches, this.#behindMs] = [stretches, oldestMs === Infinity ? undefined : oldestMs];
-      if (oldestMs === Infinity) return;
+      if (oldestMs === Infinity && !this.#isBundleDue) return;
+      this.#isBundleDue = false;
       writer.stage(stretches.map((stretch) => stretch.takeRun(writer.next, BUNDLE_BYTES / stretches.length)));
     }
   }
@@ -161,7 +175,7 @@ export class Shipment {
 
   #uploadBases(): void {
     const bases = this.#writing?.bases;
-    if (bases !== undefined) this.#baseJob.run(() => bases.work());
+    if (bases !== undefined && !this.#o.guard.isFenced) this.#baseJob.run(() => bases.work());
   }
 
   #needingBases(now: Progress): readonly OpenStretch[] {

@@ -13,9 +13,12 @@ export function timelineOf({ backup, timeline, rewind }: Topology): string | und
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */
 export function withTimeline(topology: Topology, moment: number, entropy: Entropy): Topology {
   if (topology.backup === undefined || timelineOf(topology) !== undefined) return topology;
-  const random = Array.from(entropy.bytes(4), (byte) => byte.toString(16).padStart(2, '0')).join('');
-  const id = `${String(moment + 1).padStart(10, '0')}-${random}`;
+  const id = `${String(moment + 1).padStart(10, '0')}-${randomName(entropy)}`;
   return { ...topology, timeline: { id, rewind: topology.rewind?.id ?? null } };
+}
+
+export function randomName(entropy: Entropy): string {
+  return Array.from(entropy.bytes(4), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 /** A restored world's logs also have older markers, but those moments belong to the former timeline. */

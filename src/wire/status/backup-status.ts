@@ -19,7 +19,7 @@ export interface BackupStatus {
 /** The progress of one log's backup. */
 export interface ShippedLog {
   readonly log: string;
-  /** The newest moment that this node has stored, in Unix seconds. It's 0 before the first one. */
+  /** The newest moment that this node has stored, in Unix seconds. It's 0 at first, and never ahead of the clock. */
   readonly moment: number;
   /** It's `false` until this node has stored a whole state. Until then, a restore needs the former leader's. */
   readonly hasBase: boolean;

@@ -28,6 +28,12 @@ test("entries without a state, and another timeline's moments, restore nothing",
     assert.equal(new BackupWatch().see(topology, [report(1, LOGS, 100, wrong)], 103_000)?.ageMs, undefined);
 });
 
+test('the age is right after the clock was set back', () => {
+  const watch = new BackupWatch();
+  watch.see(topology, [report(1, LOGS, 3_700)], 3_701_000);
+  assert.equal(watch.see(topology, [report(1, LOGS, 100)], 160_000)?.ageMs, 60_000);
+});
+
 test('most copies of the CRDT store must have a moment', () => {
   const copies = [100, 98, 96, 10].map((moment, at) => ({ ...report(6 + at, ['store'], moment), store: {} }));
   assert.equal(new BackupWatch().see(topology, [report(1, LOGS, 100), ...copies], 100_000)?.ageMs, 4_000);

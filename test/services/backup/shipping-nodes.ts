@@ -11,6 +11,7 @@ import type { StoredState } from '../../../src/runtime/stored-log.ts';
 import { Troubles } from '../../../src/runtime/troubles.ts';
 import { NodeBackup } from '../../../src/services/backup/node-backup.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
+import type { Receipt } from '../../../src/services/backup/shelf-guard.ts';
 import type { ShippingLimits } from '../../../src/services/backup/shipment.ts';
 import { seedTopology, type Topology } from '../../../src/services/topology/topology.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
@@ -69,7 +70,10 @@ export class TestLog {
 
 export class ShippingNodes {
   readonly clock = new VirtualClock();
-  readonly bucket = new MemoryBucket();
+  bucket = new MemoryBucket();
+  receipts = new Map<number, Receipt>();
+  /** The markers are this many seconds ahead of the clock. */
+  ahead = 0;
   readonly troubles = new Troubles(this.clock);
   readonly economy = new TestLog();
   readonly world = new TestLog();
@@ -79,11 +83,20 @@ export class ShippingNodes {
   put: Bucket['put'] = (key, bytes) => this.bucket.put(key, bytes);
   topology: Topology;
   readonly #limits: Partial<ShippingLimits>;
+  /** Copies share it, so no two processes draw the same name. */
+  #drawn = { count: 0 };
 
   constructor({ keepMs = 86_400_000, ...limits }: Partial<ShippingLimits> & { readonly keepMs?: number } = {}) {
     const seed = seedTopology({ world: 'shipped' });
     const groups = seed.groups.filter(({ number }) => number === ECONOMY || number === WORLD);
-    this.topology = { ...seed, groups, regions: [], store: NODES.map(nodeId), backup: { to: '/bucket', keepMs } };
+    this.topology = {
+      ...seed,
+      groups,
+      regions: [],
+      store: NODES.map(nodeId),
+      backup: { to: '/bucket', keepMs },
+      backupId: 'first',
+    };
     this.#limits = limits;
     for (const node of NODES) this.start(node);
   }
@@ -97,6 +110,23 @@ export class ShippingNodes {
     for (const node of this.nodes.values()) node.adopt();
   }
 
+  /** Returns a world on copies of all disks, with the same bucket. It runs only in its own `pass`. */
+  copy(): ShippingNodes {
+    const copy = new ShippingNodes(this.#limits);
+    copy.nodes.clear();
+    copy.clock.advance(this.clock.monotonicMs() - copy.clock.monotonicMs());
+    Object.assign(copy, { bucket: this.bucket, topology: this.topology, receipts: new Map(this.receipts) });
+    copy.#drawn = this.#drawn;
+    for (const [at, { entries, mark, term }] of this.#logs.entries())
+      Object.assign(copy.#logs[at] ?? {}, { entries: [...entries], mark, term });
+    for (const node of NODES) copy.start(node);
+    return copy;
+  }
+
+  get #logs(): readonly TestLog[] {
+    return [this.economy, this.world, ...this.stores.values()];
+  }
+
   /** Starts a node from a checkpoint of its last entries. Its former process ends without a word. */
   start(node: number): void {
     const { bucket, clock } = this;
@@ -108,7 +138,11 @@ export class ShippingNodes {
         defer: (run) => clock.defer(run),
         wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
       },
-      entropy: { bytes: (count) => new Uint8Array(count) },
+      entropy: { bytes: () => new Uint8Array(Uint32Array.of(this.#drawn.count++).buffer) },
+      backupReceipt: {
+        read: async () => this.receipts.get(node),
+        write: async (receipt) => void this.receipts.set(node, receipt),
+      },
       logger: { log() {} },
       moment: { now: 0, reach() {} },
       troubles: node === 1 ? this.troubles : new Troubles(clock),
@@ -152,8 +186,8 @@ export class ShippingNodes {
   async pass(moments: number): Promise<void> {
     for (let left = moments; left > 0; left--) {
       this.write(`at ${this.moment}`);
-      for (const log of [this.economy, this.world, ...this.stores.values()]) {
-        log.append('noop', encodeMarker(this.moment + 2), this.clock.wallMs());
+      for (const log of this.#logs) {
+        log.append('noop', encodeMarker(this.moment + 2 + this.ahead), this.clock.wallMs());
       }
       this.clock.advance(2_000);
       await setImmediate();
@@ -173,12 +207,11 @@ export class ShippingNodes {
     for (const [node, state] of copies) this.stores.get(node)?.check(state, moment);
   }
 
-  /** Checks the ends of each span, and moments between them, from `first` on. Returns the number of spans. */
-  async checkSpans(every: number = 7, first: number = 0): Promise<number> {
+  /** Checks the ends of each span, and moments between them. Returns the number of spans. */
+  async checkSpans(every: number = 7): Promise<number> {
     const spans = await this.spans();
     for (const { from, to } of spans) {
-      if (to < first && to !== spans.at(-1)?.to) continue;
-      for (let moment = Math.max(first, from); moment < to; moment += every) await this.check(moment);
+      for (let moment = from; moment < to; moment += every) await this.check(moment);
       await this.check(to);
     }
     return spans.length;

@@ -8,6 +8,7 @@ import { endOfState } from '../../../src/runtime/stored-log.ts';
 import { findCut, findEntry, listBackup, readNewest } from '../../../src/services/backup/reader.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { rewindByLoss } from '../../../src/services/topology/rewind.ts';
+import { assertExcusedGap } from '../../sim/backup/excused-gap.ts';
 import { ECONOMY, ShippingNodes } from './shipping-nodes.ts';
 
 const MINUTE = { keepMs: 60_000 };
@@ -146,6 +147,54 @@ test('no damaged, swapped or missing object gives a wrong world', async () => {
   await nodes.check(nodes.moment - 2);
 });
 
+test('damaged indexes and a damaged horizon cost no moment, and stop no node', async () => {
+  const nodes = await running(MINUTE, 50);
+  const [{ objects }, spans] = [nodes.bucket, await nodes.spans()];
+  const damage = (pattern: RegExp): void => {
+    for (const key of objects.keys()) if (pattern.test(key)) objects.set(key, new Uint8Array(3));
+    for (const node of [1, 2, 3]) nodes.start(node);
+  };
+  damage(/^index[^.]*$/);
+  assert.deepEqual(await nodes.spans(), spans);
+  await nodes.pass(12);
+  await assertCurrent(nodes, 1);
+  assert.equal(nodes.troubles.list().length, 0);
+  damage(/^index/);
+  await nodes.pass(3);
+  assert.match(nodes.troubles.list()[0]?.text ?? '', /is damaged.*backup --stop/);
+  const { backup } = nodes.topology;
+  nodes.adopt(withBackup(withBackup(nodes.topology, undefined), backup));
+  await nodes.pass(5);
+  await assertCurrent(nodes, 1);
+});
+
+test('a stalled backup grows old, even while moments run ahead of the clock', async () => {
+  const nodes = await running();
+  nodes.ahead = 3_600;
+  await nodes.pass(2);
+  const { moment } = nodes;
+  nodes.bucket.trouble = 'the bucket is away';
+  await nodes.pass(20);
+  assert.equal(nodes.nodes.get(1)?.status()?.logs[0]?.moment, moment);
+});
+
+test('the seeds excuse only a short gap, after a failover to a node that has just loaded a state', async () => {
+  const judge = async (downMoments: number, isElected: boolean): Promise<void> => {
+    const nodes = await running();
+    const { moment, economy } = nodes;
+    economy.leader = 0;
+    await nodes.pass(downMoments);
+    economy.replace(economy.mark);
+    if (isElected) economy.elect(2);
+    else economy.leader = 1;
+    await nodes.pass(4);
+    await assertExcusedGap(nodes.bucket, moment + 2);
+  };
+  await judge(2, true);
+  await assert.rejects(judge(2, false), /without a new leader/);
+  await assert.rejects(judge(8, true), /a long gap/);
+});
+
 test('erased text leaves a quiet log and a departed node after the retention', async () => {
   const nodes = await running(MINUTE);
   const { moment } = nodes;
@@ -173,6 +222,7 @@ test('a full bucket loses its old objects, but never its newest moment', async (
   nodes.put = async () => ({ kind: 'uncertain', why: 'the bucket is full' });
   await nodes.pass(60);
   assert.ok(nodes.bucket.objects.size < size);
+  await nodes.checkSpans(1);
   await nodes.check(moment);
   nodes.put = (key, bytes) => nodes.bucket.put(key, bytes);
   await nodes.pass(15);
@@ -239,8 +289,7 @@ test('every kept moment is right after crashes, elections, failed uploads and sw
       ];
       random.pick(faults)?.();
       await nodes.pass(random.integer(0, 12));
-      // A sweep whose horizon was refused removes expired moments that are still listed.
-      if (round % 5 === 4) await nodes.checkSpans(23, nodes.moment - 60);
+      if (round % 5 === 4) await nodes.checkSpans(23);
     }
     nodes.put = put;
     for (const node of [1, 2, 3]) if (!nodes.nodes.has(node)) nodes.start(node);

@@ -9,6 +9,7 @@ import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
 import { type EmptyDisks, writeDisks } from '../../../src/services/restore/write-disks.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
+import { assertExcusedGap } from './excused-gap.ts';
 import { CALLS, NAMES, type NotedCall, NotedPlayers } from './noted-players.ts';
 import { BEGAN_MS, FIRST_CODE, LATER_CODE, SKEW_MS_MAX, TroubledPlay } from './troubled-play.ts';
 import { byMarkers, TrueCuts } from './true-cuts.ts';
@@ -50,8 +51,10 @@ export async function restoreSeed(played: PlayedSeed): Promise<{ readonly kept: 
   const cutAt = (each: number) => findCut(play.bucket, { atMs: timeOfMoment(each) });
   for (const each of moments) {
     cuts.moveTo(each);
-    if (play.hasShortLogs && !isListed(each)) await assert.rejects(cutAt(each), /has a gap/);
-    else await checkShipped(await cutAt(each), cuts);
+    if (play.hasShortLogs && !isListed(each)) {
+      await assertExcusedGap(play.bucket, each);
+      await assert.rejects(cutAt(each), /has a gap/);
+    } else await checkShipped(await cutAt(each), cuts);
   }
   const game = await restoredGame(seed, await cutAt(moment));
   const { calls } = play.players;

@@ -1,6 +1,7 @@
 // `bluemarble rows restore`: opens the logs of a moment from the continuous backup, and previews or restores one table.
 import { StartError } from '../../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../../base/errors.ts';
+import { originOf } from '../../../services/backup/backup-id.ts';
 import { logsOfTable } from '../../../services/outside/table-search.ts';
 import type { OpenedLog } from '../../../world/rows/rows-under-way.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
@@ -48,7 +49,7 @@ export async function restoreRows(
     throw new StartError(`${table} can't be restored in this way: ${cause.message}.`, { cause });
   };
   const { past, atMs } = await withPastWorld({ folder, address: scope.address, atMs: scope.atMs }, async (then) => {
-    if (then.world.topology.backupId !== world.topology.backupId)
+    if (originOf(then.world.topology.backupId) !== originOf(world.topology.backupId))
       throw new StartError("This backup is another world's, so nothing was changed. Leave out --backup.");
     return { past: await pastTable(then, restored, scope).catch(refuse), atMs: then.atMs };
   });

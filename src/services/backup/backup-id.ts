@@ -1,0 +1,32 @@
+// Decides which of several related worlds may write to a bucket.
+//
+// A bucket names its owner by the topology's `backupId`. The first ID is random. Worlds that stem from that one add
+// `.RANK.NAME` to it. A restored world outranks the bucket's owner, and a mere copy outranks nobody.
+
+/** A node that may not write gives this reason. It has no full stop, like the reasons of a bucket. */
+export const FENCED: string =
+  'the bucket belongs to another world: this one was restored elsewhere, or runs on copied or rolled-back disks. ' +
+  "If players don't use this world, stop it. Otherwise run `bluemarble backup --to` with a new folder or prefix";
+
+/** Returns the ID of a world that is restored from this owner's bucket. */
+export function restoredId(owner: string, name: string): string {
+  return `${originOf(owner)}.${rankOf(owner) + 1}.${name}`;
+}
+
+/** Returns an ID that opens none of the original's buckets. */
+export function copiedId(original: string, name: string): string {
+  return `${originOf(original)}.0.${name}`;
+}
+
+export function mayWrite(id: string | undefined, owner: string): boolean {
+  return id === owner || (originOf(id) === originOf(owner) && rankOf(id) > rankOf(owner));
+}
+
+/** A world, its restores and its copies all have the same origin. */
+export function originOf(id: string | undefined): string | undefined {
+  return id?.split('.')[0];
+}
+
+function rankOf(id: string | undefined): number {
+  return Number(id?.split('.')[1] ?? 0);
+}

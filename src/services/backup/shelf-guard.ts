@@ -1,0 +1,110 @@
+// Keeps a node whose folder was copied or rolled back from writing to its original's shelf.
+//
+// `shelf-writer.ts` asks it. Each process signs the index with a random name. It notes that name and each bundle's
+// number on its own disk, before the bucket gets them.
+// Invariant: a shelf is ahead of this receipt only if a node with another disk has written to it.
+import { MOMENT_EVERY_MS } from '../../base/moment.ts';
+import type { Clock } from '../../runtime/ports.ts';
+import { boolean, type Infer, integer, list, object, text } from '../../wire/schema.ts';
+import { ignoreDamage, valueOf } from './backup-error.ts';
+import { FENCED } from './backup-id.ts';
+import { findEither, indexKey, nodeIndex, type Shelf } from './format.ts';
+import { endOfShelf } from './node-index.ts';
+
+/** A running original stores another bundle within this time. */
+const WATCH_MS = MOMENT_EVERY_MS;
+
+/** Each writer has stored only bundles before `next`. `hasIndex` means that the bucket has confirmed an index. */
+export const receipt = object({
+  timeline: text(1, 64),
+  hasIndex: boolean(),
+  writers: list(object({ name: text(1, 16), next: integer(0, Number.MAX_SAFE_INTEGER) }), 3),
+});
+export type Receipt = Infer<typeof receipt>;
+
+/** Keeps the receipt in the node's folder. A write is durable when it resolves. */
+export interface ReceiptFile {
+  read(): Promise<Receipt | undefined>;
+  write(receipt: Receipt): Promise<void>;
+}
+
+export interface ShelfGuardOptions {
+  readonly shelf: Shelf;
+  readonly clock: Clock;
+  /** This process signs the index with this random name. */
+  readonly name: string;
+  readonly file: ReceiptFile | undefined;
+}
+
+export class ShelfGuard {
+  readonly name: string;
+  /** Another node has written to the shelf. All later checks fail. */
+  isFenced = false;
+  readonly #o: ShelfGuardOptions;
+  /** It's `undefined` until the first check has passed. */
+  #receipt: Receipt | undefined;
+  #trustedFromMs = Infinity;
+  #isTrusted = false;
+
+  constructor(options: ShelfGuardOptions) {
+    this.#o = options;
+    this.name = options.name;
+  }
+
+  /** After a restart, two checks must pass. A copy that is only a second old fails just the later one. */
+  get isTrusted(): boolean {
+    return this.#isTrusted && !this.isFenced;
+  }
+
+  /** Throws `BackupError` if the bucket fails, or if the shelf has anything that this node hasn't written. */
+  async check(): Promise<void> {
+    if (this.isFenced) this.#refuse();
+    const { shelf, clock, file } = this.#o;
+    const beganMs = clock.monotonicMs();
+    const known = this.#receipt ?? (await file?.read());
+    const own = known?.timeline === shelf.timeline ? known : undefined;
+    if (known !== undefined && own === undefined) {
+      // A copy must not get around the check by an accepted loss, which begins a timeline.
+      const former = await writerOf({ ...shelf, timeline: known.timeline }).catch(ignoreDamage);
+      if (former !== undefined && !covers(known, former)) this.#refuse();
+    }
+    const found = await writerOf(shelf);
+    if (own !== undefined && found !== undefined && !covers(own, found)) this.#refuse();
+    if (this.#receipt === undefined) {
+      // A world with a later timeline has swept this one away.
+      if (own?.hasIndex === true && found === undefined) this.#refuse();
+      // The last process's index may still be on its way. An emptied disk has no receipt, and continues the shelf.
+      const writers = own?.writers.filter(({ name }, at) => at === 0 || name === found?.name) ?? (found ? [found] : []);
+      this.#receipt = { timeline: shelf.timeline, hasIndex: found !== undefined, writers };
+      this.#trustedFromMs = own === undefined ? beganMs : beganMs + WATCH_MS;
+    }
+    this.#isTrusted = beganMs >= this.#trustedFromMs;
+  }
+
+  /** Notes that this process may store the bundles before `next`, and an index of them. */
+  async announce(next: number, hasIndex: boolean): Promise<void> {
+    const { name } = this;
+    const known = this.#receipt ?? this.#refuse();
+    const writers = [{ name, next }, ...known.writers.filter((each) => each.name !== name)];
+    if (covers(known, { name, next })) return;
+    const later = { ...known, hasIndex: known.hasIndex || hasIndex, writers };
+    await this.#o.file?.write(later);
+    this.#receipt = later;
+  }
+
+  #refuse(): never {
+    this.isFenced = true;
+    return valueOf<never>({ kind: 'unavailable', why: FENCED });
+  }
+}
+
+type Writer = Receipt['writers'][number];
+
+async function writerOf(shelf: Shelf): Promise<Writer | undefined> {
+  const index = await findEither(shelf.bucket, indexKey(shelf), nodeIndex);
+  return index && { name: index.writer, next: await endOfShelf(shelf, index.next) };
+}
+
+function covers({ writers }: Receipt, found: Writer): boolean {
+  return writers.some(({ name, next }) => name === found.name && next >= found.next);
+}

@@ -1,0 +1,57 @@
+// Only one world writes to a bucket, and only its operators choose that bucket.
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { type BackupOrder, withBackupOrders } from '../../../src/host/backup/backup-orders.ts';
+import { ownerCheck, successorId } from '../../../src/host/backup/bucket-claim.ts';
+import { KEYS } from '../../../src/host/backup/bucket-files.ts';
+import { claimBucket } from '../../../src/host/backup/bucket-probe.ts';
+import { copiedId } from '../../../src/services/backup/backup-id.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
+import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
+import type { NodeStatus } from '../../../src/wire/status/status.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
+
+const claim = { id: 'first', world: 'test', probe: 'a' };
+
+test('each restored world takes the bucket over, and no earlier one gets it back', async () => {
+  const [bucket, clock] = [new MemoryBucket(), new VirtualClock()];
+  const worldWith = (id: string | undefined) => ownerCheck(bucket, clock, () => id);
+  await claimBucket(bucket, claim, false);
+  await bucket.put(`${KEYS}1`, new Uint8Array(1));
+  await assert.rejects(worldWith(copiedId('first', 'a'))(true), /belongs to another world/);
+  let old = worldWith('first');
+  for (const name of ['a', 'b']) {
+    const restored = worldWith(await successorId(bucket, 'first', name));
+    const rival = worldWith(await successorId(bucket, 'first', 'rival'));
+    await old(true);
+    await restored(true);
+    clock.advance(20_000);
+    for (const fenced of [old, rival]) await assert.rejects(fenced(false), /belongs to another world/);
+    await assert.rejects(claimBucket(bucket, claim, true), /another world/);
+    old = restored;
+  }
+});
+
+test("a key that a gateway's machine may have too can't redirect the backup", async () => {
+  const change = { kind: 'set-backup', backup: { to: '/elsewhere', keepMs: 60_000 } } as const;
+  const set: BackupOrder = { kind: 'set', change, revision: 1, by: 'a gateway' };
+  const answer = async (order: BackupOrder, keyBytes: number, host: string): Promise<string> => {
+    const seed = seedTopology({ world: 'test' });
+    const topology = { ...seed, nodes: seed.nodes.map((node) => ({ ...node, host })) };
+    const { answers } = withBackupOrders(
+      { wordFor: () => '', answers: new Map() },
+      {
+        topology: () => topology,
+        status: () => ({}) as NodeStatus,
+        changeTopology: async () => ({ kind: 'done', topology, isChanged: true }),
+      },
+      { key: new Uint8Array(keyBytes).fill(1), isSupervised: false },
+    );
+    const query = new URLSearchParams({ order: JSON.stringify(order) }).toString();
+    return new TextDecoder().decode(await answers.get('/v1/backup')?.(query));
+  };
+  for (const order of [set, { kind: 'probe', to: '/elsewhere', claim } as const])
+    assert.match(await answer(order, 32, 'a.example'), /refused.*before 0\.3\.0/);
+  assert.match(await answer(set, 64, 'a.example'), /done/);
+  assert.match(await answer(set, 32, '127.0.0.1'), /done/);
+});
