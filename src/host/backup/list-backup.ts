@@ -6,6 +6,7 @@ import { hasFile } from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { timeOfMoment } from '../../base/moment.ts';
+import { shellWord } from '../../base/shell-word.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError } from '../../services/backup/backup-error.ts';
 import { listBackup, type Timeline } from '../../services/backup/reader.ts';
@@ -40,7 +41,8 @@ export async function runListBackup(
     const timelines = await Promise.all((await listBackup(bucket)).map((each) => listed(bucket, each)));
     const fileBytes = await bytesOfFiles(bucket);
     const isEmpty = timelines.every(({ spans }) => spans.length === 0);
-    const end = isEmpty ? `${address} has nothing to restore.` : `Code and audit logs take ${byteCount(fileBytes)}.`;
+    const size = `Code and audit logs take ${byteCount(fileBytes)}. The address is ${shellWord(address)}`;
+    const end = isEmpty ? `${address} has nothing to restore.` : size;
     printResult(terminal, isJson, { address, timelines, fileBytes }, [...timelines.flatMap(linesOf), end]);
     return isEmpty || timelines.some(({ faults }) => faults.length > 0) ? EXIT_NOT_DONE : 0;
   } catch (cause) {

@@ -84,6 +84,10 @@ async function changeBackup(request: BackupRequest, ports: CommandPorts): Promis
   }
   const { to, keepMs } = change.backup;
   const on = `The world backs up to ${to}, and keeps ${formatLongSpan(keepMs)}.`;
+  const former = world.topology.backup?.to ?? to;
+  if (former !== to)
+    ports.terminal.note(`Earlier times stay in ${former}, until you delete it. Later erasures don't reach it.\n`);
+  if (isChanged && request.waitMs > 0) ports.terminal.note('Waiting until the bucket can restore the world …\n');
   const newestAtMs = await awaitMoment(world, to, request.waitMs, ports);
   if (newestAtMs === undefined) {
     const text = `${on} It has no recent moment to restore yet. \`bluemarble status\` shows its age.`;
