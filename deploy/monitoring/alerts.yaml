@@ -12,7 +12,8 @@ groups:
       - alert: NodeDown
         # Prometheus keeps the last list of a drained node. So leaders say which nodes count, and without them all do.
         expr: >-
-          (up{job="bluemarble"} and on (instance) label_replace(bluemarble_topology_node, "instance", "$1", "node", "(.+)")
+          (up{job="bluemarble"}
+          and on (instance) label_replace(max by (node) (bluemarble_topology_node), "instance", "$1", "node", "(.+)")
           or up{job="bluemarble"} unless on () bluemarble_topology_node) == 0
         for: 30s
         labels: { severity: critical }
