@@ -11,7 +11,14 @@ import {
 } from '../../adapters/node/files/backup-files.ts';
 import { formerIncarnationsIn, keepFormerIncarnations } from '../../adapters/node/files/data-folder.ts';
 import { isKeptSource, KEPT_CODE_PATTERN } from '../../adapters/node/code/kept-contents.ts';
-import { makeFolder, namesIn, publishJson, readJson, removeFolder } from '../../adapters/node/files/process-files.ts';
+import {
+  hasFile,
+  makeFolder,
+  namesIn,
+  publishJson,
+  readJson,
+  removeFolder,
+} from '../../adapters/node/files/process-files.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { majority } from '../../base/quorum.ts';
@@ -22,6 +29,7 @@ import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
 import { NODES_MAX } from '../../wire/topology/topology-calls.ts';
 import { namedHere } from '../logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
+import { OWNER } from './bucket-files.ts';
 import { orRefuse } from '../refusals.ts';
 import { findWorld } from '../world-folder.ts';
 
@@ -62,6 +70,10 @@ const contents: Schema<BackupContents> = object({
 /** Throws `StartError` for a folder that is no whole backup. */
 export function readContents(folder: string): BackupContents {
   const file = readJson(folder, CONTENTS_FILE, CONTENTS_BYTES_MAX);
+  if (file.kind === 'absent' && hasFile(`${folder}/${OWNER}`)) {
+    const trial = `bluemarble up --backup ${shellWord(folder)} --trial --data trial`;
+    throw new StartError(`${folder} has a continuous backup. To check it, restore a copy with \`${trial}\`.`);
+  }
   if (file.kind === 'absent') {
     throw new StartError(`${folder} is not a complete backup: it has no ${CONTENTS_FILE}, which is written last.`);
   }
