@@ -159,10 +159,10 @@ export async function showSagas(saga: string | undefined, options: AskOptions, t
 
 function sagaLine(saga: NamedSaga): string {
   const { name, version, player, state, reason, startedAtMs } = saga;
-  const who = player > 0 ? `player ${player}` : saga.feature === EFFECTS ? 'no player' : 'a service';
+  const who = player > 0 ? `, for player ${player}` : saga.feature === EFFECTS ? '' : ', for a service';
   const what = saga.feature === EFFECTS ? name : `${name} version ${version}`;
   const why = reason === '' ? '' : ` (${reason})`;
-  return `${idOf(saga)}  ${state}${why}  ${what}, for ${who}, since ${timeOf(startedAtMs)}`;
+  return `${idOf(saga)}  ${state}${why}  ${what}${who}, since ${timeOf(startedAtMs)}`;
 }
 
 function storyLines({ steps, history = [] }: NamedSaga): readonly string[] {

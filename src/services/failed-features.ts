@@ -2,10 +2,11 @@
 //
 // The roles of nodes hand it to the state machines of their logs. Players can make a call throw as often as they
 // ask it, so each is logged once in a while; how often it threw stands in the trouble.
+// Invariant: a trouble has no player and no arguments, because `/v1/status` needs no key.
 import { ForeignDataError } from '../base/errors.ts';
 import { failedCall } from '../base/rule-call.ts';
 import { STORE_NAME } from './topology/store-plan.ts';
-import { callClause, type FaultReport, reportOf } from '../world/fault-report.ts';
+import { type FaultReport, reportOf } from '../world/fault-report.ts';
 import { ERASURES_OF, FIND_PERSONAL } from '../wire/personal.ts';
 import type { Fault } from '../world/entry-work.ts';
 import type { NodeSetting } from './node-role.ts';
@@ -49,11 +50,11 @@ export function forgetFailures(troubles: NodeSetting['troubles'], log: string): 
 }
 
 function studioTrouble(at: string, report: FaultReport): string {
-  return `${OF_STUDIO} ${at}: ${report.error}. The call${callClause(report)} was rolled back.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
+  return `${OF_STUDIO} ${at}: ${report.error}. The call was rolled back.${replayAdvice(report)} Fix the code and publish it. The stack trace is in log.jsonl, event feature-threw`;
 }
 
 function stockTrouble(at: string, report: FaultReport): string {
-  return `BlueMarble's own code failed in ${at}: ${report.error}. The call${callClause(report)} was rolled back, and other calls go on.${replayAdvice(report)} Report this bug with the stack trace from log.jsonl, event stock-feature-threw`;
+  return `BlueMarble's own code failed in ${at}: ${report.error}. The call was rolled back, and other calls go on.${replayAdvice(report)} Report this bug with the stack trace from log.jsonl, event stock-feature-threw`;
 }
 
 function replayAdvice({ entry }: FaultReport): string {

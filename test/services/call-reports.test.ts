@@ -32,12 +32,12 @@ function nodeWith(rule: () => void) {
   return { machine: reports.watch({ apply: run, query: run } as unknown as StateMachine), troubles, logged, kept };
 }
 
-test("a node's log and its trouble name the call, without any of its texts or secret numbers", () => {
+test("a node's log names the call without its texts or secret numbers, and the public trouble names only the entry", () => {
   const { machine, troubles, logged } = nodeWith(() => assert.fail(`bad ${JSON.stringify(ARGS)}`));
   machine.apply(ENTRY);
   const args = '{ count: 2, size: "big", pin: <hidden>, receipt: <hidden>, said: <hidden>, to: <hidden> }';
   assert.partialDeepStrictEqual(logged, [{ player: 7, args, replay: 'bluemarble replay economy:12' }]);
-  const advice = `for player 7 with ${args} was rolled back. Run it again with \`bluemarble replay economy:12\``;
+  const advice = 'The call was rolled back. Run it again with `bluemarble replay economy:12`';
   assert.ok(troubles.list()[0]?.text.includes(advice));
   assert.doesNotMatch(JSON.stringify([logged, troubles.list()]), /:4711|MIIT|Ann Lee|a@b/);
 });

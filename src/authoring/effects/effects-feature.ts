@@ -78,11 +78,11 @@ function stepsIn({ open }: EffectQueue, after: number, nowMs: number): readonly 
     }));
 }
 
-/** Everybody can read this list, so it has no input, key or error message. */
+/** Everybody can read this list, so it has no player, input, key or error message. */
 function listed({ open }: EffectQueue): readonly SagaView[] {
   const stuck = open.inOrder('stuckAtMs', { max: SAGAS_TOLD_MAX });
   const others = open.newest(SAGAS_TOLD_MAX).filter(({ stuckAtMs }) => stuckAtMs === null);
-  return [...stuck, ...others].slice(0, SAGAS_TOLD_MAX).map((row) => viewOf(row, row.effect));
+  return [...stuck, ...others].slice(0, SAGAS_TOLD_MAX).map((row) => viewOf({ ...row, player: null }, row.effect));
 }
 
 function viewOf(row: OpenEffect, step: string): SagaView {

@@ -93,7 +93,7 @@ test('an outcome arrives once though its rule throws, and publishes remove, rena
   isUp = false;
   await ann.bank.post({ text: 'late' }).orThrow();
   await game.pass('1 min');
-  assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [{ name: 'bank.mail', state: 'stuck' }]);
+  assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [{ name: 'bank.mail', state: 'stuck', player: 0 }]);
   await game.publish(world({ bank: feature('linearizable', { notes: office('linearizable').parts.notes }) }, OPTIONS));
   const vault = office('linearizable', { more: { stamp: t.int.default(3) } }).was('bank');
   await game.publish(world({ vault }, OPTIONS));
