@@ -4,7 +4,7 @@ import test from 'node:test';
 import { simulate } from 'bluemarble/test';
 import herald from '../../examples/herald.ts';
 import receipts from '../../examples/receipts.ts';
-import { openDiscord, openGooglePlay } from '../support/outside-services.ts';
+import { openDiscord, openGooglePlay, playError } from '../support/outside-services.ts';
 
 test("boasts wait for Discord's rate limit, keep their order, and mention nobody", async (t) => {
   const discord = await openDiscord(t);
@@ -12,7 +12,7 @@ test("boasts wait for Discord's rate limit, keep their order, and mention nobody
   const [ann, bob] = [await game.player('ann'), await game.player('bob')];
   const heard: string[] = [];
   ann.herald.posted.on(({ outcome }) => heard.push(outcome));
-  discord.next.push([429, { message: 'You are being rate limited.', retry_after: 2.5, global: false }]);
+  discord.next.push([429, undefined, { 'retry-after': '3' }]);
   await ann.herald.boast({ text: '@everyone I won' }).orThrow();
   await bob.herald.boast({ text: 'me too' }).orThrow();
   await game.pass('2 s');
@@ -41,7 +41,7 @@ test('a receipt pays once across players and shards, and its refund takes the go
   const gold = async (): Promise<number> =>
     (await Promise.all(all.map((each) => each.holdings.mine().orThrow()))).reduce((sum, each) => sum + each.gold, 0);
   play.sell('one', { quantity: 2 });
-  play.next.push([503]);
+  play.next.push([503], playError(404, 'applicationNotFound'), playError(409, 'concurrentUpdate'));
   assert.deepEqual(await redeem('one', 'one', 'one'), ['already-redeemed', 'already-redeemed', 'paid']);
   assert.deepEqual([await gold(), play.purchases.get('one')?.['consumptionState']], [200, 1]);
 
@@ -51,6 +51,8 @@ test('a receipt pays once across players and shards, and its refund takes the go
   for (const token of ['kept', 'overtaken']) play.sell(token);
   assert.deepEqual(await redeem('forged', 'slow', 'theirs'), ['not-bought', 'not-yours', 'pending']);
   assert.deepEqual(await redeem('other', 'kept'), ['not-bought', 'paid']);
+  play.next.push(playError(404, 'purchaseTokenNotFound'), playError(410, 'purchaseTokenNoLongerValid'));
+  assert.deepEqual(await redeem('unknown', 'expired'), ['not-bought', 'not-bought']);
 
   play.voided.push(...Array.from({ length: 10 }, (_, at) => `old${at}`), 'one', 'overtaken');
   await game.pass('2.5 h');

@@ -1,7 +1,8 @@
 // Stands in for Discord's webhooks and for the Google Play Developer API, on loopback.
 //
 // Paths and fields follow "Execute Webhook", "Rate Limits", `purchases.products` and `purchases.voidedpurchases`.
-// Google's statuses for a wrong token and for a second `consume` are our assumption.
+// Google's reference lists 400 `invalidValue` for a wrong token, 404 and 409. The other reasons come from answers that
+// developers have published. We found none for a second `consume`, and no recipe depends on its status.
 import { generateKeyPairSync, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
@@ -10,12 +11,12 @@ import { text } from 'node:stream/consumers';
 import type { Ending } from './players.ts';
 
 /** With `undefined`, the request gets no answer. */
-type Reply = readonly [status: number, body?: object] | undefined;
+type Reply = readonly [status: number, body?: object | undefined, headers?: object] | undefined;
 
 async function serve(t: Ending, reply: (url: URL, body: string, request: IncomingMessage) => Reply): Promise<string> {
   const server = createServer(async (request, response) => {
     const said = reply(new URL(request.url ?? '', 'http://127.0.0.1'), await text(request), request);
-    if (said !== undefined) response.writeHead(said[0], { connection: 'close' }).end(JSON.stringify(said[1]));
+    if (said !== undefined) response.writeHead(said[0], { connection: 'close', ...said[2] }).end(JSON.stringify(said[1]));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
@@ -41,6 +42,10 @@ export async function openDiscord(t: Ending) {
 const APP = '/androidpublisher/v3/applications/com.example.game';
 const PRODUCT = new RegExp(`^${APP}/purchases/products/\\w+/tokens/([^/:]+)(:consume)?$`);
 
+export function playError(code: number, reason: string): Reply {
+  return [code, { error: { code, errors: [{ reason }] } }];
+}
+
 export async function openGooglePlay(t: Ending) {
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 1_024 });
   const purchases = new Map<string, Record<string, unknown>>();
@@ -63,9 +68,9 @@ export async function openGooglePlay(t: Ending) {
     if (pathname === `${APP}/purchases/voidedpurchases`) return [200, pageOf(state.voided, searchParams)];
     const [, token = '', consumes] = PRODUCT.exec(pathname) ?? [];
     const purchase = purchases.get(token);
-    if (purchase === undefined) return [400, {}];
+    if (purchase === undefined) return playError(400, 'invalidValue');
     if (consumes === undefined) return [200, purchase];
-    if (method !== 'POST' || purchase['consumptionState'] === 1) return [400, {}];
+    if (method !== 'POST' || purchase['consumptionState'] === 1) return playError(400, 'invalidPurchaseState');
     purchase['consumptionState'] = 1;
     return [204];
   });
