@@ -8,17 +8,23 @@ import { markOfFields, type PersonalMark, type PersonalMarks } from '../../wire/
 import type { Schema } from '../../wire/schema.ts';
 import { type EffectOutcome, EFFECTS } from '../../world/sagas/effects.ts';
 import { anything } from '../answer.ts';
-import type { DescribedEffect } from './effect.ts';
 
-export type Effects = ReadonlyMap<string, DescribedEffect>;
 export type Values = Readonly<Record<string, unknown>>;
 /** The value stands under its effect's name, so that one mark describes the values of all effects. */
 export type ByEffect<Value> = Readonly<Record<string, Value>>;
+
+/** Says where an effect's input and result have players and their texts. */
+export interface WorkMarks {
+  readonly takes: PersonalMarks;
+  readonly returns: PersonalMarks;
+}
 
 export interface Started {
   readonly effect: string;
   readonly key: string;
   readonly input: ByEffect<Values>;
+  /** A publish may remove the effect before its start arrives. Marks that don't fit into the event are absent. */
+  readonly marks?: WorkMarks;
 }
 
 /** The input's fields stand beside the outcome, so that the input's player owns the result's texts. */
@@ -34,21 +40,21 @@ export function finished(effect: string): EventShape<Finished> {
   return { name: effect, args: anything as Schema<Finished>, isShared: true };
 }
 
-export function marksOf(columns: Columns): PersonalMarks {
+function marksOf(columns: Columns): PersonalMarks {
   const mark = markOfFields(personalMarks(columns));
   return mark?.kind === 'fields' ? mark.of : {};
 }
 
-export function inputMark({ takes }: DescribedEffect): PersonalMark {
-  return { kind: 'fields', of: marksOf(takes) };
+export function workMarks(takes: Columns, returns: Columns): WorkMarks {
+  return { takes: marksOf(takes), returns: marksOf(returns) };
 }
 
-export function outcomeMark({ returns }: DescribedEffect): PersonalMark {
-  return { kind: 'fields', of: { value: { kind: 'fields', of: marksOf(returns) } } };
+export function fieldsMark(of: PersonalMarks): PersonalMark {
+  return { kind: 'fields', of };
 }
 
-export function markByEffect(effects: Effects, markOf: (effect: DescribedEffect) => PersonalMark): PersonalMark {
-  return { kind: 'fields', of: Object.fromEntries(Array.from(effects, ([name, each]) => [name, markOf(each)])) };
+export function outcomeMark(returns: PersonalMarks): PersonalMark {
+  return fieldsMark({ value: fieldsMark(returns) });
 }
 
 /** Returns whether this code can read a value. If only the published code can, the event waits for that code. */

@@ -4,10 +4,11 @@
 // 1. Each try has its own ticket, and only the first answer for a ticket counts.
 // 2. The entry that sends an outcome also deletes its row. So each start gets one outcome.
 // 3. Each effect has its own line and limit, so a failing service delays no other.
+// 4. A row keeps the marks of its start, and stays while the code lacks its effect. So erasures always find its texts.
 import { InvalidInputError } from '../../base/errors.ts';
 import { noteLimit } from '../../base/reached-limits.ts';
 import { REASON_MAX, SAGA_NAME_MAX, type StepAnswer } from '../../wire/calls/saga-calls.ts';
-import { ownerOf } from '../../wire/personal-marks.ts';
+import { ownerOf, type PersonalMarks } from '../../wire/personal-marks.ts';
 import { integer, nullable, type Schema, text } from '../../wire/schema.ts';
 import type { EntryContext, EventContext } from '../../world/feature.ts';
 import { PLAYER_MARK } from '../../world/personal/personal-rules.ts';
@@ -17,6 +18,7 @@ import {
   EFFECTS,
   EFFECTS_OFF,
   fromJsonBytes,
+  NO_SUCH_EFFECT,
   TOO_MANY_EFFECTS,
 } from '../../world/sagas/effects.ts';
 import { createTable } from '../../world/tables/of-tables.ts';
@@ -26,18 +28,16 @@ import { UndoLog } from '../../world/tables/undo-log.ts';
 import { anything } from '../answer.ts';
 import {
   type ByEffect,
-  type Effects,
+  fieldsMark,
   finished,
-  inputMark,
-  markByEffect,
-  marksOf,
   outcomeMark,
   type Started,
   type Values,
+  type WorkMarks,
 } from './effect-events.ts';
-import { DEFAULT_LIMITS } from './effect.ts';
+import { DEFAULT_LIMITS, type Effects } from './effect.ts';
 
-/** One effect's rows then take about 15 MB at most. A further start is rejected. */
+/** One effect's rows then take about 20 MB at most. A further start is rejected. */
 export const OPEN_EFFECTS_MAX = 10_000;
 const DUE_PER_ENTRY_MAX = 256;
 const PAUSE_MS_MIN = 1_000;
@@ -46,8 +46,11 @@ const PAUSE_MS_MAX = 60_000;
 const RETRY_AFTER_MS_MIN = 100;
 /** An outcome waits this long if too many events wait for its log. */
 const CROWDED_MS = 5_000;
+/** All outcomes of a removed effect look for its return together, this often. */
+const REMOVED_MS = 60_000;
 /** `status` reports work that still fails this long after its start. */
 const STUCK_MS = 30_000;
+const NO_MARKS: WorkMarks = { takes: {}, returns: {} };
 
 /** An `active` row takes a place of `atOnce`: it has a ticket, or waits for `retryAfter`. A `paused` row has failed. */
 type Stage = 'queued' | 'active' | 'paused' | 'ended';
@@ -62,6 +65,7 @@ const columns = {
   player: nullable(count),
   input: anything as Schema<ByEffect<Values>>,
   outcome: anything as Schema<ByEffect<EffectOutcome>>,
+  marks: anything as Schema<WorkMarks>,
   /** Names the stage and the effect. */
   line: text(1, 2 * SAGA_NAME_MAX),
   ticket: nullable(count),
@@ -84,6 +88,7 @@ const openPlan = {
   isOrdered: true,
   by: ['effect', 'line'],
   ordered: ['ticket', 'stuckAtMs'],
+  personal: { player: PLAYER_MARK, marks: { kind: 'other', isUnexported: true } },
   timer: { column: 'dueMs', of: 'id', isInRow: true },
 } as const;
 
@@ -97,13 +102,13 @@ export class EffectQueue {
   readonly #effects: Effects;
 
   constructor(effects: Effects) {
-    const [input, outcome] = [markByEffect(effects, inputMark), markByEffect(effects, outcomeMark)];
     this.#effects = effects;
-    this.open = createTable({ ...openPlan, personal: { player: PLAYER_MARK, input, outcome } }, this.undoLog);
+    this.open = createTable({ ...openPlan, personalOf: (row: OpenEffect) => this.#marksOf(row) }, this.undoLog);
     this.tables = [this.open, this.#counts] as readonly unknown[] as readonly Table[];
   }
 
-  start({ effect, key, input }: Started, entry: Entry & Pick<EventContext, 'origin'>): void {
+  start(started: Started, entry: Entry & Pick<EventContext, 'origin'>): void {
+    const { effect, key, input, marks = this.#effects.get(effect)?.marks ?? NO_MARKS } = started;
     const { origin, nowMs } = entry;
     if (this.open.count('effect', effect) >= OPEN_EFFECTS_MAX) {
       noteLimit('open-effects', effect);
@@ -117,9 +122,10 @@ export class EffectQueue {
       // The zones of a region share their secret, so two of them can draw the same numbers.
       key: `${key}-${origin.toString(36)}`,
       origin,
-      player: this.#ownerOf(effect, input),
+      player: ownerOf(marks.takes, input[effect] ?? {}) ?? null,
       input,
       outcome: {},
+      marks,
       line: lineOf('queued', effect),
       ticket: null,
       failures: 0,
@@ -144,10 +150,15 @@ export class EffectQueue {
     this.#askQueued(row.effect, entry);
   }
 
-  /** Gives up stuck work for an operator. Returns `false` for any other work. */
+  /** Gives up stuck work for an operator, or drops all work of a removed effect. Returns `false` for any other work. */
   skip(id: number, entry: Entry): boolean {
     const row = this.open.get(id);
-    if (row === undefined || row.stuckAtMs === null || row.line === lineOf('ended', row.effect)) return false;
+    if (row === undefined || row.stuckAtMs === null) return false;
+    if (!this.#effects.has(row.effect)) {
+      for (const each of this.open.by('effect', row.effect)) this.open.delete(each.id);
+      return true;
+    }
+    if (row.line === lineOf('ended', row.effect)) return false;
     this.#giveUp(row, entry);
     this.#askQueued(row.effect, entry);
     return true;
@@ -200,14 +211,16 @@ export class EffectQueue {
   }
 
   #end(row: OpenEffect, outcome: EffectOutcome, entry: Entry): void {
-    if (sendOutcome(row, outcome, entry)) return void this.open.delete(row.id);
+    const { nowMs } = entry;
+    const isRemoved = !this.#effects.has(row.effect);
+    if (!isRemoved && sendOutcome(row, outcome, entry)) return void this.open.delete(row.id);
     this.open.update(row.id, {
       outcome: { [row.effect]: outcome },
       line: lineOf('ended', row.effect),
       ticket: null,
-      reason: 'its outcome waits for the log that started it',
-      stuckAtMs: row.stuckAtMs ?? entry.nowMs,
-      dueMs: entry.nowMs + CROWDED_MS,
+      reason: isRemoved ? NO_SUCH_EFFECT : 'its outcome waits for the log that started it',
+      stuckAtMs: row.stuckAtMs ?? nowMs,
+      dueMs: isRemoved ? nowMs - (nowMs % REMOVED_MS) + REMOVED_MS : nowMs + CROWDED_MS,
     });
   }
 
@@ -216,8 +229,15 @@ export class EffectQueue {
     return this.#effects.get(effect) ?? DEFAULT_LIMITS;
   }
 
-  #ownerOf(effect: string, input: ByEffect<Values>): number | null {
-    return ownerOf(marksOf(this.#effects.get(effect)?.takes ?? {}), input[effect] ?? {}) ?? null;
+  /** Newer code may have marked more fields, and may have made the result. The start's first player stays the owner. */
+  #marksOf({ effect, marks }: OpenEffect): PersonalMarks {
+    const { takes, returns } = this.#effects.get(effect)?.marks ?? NO_MARKS;
+    const added = Object.entries(takes).filter(([field]) => !Object.hasOwn(marks.takes, field));
+    return {
+      ...openPlan.personal,
+      input: fieldsMark({ [effect]: fieldsMark({ ...marks.takes, ...Object.fromEntries(added) }) }),
+      outcome: fieldsMark({ [effect]: outcomeMark({ ...marks.returns, ...returns }) }),
+    };
   }
 
   #next(counted: 'id' | 'ticket'): number {

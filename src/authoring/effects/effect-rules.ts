@@ -4,25 +4,26 @@
 // log. An outcome is taken once, follows its rows through shards and zones, and is kept if its rule throws.
 import { InvalidInputError, invariant } from '../../base/errors.ts';
 import { addSteps, STEPS_OF } from '../../base/step-budget.ts';
+import { EVENT_NAME_MAX } from '../../wire/events/events.ts';
 import type { EntryContext } from '../../world/feature.ts';
 import { homeHooksOf } from '../../world/homes/home-hooks.ts';
-import { EFFECTS, INPUT_BYTES_MAX } from '../../world/sagas/effects.ts';
+import { EFFECTS, INPUT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
 import { fittingJson } from '../answer.ts';
 import type { Call } from '../entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../plan.ts';
 import {
   canRead,
-  type Effects,
   type Finished,
   finished,
-  marksOf,
   outcomeMark,
   started,
   type Values,
 } from './effect-events.ts';
-import type { DescribedEffect, EffectStarter } from './effect.ts';
+import type { DescribedEffect, Effects, EffectStarter } from './effect.ts';
 
 const DRAW_MAX: number = 2 ** 40 - 1;
+/** An event has this much room beside the largest input, its names and its key. */
+const MARKS_BYTES_MAX = 700;
 
 /** Lists all effects of a world. A feature's present name wins over another one's former name. */
 export function effectsOf(features: Readonly<Record<string, SomeFeature>>): Effects {
@@ -48,6 +49,7 @@ export function withFinished(plan: FeaturePlan, part: string, run: FinishedRun):
 }
 
 export function starterOf(name: string, effect: DescribedEffect, call: Call): EffectStarter<unknown> {
+  const marked = toJsonBytes(effect.marks).length <= MARKS_BYTES_MAX && { marks: effect.marks };
   const tryStart = (given: unknown): boolean => {
     if (!call.isRunning) throw new InvalidInputError(`only a running rule of its own feature can start ${name}`);
     const { entry, heedsOwners } = call;
@@ -56,7 +58,7 @@ export function starterOf(name: string, effect: DescribedEffect, call: Call): Ef
     const input = effect.readInput(given) as Values;
     fittingJson(input, `the input of ${name} has`, INPUT_BYTES_MAX);
     const to = entry.here.homeOf(EFFECTS);
-    const start = { effect: name, key: newKey(entry), input: { [name]: input } };
+    const start = { effect: name, key: newKey(entry), input: { [name]: input }, ...marked };
     return to !== undefined && entry.emit(started, start, { to, keep: 'always', heedsOwners });
   };
   const start = (given: unknown): void => {
@@ -81,6 +83,8 @@ function namedEffects(
     if (each.kind !== 'effect') return [];
     if (guarantee !== 'linearizable' && guarantee !== 'regional')
       throw new InvalidInputError(`"${feature}" is ${guarantee}: only linearizable and regional features have effects`);
+    if (new TextEncoder().encode(`${feature}.${part}`).length > EVENT_NAME_MAX)
+      throw new InvalidInputError(`the name of the effect ${feature}.${part} has over ${EVENT_NAME_MAX} bytes: shorten it`);
     return names.map((name) => ({ name: `${name}.${part}`, part, effect: each['~effect'] }));
   });
 }
@@ -93,7 +97,7 @@ function handlerOf(name: string, effect: DescribedEffect, run: FinishedRun | und
   };
   const shape = {
     ...finished(name),
-    personal: { marks: { ...marksOf(effect.takes), $outcome: outcomeMark(effect) } },
+    personal: { marks: { ...effect.marks.takes, $outcome: outcomeMark(effect.marks.returns) } },
     isUnderstood: (event: unknown) => canRead(() => read(event)),
   };
   return { event: name, shape, run: (context, event) => run?.(context, ...read(event)) };

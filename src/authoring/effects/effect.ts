@@ -9,6 +9,7 @@ import { nothing } from '../../wire/schema.ts';
 import type { EffectLimits, EffectOutcome, EffectTry, KnownEffect, RetryAfter } from '../../world/sagas/effects.ts';
 import { valuesFor } from '../event-schema.ts';
 import { mustBeColumns } from '../table.ts';
+import { type WorkMarks, workMarks } from './effect-events.ts';
 
 declare const TYPES: unique symbol;
 
@@ -49,7 +50,10 @@ export interface Effect<Given = unknown, Input = unknown, Value = unknown, Reaso
 export interface DescribedEffect extends KnownEffect {
   readonly takes: Columns;
   readonly returns: Columns;
+  readonly marks: WorkMarks;
 }
+
+export type Effects = ReadonlyMap<string, DescribedEffect>;
 
 /** A rule gets this object for each effect among its feature's parts. */
 export interface EffectStarter<Given> {
@@ -98,6 +102,7 @@ export function effect<
     ...limitsIn(options),
     takes,
     returns,
+    marks: workMarks(takes, returns),
     refuses: wordsIn(options.refuses, 'refuses'),
     secrets: wordsIn(options.secrets, 'secrets'),
     result: options.returns === undefined ? nothing : keptSchema(returns),

@@ -18,15 +18,17 @@ import { command, type Feature, query, taker } from '../../world/feature.ts';
 import { isIdle, vouched } from '../../world/idle-promise.ts';
 import { EFFECTS, type HasEffects, toJsonBytes } from '../../world/sagas/effects.ts';
 import { ofTables } from '../../world/tables/of-tables.ts';
-import { canRead, type Effects, inputMark, markByEffect, type Started, started } from './effect-events.ts';
+import { canRead, fieldsMark, type Started, started } from './effect-events.ts';
 import { EffectQueue, type OpenEffect } from './effect-queue.ts';
+import type { Effects } from './effect.ts';
 
 const OUTSIDE_STEP = { home: 0, began: null, session: 0, number: 0, answeredBelow: 0 } as const;
 
 export function effectsFeature(effects: Effects): Feature<EffectQueue> & HasEffects {
+  const inputs = Object.fromEntries(Array.from(effects, ([name, { marks }]) => [name, fieldsMark(marks.takes)]));
   const start = {
     ...started,
-    personal: { marks: { input: markByEffect(effects, inputMark) } },
+    personal: { marks: { input: fieldsMark(inputs) } },
     isUnderstood: ({ effect, input }: Started) => canRead(() => effects.get(effect)?.readInput(input[effect])),
   };
   return vouched<Feature<EffectQueue> & HasEffects>({

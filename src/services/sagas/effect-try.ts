@@ -11,6 +11,7 @@ import {
   EFFECTS_OFF,
   fromJsonBytes,
   type KnownEffect,
+  NO_SUCH_EFFECT,
   RESULT_BYTES_MAX,
   type RetryAfter,
   toJsonBytes,
@@ -36,7 +37,7 @@ export function tryEffect(
   answer: (said: Answer) => void,
 ): void {
   if (host === undefined) return answer(refused(EFFECTS_OFF));
-  if (effect === undefined) return answer(failed('the code has no such effect'));
+  if (effect === undefined) return answer(failed(NO_SUCH_EFFECT));
   const secrets = Object.fromEntries(effect.secrets.map((name) => [name, host.secret(name) ?? '']));
   const controller = new AbortController();
   let [fault, message] = ['its input no longer fits `takes`', ''];

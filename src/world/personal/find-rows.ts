@@ -4,7 +4,7 @@
 // or are the key are asked for these rows alone. Others are read a page at a time, in the order of their keys.
 import { done, InvalidInputError } from '../../base/errors.ts';
 import type { QueryEnvelope } from '../../wire/calls/command.ts';
-import { blankedIn, isAbout, readableBy } from '../../wire/personal-marks.ts';
+import { blankedIn, isAbout, type PersonalMarks, readableBy } from '../../wire/personal-marks.ts';
 import { findPersonal, type PersonalPage, type PersonalPlace, type PersonalRow } from '../../wire/personal.ts';
 import { STAFF_CALLS } from '../../wire/staff/staff-records.ts';
 import { isOwnFeature } from '../stock-mark.ts';
@@ -91,7 +91,7 @@ function sourceIn(
     return [
       {
         of: table.name,
-        read: (after) => scanned(table, after, (row) => (isAbout(marks, row, player) ? [told(row)] : [])),
+        read: (after) => scanned(table, after, (row) => (isAbout(marksIn(marked, row), row, player) ? [told(row)] : [])),
       },
     ];
   const all = (): readonly PersonalRow[] =>
@@ -125,11 +125,13 @@ function scanned(table: Table, after: unknown, read: (row: Row) => readonly Pers
   return { rows, next: last === undefined || looked.length < READ_MAX ? null : table.keyOf(last) };
 }
 
-export function personalRow(
-  { table, marks, areDeleted, versionColumn }: MarkedTable,
-  row: Row,
-  player: number,
-): PersonalRow {
+function marksIn({ table, marks }: MarkedTable, row: Row): PersonalMarks {
+  return table.plan.personalOf?.(row as never) ?? marks;
+}
+
+export function personalRow(marked: MarkedTable, row: Row, player: number): PersonalRow {
+  const { table, areDeleted, versionColumn } = marked;
+  const marks = marksIn(marked, row);
   const key = table.keyOf(row);
   const ranks = table.plan.ranksOf?.(table, row as never);
   const told = { of: table.name, key, row: readableBy(marks, row, player), ...(ranks && { ranks }) };

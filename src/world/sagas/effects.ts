@@ -10,6 +10,7 @@ export const EFFECTS = '$effects';
 export const INPUT_BYTES_MAX = 1_000;
 export const RESULT_BYTES_MAX = 850;
 export const TOO_MANY_EFFECTS = 'too-many-effects';
+export const NO_SUCH_EFFECT = 'the code has no such effect: publish it again, or drop all its work with --skip-undo';
 /** A node without effects refuses each try with this reason, which no studio can use. */
 export const EFFECTS_OFF = '$off';
 

@@ -70,6 +70,8 @@ export interface Plan<Columns, Key extends keyof Columns = keyof Columns> {
   ranksOf?(table: unknown, row: RowOf<Columns>): readonly RowRank[];
   /** Columns that say something of players: exports and erasures find rows by them. */
   readonly personal?: PersonalMarks;
+  /** Returns the marks of one row, if rows differ. `personal` must then name a player without an index. */
+  personalOf?(row: RowOf<Columns>): PersonalMarks;
   /** What rows have in a column that is younger than they are: constants. */
   readonly defaults?: Partial<RowOf<Columns>>;
   /** The names that columns had before, and that of the table: their values stay. */

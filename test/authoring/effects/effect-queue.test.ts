@@ -50,10 +50,10 @@ class Log {
     this.queue.advance(this);
   }
 
-  restored(): Log {
+  restored(code = feature): Log {
     const writer = new ByteWriter();
     feature.save(this.queue, writer);
-    const loading = feature.load(new ByteReader(writer.finish()), new Map());
+    const loading = code.load(new ByteReader(writer.finish()), new Map());
     for (let step = loading.next(); ; step = loading.next())
       if (step.done) return Object.assign(new Log(), { queue: step.value, nowMs: this.nowMs });
   }
@@ -132,4 +132,25 @@ test("an export shows a player's open effects, and an erasure blanks their texts
   assert.deepEqual(rowsOf(4)[0]?.row['input'], { 'a.mail': { player: 4, text: 'hi' } });
   assert.deepEqual(rowsOf(4)[0]?.erased?.set, { input: { 'a.mail': { player: 4, text: '-', pin: 5 } } });
   assert.deepEqual(rowsOf(5), []);
+});
+
+test("a removed effect's work stays where erasures find it, until the effect returns or an operator drops it", () => {
+  const before = new Log();
+  before.start();
+  const without = effectsFeature(new Map([['b.mail', mail]]));
+  const log = before.restored(without);
+  // A region's start may arrive after the publish.
+  log.start();
+  for (const _ of [1, 2]) log.pass(7_200_000);
+  const { rows } = personalPage([{ feature: without as Feature, state: log.queue }], { player: 4, from: null });
+  const blank = { input: { 'a.mail': { player: 4, text: '-', pin: 5 } } };
+  assert.deepEqual([rows[0]?.erased?.set, rows[1]?.erased?.set], [blank, blank]);
+  assert.doesNotMatch(JSON.stringify(rows[0]?.row), /pin/);
+  const returned = log.restored();
+  for (const _ of [1, 2]) returned.pass(60_000);
+  assert.deepEqual(returned.outcomes.map(({ kind }) => kind), ['uncertain', 'uncertain']);
+  log.start('b.mail');
+  assert.ok(log.queue.skip(1, log));
+  assert.deepEqual([log.outcomes, Array.from(log.queue.open, (row) => row.effect)], [[], ['b.mail']]);
+  takeReachedLimits();
 });

@@ -123,6 +123,26 @@ test("an erasure blanks a waiting effect's input, and the effect ends as uncerta
   assert.deepEqual(await bob.bank.ends().orThrow(), ['stays uncertain']);
 });
 
+test('an erasure reaches the work of a removed effect, whose outcomes arrive once it returns', { skip: untilNight }, async () => {
+  const bank = office('linearizable');
+  const whole = world({ bank, beacon }, OPTIONS);
+  const game = await simulate(whole, { effects: { 'bank.mail': () => assert.fail('the service is down') } });
+  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+  await ann.bank.post({ text: 'mine' }).orThrow();
+  await bob.bank.post({ text: 'stays' }).orThrow();
+  await game.pass('1 s');
+  await game.publish(world({ bank: feature('linearizable', { notes: bank.parts.notes }), beacon }, OPTIONS));
+  await game.pass('2 h');
+  await game.call('erasures.erase', { player: ann.session.player, by: 'mara', days: 0 }).orThrow();
+  await game.pass('1 min');
+  const ofAnn = ann.session.player;
+  const peeking = bank.queries({ ends: ({ notes, player }) => [ofAnn, player].flatMap((each) => notes.get(each)?.ends ?? []) });
+  await game.publish(world({ bank: peeking, beacon }, OPTIONS));
+  await game.pass('3 min');
+  assert.deepEqual(await bob.bank.ends().orThrow(), ['- uncertain', 'stays uncertain']);
+  game.check();
+});
+
 test('without a stand-in, the seed answers, and the real function never runs', async () => {
   const game = await simulate(world({ bank: office('linearizable') }, OPTIONS));
   const ann = await game.player('ann');
@@ -159,5 +179,6 @@ test('the compiler and the loader refuse a wrong use', async () => {
   assert.throws(() => world({ notes: feature('convergent', { mail }) }), /only linearizable and regional features/);
   // @ts-expect-error -- the name is wrong
   await assert.rejects(simulate(world({ bank }, OPTIONS), { effects: { 'bank.male': () => {} } }), /has no effect/);
+  assert.throws(() => world({ bank: feature('linearizable', { ['m'.repeat(60)]: mail }) }, OPTIONS), /over 64 bytes/);
   assert.throws(() => effect({ takes: {}, atOnce: 0 }, () => {}), /atOnce is 0: give a whole number from 1 to 256/);
 });

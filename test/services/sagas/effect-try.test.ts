@@ -5,7 +5,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { effect, type EffectTry, reject, t } from 'bluemarble';
 import { openEffectHost, WITHOUT_EFFECTS } from '../../../src/adapters/node/processes/effect-host.ts';
 import { tryEffect } from '../../../src/services/sagas/effect-try.ts';
-import { toJsonBytes } from '../../../src/world/sagas/effects.ts';
+import { openOutside } from '../../../src/services/sagas/outside.ts';
+import { EFFECTS, toJsonBytes } from '../../../src/world/sagas/effects.ts';
+import { VirtualClock } from '../../support/virtual-clock.ts';
 
 const KEY = 'a-made-up-secret-key';
 const known = effect({ takes: {}, returns: { id: t.text(900) }, refuses: ['full'], secrets: ['KEY'] }, () => ({
@@ -61,4 +63,15 @@ test('a function that hangs is aborted, and its late rejection changes nothing',
 test('no function runs without its secrets, or while effects are off', async () => {
   assert.match(await tried(() => ({ id: 'x' }), {}), /failed the leader's environment lacks KEY$/);
   assert.equal(await tried(() => ({ id: 'x' }), { KEY, ...WITHOUT_EFFECTS }), '=> refused $off');
+});
+
+test("an effect that keeps failing doesn't flood the log, or hide another one", () => {
+  const logged: unknown[] = [];
+  const ask = openOutside(new VirtualClock(), {
+    effects: { logsMessages: false, secret: () => undefined, contain: (work) => work() },
+    logger: { log: (_level, _event, facts) => void logged.push(facts?.['at']) },
+  });
+  const feature = { name: EFFECTS, effects: new Map(['a', 'b'].map((name) => [name, known['~effect']])) };
+  for (const call of `${'a'.repeat(100)}b`) ask(feature as never, { call } as never, () => {});
+  assert.equal(logged.join(''), `${'a'.repeat(20)}b`);
 });
