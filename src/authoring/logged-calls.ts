@@ -5,7 +5,7 @@ import { supports } from '../base/api-level.ts';
 import { type Decision, InvalidInputError, rejected } from '../base/errors.ts';
 import { StepLimitError, withinBudget } from '../base/step-budget.ts';
 import { type ArgumentShape, noteCall, noted } from '../base/rule-call.ts';
-import { formOf } from '../wire/schema.ts';
+import { shapeOfPart } from './argument-shapes.ts';
 import {
   type Command,
   command,
@@ -172,11 +172,11 @@ export function beginQuery(rule: CheckedRule, { call }: FeatureState, asked: Que
 
 export function takerOf(
   o: Described,
-  { from, event: name, shape, run, by, spends, owner }: TakenRun,
+  { from, event: name, shape, described, run, by, spends, owner }: TakenRun,
 ): EventTaker<FeatureState> {
   const event = shape ?? o.names.event(from as SomeFeature, name, o.name);
   const options = optionsOf(o, `${o.name} on ${event.name}`);
-  const valueShape = shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
+  const valueShape = described ?? shape?.args ?? shapeOfPart((from as SomeFeature).parts[name]);
   const plain = taker(event, (state: FeatureState, value, context) => {
     noted.shape = valueShape;
     const travel = supports(o.plan, 'spending-events') && spends !== undefined ? (spends(value) ?? {}) : undefined;
@@ -240,14 +240,6 @@ export function dueRules(o: Described): ReadonlyMap<string, DueRule> {
     rules.set(name, { ...rule, run: fromOwnRow(o, rule), options, table: `${o.name}.${part}`, rowShape });
   }
   return rules;
-}
-
-/** Describes a table's rows or an event's values for reports, which name their first player. */
-function shapeOfPart(part: object | undefined): ArgumentShape {
-  const columns = Object.entries((part as { readonly columns?: Columns } | undefined)?.columns ?? {});
-  const [first = ''] = columns.find(([, column]) => column['~column'].personal?.kind === 'player') ?? [];
-  const fields = Object.fromEntries(columns.map(([name, column]) => [name, formOf(column['~column'].schema)]));
-  return { form: { kind: 'object', fields }, playerIn: (row: Row | null) => Number(row?.[first] ?? 0) };
 }
 
 /** A timer's own row counts as the first thing of its rule. */

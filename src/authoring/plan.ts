@@ -1,6 +1,7 @@
 // What a feature is at run time: its parts, and the functions that its author wrote.
 //
 // `feature.ts` collects it step by step, `world.ts` makes today's `Feature` of it.
+import type { ArgumentShape } from '../base/rule-call.ts';
 import type { EventShape } from '../wire/events/events.ts';
 import type { NeededStates } from '../world/feature.ts';
 import type { Findings } from '../world/findings/findings.ts';
@@ -43,6 +44,8 @@ export interface TakenRun {
   readonly from?: SomeFeature;
   readonly event: string;
   readonly shape?: EventShape<unknown>;
+  /** Describes the value for reports, if `shape` doesn't. */
+  readonly described?: ArgumentShape;
   /** The call that leads to it, in another log: for the audit log. */
   readonly by?: string | undefined;
   run(context: object, value: unknown): unknown;

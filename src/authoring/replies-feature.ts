@@ -23,7 +23,7 @@ import {
   requested,
   REQUESTS,
 } from '../wire/events/requests.ts';
-import { decodeWith, encodeExactly, integer, nothing, text } from '../wire/schema.ts';
+import { decodeWith, encodeExactly, formOf, integer, nothing, text } from '../wire/schema.ts';
 import {
   command as commandBy,
   type CommandContext,
@@ -46,6 +46,7 @@ import { UndoLog } from '../world/tables/undo-log.ts';
 import { playerTable, TableZoning } from '../world/zones/table-zoning.ts';
 import { type LateReply, zoneHooksOf } from '../world/zones/zone-guard.ts';
 import { anything } from './answer.ts';
+import { OutcomeShape } from './argument-shapes.ts';
 import { type RuleOptions, runRule } from './entry.ts';
 import type { FeatureState } from './feature-state.ts';
 import type { RepliedRun } from './plan.ts';
@@ -264,7 +265,7 @@ function runReplied(
   const entry = { ...context, player: playerId(open.player) };
   // Each rule gets its own copy, so that none changes the player's answer.
   const copy: unknown = JSON.parse(JSON.stringify(outcome));
-  noteCall(options.at, open.player, { outcome, args });
+  noteCall(options.at, open.player, { outcome, args }, new OutcomeShape(() => ({ args: formOf(request.args) })));
   runRule(state, entry, options, (given) => run(given, copy, args));
   if (state.call.isCrowded)
     throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');

@@ -90,11 +90,12 @@ function lookAt<State>(
     return done({ isOwn: false, isTimed: false, reads: [], refused, isList: false, rows: [] });
   }
   begin();
-  noteCall(`${name}.${call}`, player, said, shape.args);
+  const at = `${name}.${call}`;
+  noteCall(at, player, said, shape.args);
   const result = reach.run(() =>
     answerOf(
       run,
-      decide(`${name}.${call}`, () => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said))),
+      decide(at, () => (isOutsider ? runForOutsider(run, noted, said) : run(noted, said))),
     ),
   );
   // The result passes the schema of an answer, which leaves out undescribed fields and refuses too long a text.

@@ -2,8 +2,10 @@
 //
 // Groups, regions' copies and the CRDT store each open one. A state machine without one prints nothing, so trials,
 // restores and checks are silent.
+// Invariant: a node logs the lines of an entry only if it has appended that entry, and the entry is committed.
 import { earlyMs, type Pace, paidAfter } from '../base/pace.ts';
 import { collectOutput, OUTPUT_LINES_MAX, type RuleOutput, takeOutput } from '../base/rule-output.ts';
+import type { CopySummary } from '../protocols/primary/copy.ts';
 import type { AppliedEntry, StateMachine } from '../protocols/state-machine.ts';
 import { watchedMachine } from '../runtime/watched-machine.ts';
 import { type CallPlace, callNameText, type UnloggedCall } from '../wire/status/call-place.ts';
@@ -20,6 +22,14 @@ const LOGGED_LINE_MAX = 2_000;
 /** `dev` and tests show whole tables. */
 const PRINTED_LINE_MAX = 100_000;
 const DROPPED_EVERY_MS = 10_000;
+/** Only a primary without a majority holds this many lines. It counts further ones as dropped. */
+const HELD_LINES_MAX = 1_000;
+
+interface HeldLine {
+  readonly index: number;
+  readonly term: number | undefined;
+  write(): void;
+}
 
 export class CallReports {
   readonly #setting: NodeSetting;
@@ -29,12 +39,16 @@ export class CallReports {
   #kind: UnloggedCall['kind'] | 'entry' | undefined;
   #request: Uint8Array | undefined;
   #index = 0;
+  #term: number | undefined;
   #timeMs = 0;
   #paidAtMs = 0;
   #dropped = 0;
   #silentUntilMs = 0;
+  readonly #held: HeldLine[] | undefined;
 
-  constructor(setting: NodeSetting, log: string) {
+  /** A log that applies entries before their commit passes `isEarly`, and calls `release`. */
+  constructor(setting: NodeSetting, log: string, { isEarly = false }: { readonly isEarly?: boolean } = {}) {
+    this.#held = isEarly ? [] : undefined;
     this.#setting = setting;
     this.#log = log;
     this.#report = failedFeatures(setting);
@@ -48,6 +62,7 @@ export class CallReports {
       apply: (entry) => {
         this.#kind = 'entry';
         this.#index = entry.index;
+        this.#term = entry.term;
         if (entry.isOwn === true) collectOutput();
         try {
           return machine.apply(entry);
@@ -88,6 +103,17 @@ export class CallReports {
     this.#request = undefined;
   }
 
+  /** Logs the lines of committed entries. A former primary drops its lines, because their calls may run again. */
+  release(copy: { readonly standing: Omit<CopySummary, 'isServing'> }): void {
+    if (this.#held === undefined || this.#held.length === 0) return;
+    const { role, promised, committed } = copy.standing;
+    for (const line of this.#held.splice(0)) {
+      if (role !== 'primary' || line.term !== promised) continue;
+      if (line.index <= committed) line.write();
+      else this.#held.push(line);
+    }
+  }
+
   get #place(): CallPlace | undefined {
     const [kind, request, { studio }] = [this.#kind, this.#request, this.#setting];
     if (kind === undefined) return undefined;
@@ -105,8 +131,10 @@ export class CallReports {
       if (printed !== undefined) printed(withoutTexts(text, argumentsOf(call, 'secrets').hidden, PRINTED_LINE_MAX));
       else if (this.#takeRoom()) {
         const shown = withoutTexts(text, argumentsOf(call, 'chat').hidden, LOGGED_LINE_MAX);
-        const player = call.player || undefined;
-        ports.logger.log('info', 'rule-output', { log, entry, at: call.at, player, text: shown });
+        const facts = { log, entry, at: call.at, player: call.player || undefined, text: shown };
+        const write = (): void => ports.logger.log('info', 'rule-output', facts);
+        if (entry === undefined || this.#held === undefined) write();
+        else this.#held.push({ index: this.#index, term: this.#term, write });
       }
     }
     if (printed === undefined) this.#countDropped(dropped);
@@ -115,7 +143,7 @@ export class CallReports {
 
   #takeRoom(): boolean {
     const nowMs = this.#setting.ports.clock.monotonicMs();
-    const hasRoom = earlyMs(OUTPUT_PACE, this.#paidAtMs, nowMs) === 0;
+    const hasRoom = earlyMs(OUTPUT_PACE, this.#paidAtMs, nowMs) === 0 && (this.#held?.length ?? 0) < HELD_LINES_MAX;
     if (hasRoom) this.#paidAtMs = paidAfter(OUTPUT_PACE, this.#paidAtMs, nowMs);
     else this.#dropped += 1;
     return hasRoom;

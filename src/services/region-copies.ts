@@ -321,7 +321,7 @@ export class RegionCopies {
         isOpen || line.call !== RESUMED ? held.hold(line) : held.resume(firstMark(line, plan, versionedMachine)));
     const checked = setting.outcomeChecks?.of(plan);
     const auditLog = checked?.listener(hold) ?? hold;
-    const reports = new CallReports(setting, name);
+    const reports = new CallReports(setting, name, { isEarly: true });
     const versionedMachine = createVersionedMachine(rules, surroundingsOf(topology, number), reports.failed, auditLog);
     const machine = reports.watch(checked?.guard(versionedMachine.machine) ?? versionedMachine.machine);
     const set: ReplicaSet = new ReplicaSet({
@@ -347,6 +347,7 @@ export class RegionCopies {
       onInstall: (mark, shared) => held?.keepShared(mark, shared),
       onProgress: () => {
         held?.release(() => set.standing);
+        reports.release(set);
         this.#dispatcher.changed(number);
         this.#arrivals.get(number)?.progressed();
       },

@@ -65,6 +65,7 @@ test('the commands that status names replay from disks, and then from the backup
     .join('');
   assert.doesNotMatch(logged, /SESAME|for mum/);
   assert.equal(logged.match(/"text":"buy 13 <hidden>"/g)?.length, 1);
+  assert.equal(logged.match(/"text":"dig 13"/g)?.length, 1);
   for (const path of globSync(`${world.folder}/**/{journal,checkpoint}-*`)) rmSync(path);
   for (const [place, entry] of entries.entries())
     assert.equal(await run(1, 'replay', entry), fromDisks[place]?.replace('this machine', 'the backup'));

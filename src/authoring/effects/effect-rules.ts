@@ -9,6 +9,7 @@ import type { EntryContext } from '../../world/feature.ts';
 import { homeHooksOf } from '../../world/homes/home-hooks.ts';
 import { EFFECTS, INPUT_BYTES_MAX, toJsonBytes } from '../../world/sagas/effects.ts';
 import { fittingJson } from '../answer.ts';
+import { outcomeForm, shapeOfPart } from '../argument-shapes.ts';
 import type { Call } from '../entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../plan.ts';
 import {
@@ -100,5 +101,6 @@ function handlerOf(name: string, effect: DescribedEffect, run: FinishedRun | und
     personal: { marks: { ...effect.marks.takes, $outcome: outcomeMark(effect.marks.returns) } },
     isUnderstood: (event: unknown) => canRead(() => read(event)),
   };
-  return { event: name, shape, run: (context, event) => run?.(context, ...read(event)) };
+  const described = shapeOfPart({ columns: effect.takes }, { $outcome: outcomeForm(effect.returns) });
+  return { event: name, shape, described, run: (context, event) => run?.(context, ...read(event)) };
 }

@@ -5,6 +5,7 @@
 // 2. The economy sends a bag's contents ahead of the outcome, and both follow the row. So a player reads their own move.
 import { type Decision, done, InvalidInputError } from '../../base/errors.ts';
 import { noteCall } from '../../base/rule-call.ts';
+import { formOfColumns, OutcomeShape } from '../argument-shapes.ts';
 import { shape } from '../../wire/calls/call-shape.ts';
 import { contentsSent, decided, type OrderOutcome, ORDERS, reserved, settled } from '../../wire/economy/orders.ts';
 import { integer, nothing, object } from '../../wire/schema.ts';
@@ -88,8 +89,9 @@ function takeOutcome(
   } else {
     const { name, run, options } = rule;
     const [own, read] = [part?.state as FeatureState, options.reports?.get(name)];
-    noteCall(options.at, by.player, { outcome: outcome(), values: JSON.parse(report.note) as unknown });
-    runRule(own, context, options, (given) => run(given, outcome(), read?.(JSON.parse(report.note))));
+    const got = { outcome: outcome(), values: JSON.parse(report.note) as unknown };
+    noteCall(options.at, by.player, got, new OutcomeShape(() => ({ values: formOfColumns(rule.values) })));
+    runRule(own, context, options, (given) => run(given, got.outcome, read?.(got.values)));
     if (own.call.isCrowded)
       throw new InvalidInputError('the event that it sends found no room, because too many wait for another log');
   }
