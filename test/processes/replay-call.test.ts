@@ -104,7 +104,7 @@ test('every kind of failed call throws again with its output and its stack, and 
       new RegExp(`\n${call} for player 1 with .*count: 13.*\n  printed: \\w+ 13.*\n  threw Error: unlucky`),
     );
     assert.match(text, /at check .*world\.ts:5:\d+[^]*No rows or goods change\.\nexit 1$/);
-    assert.doesNotMatch(text, /SESAME/);
+    assert.doesNotMatch(text, /SESAME|[0-9a-f]{64}/);
   }
   assert.deepEqual(filesOf(folder), before);
 });
@@ -135,7 +135,7 @@ test('corrected code gets the state before the call, also with a new column and 
 test('a wrong log, entry or call is refused with the reason', async () => {
   await assert.rejects(replayed('ecomony:5'), /no log "ecomony"\. It has .*economy/);
   await assert.rejects(replayed('economy:0'), /no entry 0/);
-  await assert.rejects(replayed('economy:1'), /runs no rule/);
+  await assert.rejects(replayed('economy/1'), /runs no rule/);
   await assert.rejects(replayed('economy:99999'), /The newest one ends at \d+/);
   await assert.rejects(replayed('economy:5+00000000'), /No reachable node has the call/);
 });

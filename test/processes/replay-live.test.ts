@@ -37,6 +37,14 @@ test('the commands that status names replay from disks, and then from the backup
   });
   t.after(() => ann.session.close());
   await ann.position.enter(PARIS);
+  const bob = await connect<typeof faulty>(`ws://127.0.0.1:${port + 6}`).enter({ name: 'bob', password: 'long enough' });
+  t.after(() => bob.session.close());
+  await bob.position.enter(PARIS);
+  for (const board of ['hall', 'inn', 'wall'] as const) {
+    await bob[board].write({ motto: 'Bob was here', after: 1 }).orThrow();
+    await ann[board].write({ motto: 'Onward', after: 2 }).orThrow();
+  }
+  await run(0, 'erase', 'bob', '--in', '0', '--why', 'a request');
   await ann.shop.buy({ count: 2, ...GIFT }).orThrow();
   await ann.field.dig({ count: 13 }).orThrow();
   await run(0, 'checkpoint');
@@ -69,4 +77,10 @@ test('the commands that status names replay from disks, and then from the backup
   for (const path of globSync(`${world.folder}/**/{journal,checkpoint}-*`)) rmSync(path);
   for (const [place, entry] of entries.entries())
     assert.equal(await run(1, 'replay', entry), fromDisks[place]?.replace('this machine', 'the backup'));
+  const written = logged.split('\n').filter((line) => line.includes('"text":"read ')).map((line) => JSON.parse(line));
+  assert.deepEqual([written.length, logged.match(/Bob was here/g)?.length], [6, 3]);
+  for (const { player, entry } of written) {
+    if (player === 2) assert.match(await run(2, 'replay', entry), /player 2, who has been erased/);
+    else assert.match(await run(0, 'replay', entry), /1 erased player[^]*printed: read (-|undefined)\n/);
+  }
 });

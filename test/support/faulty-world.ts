@@ -91,4 +91,15 @@ const likes = feature('convergent', { given: table({ player: t.player.key, count
   }),
 });
 
-export default world({ field, shop, likes }, { stock: [], newPlayers: { gold: 100, items: [] } });
+function board(guarantee: 'linearizable' | 'regional' | 'convergent') {
+  const motto = t.visibleText(40);
+  return feature(guarantee as 'regional', { mottos: table({ player: t.player.key, motto }) }).commands({
+    write: takes({ motto, after: t.player }, ({ mottos, player }, args) => {
+      console.log('read', mottos.get(args.after)?.motto);
+      mottos.put({ player, motto: args.motto });
+    }),
+  });
+}
+const boards = { hall: board('linearizable'), inn: board('regional'), wall: board('convergent') };
+
+export default world({ field, shop, likes, ...boards }, { stock: [], newPlayers: { gold: 100, items: [] } });

@@ -1,11 +1,11 @@
 // Finds a named call and the state before it: on this machine, on another one, or in the continuous backup.
 //
 // `replay-command.ts` calls it. Files of other machines lie in a hidden folder only while they are read.
-import { findEntry } from '../../services/backup/reader.ts';
+import { findEntry, readNewest } from '../../services/backup/reader.ts';
 import { lookInto } from '../../adapters/node/files/disk.ts';
 import { decodeFailedCall, FAILED_CALLS_MAX, readFailedCall } from '../../adapters/node/files/failed-calls.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
-import type { RegionName, StoredState } from '../../runtime/stored-log.ts';
+import { endOfState, type RegionName, type StoredState } from '../../runtime/stored-log.ts';
 import { STORE } from '../../wire/calls/levels.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
 import { type CallName, callNameText, type UnloggedCall } from '../../wire/status/call-place.ts';
@@ -29,7 +29,7 @@ export interface FoundCall {
   readonly history: StoredState;
   readonly unlogged: UnloggedCall | undefined;
   /** Says where the history came from. */
-  readonly source: string;
+  readonly source: 'this machine' | 'another machine' | 'the backup';
 }
 
 /** Throws `StartError` if the call or its state is nowhere. */
@@ -39,10 +39,8 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
   const unlogged = name.id === undefined ? undefined : await findUnlogged(name, sources);
   const span = { from: unlogged === undefined ? name.index - 1 : name.index, to: name.index };
   if (span.from < 0) throw new StartError('The first entry of a log is 1, so there is no entry 0.');
-  const folders = [...logFolders(world.folder, world.topology, name.log)];
-  const disks = folders.filter(([node]) => isHere(world, node)).map(([, folder]) => lookInto(folder));
-  const here = retryIfFileVanishes(() => historyOnDisks(disks, log, span));
-  const history = here.history ?? (await historyInEtcd(world, name.log, span));
+  const here = historyHere(world, name.log, span);
+  const history = here.history ?? cutTo(await storedInEtcd(world, name.log), span);
   if (history !== undefined) return { history, unlogged, source: 'this machine' };
   const far = await historyElsewhere(name.log, span, sources);
   if (far.history !== undefined) return { history: far.history, unlogged, source: 'another machine' };
@@ -56,8 +54,32 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
     throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
   const node = topology.nodes.find((each) => name.log === `${STORE_NAME}@${each.name}`)?.id;
   const wanted = { log: log.name, index: span.to, node, timeline: topology.timeline?.id };
-  const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted));
+  const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted)).catch((cause: unknown) => {
+    throw cause instanceof StartError ? new StartError(`${lack} ${cause.message}`, { cause }) : cause;
+  });
   return { history: { ...before, entries: [...before.entries, entry] }, unlogged, source: 'the backup' };
+}
+
+/** Returns a group's newest state, or `undefined`. It looks as far as the call was, because nearer copies may be old. */
+export async function findNewest(log: string, { source }: FoundCall, sources: CallSources): Promise<StoredState | undefined> {
+  const { world } = sources;
+  const { backup, timeline } = world.topology;
+  const here = (await storedInEtcd(world, log)) ?? historyHere(world, log).history;
+  if (here !== undefined && source === 'this machine') return here;
+  const onDisks = newerOf(here, (await historyElsewhere(log, undefined, sources)).history);
+  if ((onDisks !== undefined && source !== 'the backup') || backup === undefined || timeline === undefined) return onDisks;
+  const { number } = logNamed(world, log);
+  return newerOf(onDisks, await withBackupAt(backup.to, (bucket) => readNewest(bucket, timeline.id, number)));
+}
+
+function newerOf(one: StoredState | undefined, other: StoredState | undefined): StoredState | undefined {
+  return one === undefined || (other !== undefined && endOfState(other).index > endOfState(one).index) ? other : one;
+}
+
+function historyHere(world: World, log: string, span?: WantedSpan): DiskHistory {
+  const folders = [...logFolders(world.folder, world.topology, log)];
+  const disks = folders.filter(([node]) => isHere(world, node)).map(([, folder]) => lookInto(folder));
+  return retryIfFileVanishes(() => historyOnDisks(disks, logNamed(world, log), span));
 }
 
 function logNamed({ folder, topology }: World, name: string): RegionName {
@@ -85,13 +107,13 @@ async function findUnlogged(name: CallName, { world, ask }: CallSources): Promis
   );
 }
 
-async function historyInEtcd(world: World, log: string, span: WantedSpan): Promise<StoredState | undefined> {
+async function storedInEtcd(world: World, log: string): Promise<StoredState | undefined> {
   if (!world.topology.groups.some((group) => group.name === log && group.log === 'etcd')) return undefined;
-  return cutTo(await changedLogs({ ...world, logs: [log] })[0]?.stored(), span);
+  return changedLogs({ ...world, logs: [log] })[0]?.stored();
 }
 
 /** It fetches all copies, because one alone can't show that it's current. */
-async function historyElsewhere(log: string, span: WantedSpan, { world, ask }: CallSources): Promise<DiskHistory> {
+async function historyElsewhere(log: string, span: WantedSpan | undefined, { world, ask }: CallSources): Promise<DiskHistory> {
   if (world.here === undefined) return { history: undefined, last: 0 };
   return withWorkFolder(world.folder, async (into) => {
     const fetched: string[] = [];

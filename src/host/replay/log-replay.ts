@@ -14,19 +14,22 @@ import { createVersionedMachine, type VersionedMachine } from '../../world/group
 import { readable } from '../../world/replies.ts';
 import type { FoundCall } from './call-sources.ts';
 import { type CorrectedCode, withCorrectedCode } from './corrected-code.ts';
+import { eraseInParts } from './erased-since.ts';
 import type { Replay, Tables } from './replayed-call.ts';
 
 export interface ReplayedWorld {
   readonly topology: Topology;
   readonly code: WorldCode;
   readonly corrected?: CorrectedCode | undefined;
+  /** These players were erased after the call. */
+  readonly erased: readonly number[];
 }
 
 /** Throws `StartError` if the entry is no call, or if the corrected code can't take the state. */
 export function logReplay(
   plan: GroupPlan | RegionPlan,
   { history, unlogged }: Omit<FoundCall, 'source'>,
-  { topology, code, corrected }: ReplayedWorld,
+  { topology, code, corrected, erased }: ReplayedWorld,
 ): Replay {
   const { index, term, timeMs } = { ...endOfState(history), ...unlogged };
   const entry = history.entries.at(-1);
@@ -36,6 +39,7 @@ export function logReplay(
   const stored = unlogged === undefined ? { ...history, entries: history.entries.slice(0, -1) } : history;
   const [here, own] = [surroundingsOf(topology, plan.number), logRules(plan, code)];
   const { machine: past, end } = openPastLog({ topology, code }, plan.number, stored);
+  eraseInParts(past.parts(), erased);
   const { rules, state } =
     corrected === undefined
       ? { rules: own, state: past.machine.snapshot() }

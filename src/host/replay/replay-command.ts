@@ -7,7 +7,11 @@ import { StartError } from '../../adapters/node/start-error.ts';
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { CorruptionError, ForeignDataError } from '../../base/errors.ts';
 import { worldFeatures } from '../../presets/registry.ts';
+import { endOfState } from '../../runtime/stored-log.ts';
+import { openPastLog, type PastRules } from '../../services/restore/past-log.ts';
+import { homeIn } from '../../services/topology/surroundings.ts';
 import { withZoneFeatures } from '../../services/topology/zone-features.ts';
+import { erasures } from '../../system/erasures.ts';
 import { type CallName, callNameText } from '../../wire/status/call-place.ts';
 import { callClause } from '../../world/fault-report.ts';
 import { type AskOptions, EXIT_NOT_DONE } from '../ask.ts';
@@ -21,8 +25,9 @@ import { withKeptTopologies } from '../logged-topology.ts';
 import { openOthers, type Others } from '../machines/far-world.ts';
 import type { LogFilesAnswer } from '../machines/log-files.ts';
 import { findWorld, type World } from '../world-folder.ts';
-import { type CallSources, findCall, type FoundCall } from './call-sources.ts';
+import { type CallSources, findCall, findNewest, type FoundCall } from './call-sources.ts';
 import type { CorrectedCode } from './corrected-code.ts';
+import { erasedSince } from './erased-since.ts';
 import { logReplay } from './log-replay.ts';
 import { type ChangedRow, type Replay, type ReplayReport, type RuleReport, runReplay } from './replayed-call.ts';
 import { storeReplay } from './store-replay.ts';
@@ -30,6 +35,8 @@ import { storeReplay } from './store-replay.ts';
 const ANSWER_MS_MAX = 60_000;
 /** `--json` has all changes. */
 const CHANGES_SHOWN_MAX = 100;
+/** A stack should lead to the studio's own file, and not to the copy that the world keeps. */
+const KEPT_COPY = /file:\S*?\/[0-9a-f]{64}\/at(?=\/)/g;
 
 export interface ReplayOptions extends AskOptions {
   /** A world file with corrected code. */
@@ -42,42 +49,58 @@ export interface ReplayOptions extends AskOptions {
 export async function replayCall(name: CallName, options: ReplayOptions, terminal: Terminal): Promise<number> {
   const { debuggerPort, isJson } = options;
   if (debuggerPort !== undefined) prepareForDebugger();
-  const { replay, source } = await openReplay(name, options).catch((cause: unknown) => {
+  const { replay, source, erased } = await openReplay(name, options).catch((cause: unknown) => {
     if (!(cause instanceof CorruptionError || cause instanceof ForeignDataError)) throw cause;
     throw new StartError(`The state before ${callNameText(name)} can't be read: ${cause.message}`, { cause });
   });
   const { report, thrown } = runReplay(replay);
+  const entry = callNameText(name);
+  // The entry itself has that player's arguments.
+  const gone = erased.find((each) => each === replay.asked?.player || report.rules.some(({ player }) => player === each));
+  if (gone !== undefined)
+    throw new StartError(`${entry} ran for player ${gone}, who has been erased since. Replay another player's call.`);
   if (debuggerPort !== undefined) {
     const began = (position: number): void => stopInNextFunction(thrown.length === 0 || thrown.includes(position));
     const waiting = (): void =>
       terminal.note('Waiting for a debugger. Open chrome://inspect, or attach your editor.\n');
     withDebugger(debuggerPort, waiting, () => runReplay(replay, began));
   }
-  const entry = callNameText(name);
   const head = `${entry} at ${new Date(report.timeMs).toISOString()}, from ${source}`;
-  printResult(terminal, isJson, { entry, source, ...report }, [head, ...linesOf(report)].map(plainText));
+  const notes = erased.length === 0 ? [] : [`The state lacks the texts of ${count(erased.length, 'erased player')}.`];
+  const lines = [head, ...notes, ...linesOf(report)].map(plainText);
+  printResult(terminal, isJson, { entry, source, erasedPlayers: erased.length, ...report }, lines);
   return report.rules.some(({ stack }) => stack !== undefined) ? EXIT_NOT_DONE : 0;
 }
 
 async function openReplay(
   name: CallName,
   { folder, file }: ReplayOptions,
-): Promise<{ readonly replay: Replay; readonly source: string }> {
+): Promise<{ readonly replay: Replay; readonly source: string; readonly erased: readonly number[] }> {
   const stored = findWorld(folder);
   if (stored === undefined)
     throw new StartError(`There is no world in ${folder}. Run this on one of its machines, or name it with --data.`);
   const world = withKeptTopologies(stored);
-  const found = await findAnywhere(name, world);
+  const found = await withSources(world, (sources) => findCall(name, sources));
   const code = await codeOf(world);
   const topology = withZoneFeatures(world.topology, code.features);
-  const replayed = { topology, code, corrected: file === undefined ? undefined : await correctedCode(world, file) };
+  const erased = await findErased(found, world, { topology, code });
+  const replayed = { topology, code, erased, corrected: file === undefined ? undefined : await correctedCode(world, file) };
   const plan = [...topology.groups, ...topology.regions].find((each) => each.name === name.log);
   const replay = plan === undefined ? storeReplay(found, replayed) : logReplay(plan, found, replayed);
-  return { replay, source: found.source };
+  return { replay, source: found.source, erased };
+}
+
+async function findErased(call: FoundCall, world: World, rules: PastRules): Promise<readonly number[]> {
+  const home = world.topology.groups.find(({ number }) => number === homeIn(world.topology, erasures.name));
+  if (home === undefined) return [];
+  const newest = await withSources(world, (sources) => findNewest(home.name, call, sources));
+  if (newest === undefined)
+    throw new StartError(`A replay needs the erasures in ${home.name}, but no copy is reachable. Start a machine that has one.`);
+  return erasedSince(openPastLog(rules, home.number, newest), (call.unlogged ?? endOfState(call.history)).timeMs);
 }
 
 /** It calls other machines only if this one lacks something. */
-async function findAnywhere(name: CallName, world: World): Promise<FoundCall> {
+async function withSources<Found>(world: World, find: (sources: CallSources) => Promise<Found>): Promise<Found> {
   let others: Others | undefined;
   const ask: CallSources['ask'] = async (question) => {
     others ??= await openOthers(world.folder);
@@ -85,7 +108,7 @@ async function findAnywhere(name: CallName, world: World): Promise<FoundCall> {
     if (others?.machines.reports.has(host) !== true) return undefined;
     return (await others.machines.askOne(host, question, ANSWER_MS_MAX)) as LogFilesAnswer | undefined;
   };
-  return findCall(name, { world, ask }).finally(() => others?.caller.close());
+  return find({ world, ask }).finally(() => others?.caller.close());
 }
 
 async function correctedCode(world: World, path: string): Promise<CorrectedCode> {
@@ -124,7 +147,7 @@ function ruleLines(rule: RuleReport): readonly string[] {
 function readableStack(stack: string): string {
   const lines = withoutLoadSuffix(stack).split('\n');
   const last = lines.findLastIndex((line) => /^ +at .*file:/.test(line) && !line.includes(OURS));
-  return lines.slice(0, last < 0 ? undefined : last + 1).join('\n');
+  return lines.slice(0, last < 0 ? undefined : last + 1).join('\n').replaceAll(KEPT_COPY, 'file://');
 }
 
 function rowLine({ table, before, after }: ChangedRow): string {

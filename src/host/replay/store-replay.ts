@@ -13,6 +13,7 @@ import type { Fault } from '../../world/entry-work.ts';
 import { readable } from '../../world/replies.ts';
 import type { FoundCall } from './call-sources.ts';
 import { withFormerArguments } from './corrected-code.ts';
+import { eraseInStore } from './erased-since.ts';
 import type { ReplayedWorld } from './log-replay.ts';
 import type { Replay, Tables } from './replayed-call.ts';
 
@@ -32,6 +33,7 @@ export function storeReplay({ history, unlogged }: Omit<FoundCall, 'source'>, wo
     if (history.snapshot !== undefined) states.restore(history.snapshot.state);
     for (const each of unlogged === undefined ? history.entries.slice(0, -1) : history.entries)
       if (each.kind === 'command') states.apply({ ...each, command: each.data });
+    eraseInStore(states, world.erased, { index, timeMs });
     if (corrected !== undefined) states.become(storeFeatures(features));
     return states;
   };

@@ -24,7 +24,8 @@ export interface DiskHistory {
   readonly last: number;
 }
 
-export function historyOnDisks(disks: readonly ReadDisk[], log: RegionName, span: WantedSpan): DiskHistory {
+/** Without a span, it finds the newest state. */
+export function historyOnDisks(disks: readonly ReadDisk[], log: RegionName, span?: WantedSpan): DiskHistory {
   const copies = disks.flatMap((disk) => {
     const copy = storedCopy(disk, log);
     const end = copy.recovered && (copy.recovered.entries.at(-1) ?? copy.recovered.snapshot);
@@ -33,11 +34,9 @@ export function historyOnDisks(disks: readonly ReadDisk[], log: RegionName, span
   // A copy that ends in an earlier term may hold entries that the log has given up.
   const term = Math.max(0, ...copies.map(({ end }) => end.term));
   const current = copies.filter(({ end }) => end.term === term);
-  const histories = current.values().map(({ copy }) => historyIn(copy, log.world, span));
-  return {
-    history: histories.find((history) => history !== undefined),
-    last: Math.max(0, ...current.map(({ end }) => end.index)),
-  };
+  const last = Math.max(0, ...current.map(({ end }) => end.index));
+  const histories = current.values().map(({ copy }) => historyIn(copy, log.world, span ?? { from: last, to: last }));
+  return { history: histories.find((history) => history !== undefined), last };
 }
 
 function historyIn({ disk, files, recovered }: StoredCopy, world: string, span: WantedSpan): StoredState | undefined {

@@ -34,10 +34,14 @@ interface ErasureRow {
   readonly dueAtMs: number;
 }
 
-export function erasuresIn({ machine }: PastLog): KnownErasures {
+export function erasureRowsIn({ machine }: PastLog): readonly ErasureRow[] {
   const part = machine.parts().find(({ feature }) => feature.name === erasures.name);
   const table = part?.feature.tables?.(part.state).find(({ name }) => name.split('.').at(-1) === 'erasures');
-  const rows = (table?.newest(table.size) ?? []) as readonly unknown[] as readonly ErasureRow[];
+  return (table?.newest(table.size) ?? []) as readonly unknown[] as readonly ErasureRow[];
+}
+
+export function erasuresIn(log: PastLog): KnownErasures {
+  const rows = erasureRowsIn(log);
   return {
     begun: new Set(rows.filter(({ number }) => number > 0).map(({ player }) => player)),
     waiting: new Map(rows.filter(({ number }) => number === 0).map(({ player, dueAtMs }) => [player, dueAtMs])),

@@ -4,7 +4,7 @@
 // call in a file, and `economy:812+5f3a09c1` names the one that ran after that entry.
 import { crc32c } from '../../base/crc32c.ts';
 
-const NAME = /^([a-z0-9][\w.-]*(?:@[a-z0-9-]+)?):(\d{1,15})(?:\+([0-9a-f]{8}))?$/i;
+const NAME = /^([a-z0-9][\w.-]*(?:@[a-z0-9-]+)?)[:/](\d{1,15})(?:\+([0-9a-f]{8}))?$/i;
 
 /** Holds all that a replay needs of a call without an entry. */
 export interface UnloggedCall {
@@ -37,7 +37,7 @@ export function callNameText({ log, index, id }: CallName): string {
   return id === undefined ? `${log}:${index}` : `${log}:${index}+${id}`;
 }
 
-/** Returns `undefined` for any other text. */
+/** It also reads `economy/812`, as `undo` does. Returns `undefined` for any other text. */
 export function parseCallName(text: string): CallName | undefined {
   const [, log, index, id] = NAME.exec(text) ?? [];
   return log === undefined ? undefined : { log, index: Number(index), id };

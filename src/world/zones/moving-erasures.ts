@@ -8,12 +8,13 @@ import { playersNamedIn } from '../../wire/personal-marks.ts';
 import {
   ERASED,
   findPersonal,
+  type PersonalPage,
   type PersonalPlace,
   type PersonalRow,
   type RowEdit,
   type RowValues,
 } from '../../wire/personal.ts';
-import { markedTablesOf } from '../personal/declared-rows.ts';
+import { type HeldFeature, markedTablesOf } from '../personal/declared-rows.ts';
 import { editRow, holderOf } from '../personal/edit-rows.ts';
 import { personalPage, personalRow } from '../personal/find-rows.ts';
 import type { RunningFeature } from '../running-features.ts';
@@ -50,13 +51,19 @@ export function finishErasures(zone: Erasing): void {
     const due = erased.first('dueMs');
     if (due === undefined) return;
     const { player } = due;
-    const { rows, next } = personalPage(zone.zoned, { player, from: JSON.parse(due.from) as PersonalPlace | null });
-    for (const row of rows) {
-      const part = holderOf(zone.zoned, { of: row.erased?.of ?? row.of });
-      if (part !== undefined) blank(part, row);
-    }
+    const { next } = blankPage(zone.zoned, player, JSON.parse(due.from) as PersonalPlace | null);
     erased.update(player, { from: JSON.stringify(next), dueMs: next === null ? null : 0 });
   }
+}
+
+/** Blanks one page of a player's rows. Returns the page as it was before. */
+export function blankPage(parts: readonly HeldFeature[], player: number, from: PersonalPlace | null): PersonalPage {
+  const { rows, next } = personalPage(parts, { player, from });
+  for (const row of rows) {
+    const part = holderOf(parts, { of: row.erased?.of ?? row.of });
+    if (part !== undefined) blank(part, row);
+  }
+  return { rows, next };
 }
 
 /** Blanks the texts of erased players in the rows that this entry has written. */
@@ -74,7 +81,7 @@ export function blankArrived(zone: Erasing): void {
 }
 
 /** A row that can't be without its text goes as a whole, as in `erase-in-log.ts`. */
-function blank(part: RunningFeature, { of, key, erased }: PersonalRow): void {
+function blank(part: HeldFeature, { of, key, erased }: PersonalRow): void {
   if (erased !== undefined && !editRow(part, { of, key, ...erased }, ''))
     editRow(part, { of, key, was: {}, set: null }, '');
 }
