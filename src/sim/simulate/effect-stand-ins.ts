@@ -11,7 +11,7 @@ import { hasEffects, type KnownEffect } from '../../world/sagas/effects.ts';
 import type { JudgedWorld } from '../judged-world.ts';
 import type { StandIn } from '../play/outside.ts';
 import type { Story } from './story.ts';
-import { realClock } from './this-process.ts';
+import { realClock, warn } from './this-process.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 interface WithSecrets {
@@ -48,17 +48,27 @@ export function useStandIns(given: AnyStandIns, tested: TestedWorld): void {
   const unknown = Object.keys(given).find((name) => features.find(hasEffects)?.effects.has(name) !== true);
   if (unknown !== undefined)
     throw new InvalidInputError(`the world has no effect "${unknown}": name it as feature.part in effects`);
+  const logger = failureLogger(tested.story);
   outside.standInFor = ({ effects }, name) => {
     const [effect, own] = [effects.get(name), given[name]];
-    return effect && own && standInOf(effect, own, tested);
+    return effect && own && standInOf(effect, own, tested, logger);
   };
 }
 
-function standInOf(effect: KnownEffect, own: AnyStandIns[string], { judged, time, story }: TestedWorld): StandIn {
-  const logger: Logger = {
-    log: (_level, _event, facts) =>
-      story.happens('world', `${String(facts?.['at'])}: ${String(facts?.['stack']).split('\n', 1).join()}`),
+/** A test may want a try to fail, so it goes on. Each effect's first failure is printed, and the story has all. */
+function failureLogger(story: Story): Logger {
+  const warned = new Set<string>();
+  return {
+    log(_level, _event, facts) {
+      const [at, why] = [String(facts?.['at']), String(facts?.['stack']).split('\n', 1).join()];
+      story.happens('world', `${at}: ${why}`);
+      if (!warned.has(at)) warn(`A try of the effect ${at} failed: ${why}`);
+      warned.add(at);
+    },
   };
+}
+
+function standInOf(effect: KnownEffect, own: AnyStandIns[string], { judged, time }: TestedWorld, logger: Logger): StandIn {
   const secrets = typeof own === 'function' ? {} : own.secrets;
   const effects = {
     logsMessages: true,

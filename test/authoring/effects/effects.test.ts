@@ -82,7 +82,8 @@ test('each committed start has one key and one outcome, with shards, zones and a
   game.check();
 });
 
-test('an outcome arrives once though its rule throws, and publishes remove, rename and change its feature', async () => {
+test('an outcome arrives once though its rule throws, and publishes remove, rename and change its feature', async ({ mock }) => {
+  const warned = mock.method(console, 'warn', () => {}).mock;
   let isUp = true;
   const mail = () => (isUp ? { id: 7 } : assert.fail('the service is down'));
   const first = world({ bank: office('linearizable', { isBroken: true }) }, OPTIONS);
@@ -94,6 +95,7 @@ test('an outcome arrives once though its rule throws, and publishes remove, rena
   await ann.bank.post({ text: 'late' }).orThrow();
   await game.pass('1 min');
   assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [{ name: 'bank.mail', state: 'stuck', player: 0 }]);
+  assert.equal(warned.calls.filter((call) => /bank.mail failed.*is down/.test(call.arguments[0])).length, 1);
   await game.publish(world({ bank: feature('linearizable', { notes: office('linearizable').parts.notes }) }, OPTIONS));
   const vault = office('linearizable', { more: { stamp: t.int.default(3) } }).was('bank');
   await game.publish(world({ vault }, OPTIONS));
