@@ -37,7 +37,10 @@ test('the commands that status names replay from disks, and then from the backup
   });
   t.after(() => ann.session.close());
   await ann.position.enter(PARIS);
-  const bob = await connect<typeof faulty>(`ws://127.0.0.1:${port + 6}`).enter({ name: 'bob', password: 'long enough' });
+  const bob = await connect<typeof faulty>(`ws://127.0.0.1:${port + 6}`).enter({
+    name: 'bob',
+    password: 'long enough',
+  });
   t.after(() => bob.session.close());
   await bob.position.enter(PARIS);
   for (const board of ['hall', 'inn', 'wall'] as const) {
@@ -77,7 +80,10 @@ test('the commands that status names replay from disks, and then from the backup
   for (const path of globSync(`${world.folder}/**/{journal,checkpoint}-*`)) rmSync(path);
   for (const [place, entry] of entries.entries())
     assert.equal(await run(1, 'replay', entry), fromDisks[place]?.replace('this machine', 'the backup'));
-  const written = logged.split('\n').filter((line) => line.includes('"text":"read ')).map((line) => JSON.parse(line));
+  const written = logged
+    .split('\n')
+    .filter((line) => line.includes('"text":"read '))
+    .map((line) => JSON.parse(line));
   assert.deepEqual([written.length, logged.match(/Bob was here/g)?.length], [6, 3]);
   for (const { player, entry } of written) {
     if (player === 2) assert.match(await run(2, 'replay', entry), /player 2, who has been erased/);

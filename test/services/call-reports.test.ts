@@ -29,7 +29,13 @@ function nodeWith(rule: () => void, { isEarly = false, shape = SHAPE as Argument
       reports.failed({ log: 'economy', at: 'shop.buy', cause });
     }
   };
-  return { machine: reports.watch({ apply: run, query: run } as unknown as StateMachine), reports, troubles, logged, kept };
+  return {
+    machine: reports.watch({ apply: run, query: run } as unknown as StateMachine),
+    reports,
+    troubles,
+    logged,
+    kept,
+  };
 }
 
 test("a node's log names the call without its texts or secret numbers, and the public trouble names only the entry", () => {
@@ -70,7 +76,10 @@ test("a region logs an entry's line after its commit, and never that of an entry
   const { machine, reports, logged } = nodeWith(() => addOutput('hello'), { isEarly: true });
   const loggedAt = (promised: number, committed: number): string => {
     reports.release({ standing: { role: 'primary', promised, committed } });
-    return logged.splice(0).map(({ entry }) => entry).join();
+    return logged
+      .splice(0)
+      .map(({ entry }) => entry)
+      .join();
   };
   for (const index of [12, 13]) machine.apply({ ...ENTRY, index, term: 1 });
   assert.deepEqual([loggedAt(1, 11), loggedAt(1, 12), loggedAt(1, 12)], ['', 'economy:12', '']);

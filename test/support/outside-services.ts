@@ -16,7 +16,8 @@ type Reply = readonly [status: number, body?: object | undefined, headers?: obje
 async function serve(t: Ending, reply: (url: URL, body: string, request: IncomingMessage) => Reply): Promise<string> {
   const server = createServer(async (request, response) => {
     const said = reply(new URL(request.url ?? '', 'http://127.0.0.1'), await text(request), request);
-    if (said !== undefined) response.writeHead(said[0], { connection: 'close', ...said[2] }).end(JSON.stringify(said[1]));
+    if (said !== undefined)
+      response.writeHead(said[0], { connection: 'close', ...said[2] }).end(JSON.stringify(said[1]));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());

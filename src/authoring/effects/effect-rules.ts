@@ -12,14 +12,7 @@ import { fittingJson } from '../answer.ts';
 import { outcomeForm, shapeOfPart } from '../argument-shapes.ts';
 import type { Call } from '../entry.ts';
 import type { FeaturePlan, FinishedRun, SomeFeature, TakenRun } from '../plan.ts';
-import {
-  canRead,
-  type Finished,
-  finished,
-  outcomeMark,
-  started,
-  type Values,
-} from './effect-events.ts';
+import { canRead, type Finished, finished, outcomeMark, started, type Values } from './effect-events.ts';
 import type { DescribedEffect, Effects, EffectStarter } from './effect.ts';
 
 const DRAW_MAX: number = 2 ** 40 - 1;
@@ -85,7 +78,9 @@ function namedEffects(
     if (guarantee !== 'linearizable' && guarantee !== 'regional')
       throw new InvalidInputError(`"${feature}" is ${guarantee}: only linearizable and regional features have effects`);
     if (new TextEncoder().encode(`${feature}.${part}`).length > EVENT_NAME_MAX)
-      throw new InvalidInputError(`the name of the effect ${feature}.${part} has over ${EVENT_NAME_MAX} bytes: shorten it`);
+      throw new InvalidInputError(
+        `the name of the effect ${feature}.${part} has over ${EVENT_NAME_MAX} bytes: shorten it`,
+      );
     return names.map((name) => ({ name: `${name}.${part}`, part, effect: each['~effect'] }));
   });
 }

@@ -54,20 +54,27 @@ export async function findCall(name: CallName, sources: CallSources): Promise<Fo
     throw new StartError(last < span.to ? lack : `${lack} To keep older calls, run \`bluemarble backup --to\`.`);
   const node = topology.nodes.find((each) => name.log === `${STORE_NAME}@${each.name}`)?.id;
   const wanted = { log: log.name, index: span.to, node, timeline: topology.timeline?.id };
-  const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted)).catch((cause: unknown) => {
-    throw cause instanceof StartError ? new StartError(`${lack} ${cause.message}`, { cause }) : cause;
-  });
+  const { before, entry } = await withBackupAt(topology.backup.to, (bucket) => findEntry(bucket, wanted)).catch(
+    (cause: unknown) => {
+      throw cause instanceof StartError ? new StartError(`${lack} ${cause.message}`, { cause }) : cause;
+    },
+  );
   return { history: { ...before, entries: [...before.entries, entry] }, unlogged, source: 'the backup' };
 }
 
 /** Returns a group's newest state, or `undefined`. It looks as far as the call was, because nearer copies may be old. */
-export async function findNewest(log: string, { source }: FoundCall, sources: CallSources): Promise<StoredState | undefined> {
+export async function findNewest(
+  log: string,
+  { source }: FoundCall,
+  sources: CallSources,
+): Promise<StoredState | undefined> {
   const { world } = sources;
   const { backup, timeline } = world.topology;
   const here = (await storedInEtcd(world, log)) ?? historyHere(world, log).history;
   if (here !== undefined && source === 'this machine') return here;
   const onDisks = newerOf(here, (await historyElsewhere(log, undefined, sources)).history);
-  if ((onDisks !== undefined && source !== 'the backup') || backup === undefined || timeline === undefined) return onDisks;
+  if ((onDisks !== undefined && source !== 'the backup') || backup === undefined || timeline === undefined)
+    return onDisks;
   const { number } = logNamed(world, log);
   return newerOf(onDisks, await withBackupAt(backup.to, (bucket) => readNewest(bucket, timeline.id, number)));
 }
@@ -113,7 +120,11 @@ async function storedInEtcd(world: World, log: string): Promise<StoredState | un
 }
 
 /** It fetches all copies, because one alone can't show that it's current. */
-async function historyElsewhere(log: string, span: WantedSpan | undefined, { world, ask }: CallSources): Promise<DiskHistory> {
+async function historyElsewhere(
+  log: string,
+  span: WantedSpan | undefined,
+  { world, ask }: CallSources,
+): Promise<DiskHistory> {
   if (world.here === undefined) return { history: undefined, last: 0 };
   return withWorkFolder(world.folder, async (into) => {
     const fetched: string[] = [];

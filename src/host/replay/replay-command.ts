@@ -56,7 +56,9 @@ export async function replayCall(name: CallName, options: ReplayOptions, termina
   const { report, thrown } = runReplay(replay);
   const entry = callNameText(name);
   // The entry itself has that player's arguments.
-  const gone = erased.find((each) => each === replay.asked?.player || report.rules.some(({ player }) => player === each));
+  const gone = erased.find(
+    (each) => each === replay.asked?.player || report.rules.some(({ player }) => player === each),
+  );
   if (gone !== undefined)
     throw new StartError(`${entry} ran for player ${gone}, who has been erased since. Replay another player's call.`);
   if (debuggerPort !== undefined) {
@@ -84,7 +86,12 @@ async function openReplay(
   const code = await codeOf(world);
   const topology = withZoneFeatures(world.topology, code.features);
   const erased = await findErased(found, world, { topology, code });
-  const replayed = { topology, code, erased, corrected: file === undefined ? undefined : await correctedCode(world, file) };
+  const replayed = {
+    topology,
+    code,
+    erased,
+    corrected: file === undefined ? undefined : await correctedCode(world, file),
+  };
   const plan = [...topology.groups, ...topology.regions].find((each) => each.name === name.log);
   const replay = plan === undefined ? storeReplay(found, replayed) : logReplay(plan, found, replayed);
   return { replay, source: found.source, erased };
@@ -95,7 +102,9 @@ async function findErased(call: FoundCall, world: World, rules: PastRules): Prom
   if (home === undefined) return [];
   const newest = await withSources(world, (sources) => findNewest(home.name, call, sources));
   if (newest === undefined)
-    throw new StartError(`A replay needs the erasures in ${home.name}, but no copy is reachable. Start a machine that has one.`);
+    throw new StartError(
+      `A replay needs the erasures in ${home.name}, but no copy is reachable. Start a machine that has one.`,
+    );
   return erasedSince(openPastLog(rules, home.number, newest), (call.unlogged ?? endOfState(call.history)).timeMs);
 }
 
@@ -147,7 +156,10 @@ function ruleLines(rule: RuleReport): readonly string[] {
 function readableStack(stack: string): string {
   const lines = withoutLoadSuffix(stack).split('\n');
   const last = lines.findLastIndex((line) => /^ +at .*file:/.test(line) && !line.includes(OURS));
-  return lines.slice(0, last < 0 ? undefined : last + 1).join('\n').replaceAll(KEPT_COPY, 'file://');
+  return lines
+    .slice(0, last < 0 ? undefined : last + 1)
+    .join('\n')
+    .replaceAll(KEPT_COPY, 'file://');
 }
 
 function rowLine({ table, before, after }: ChangedRow): string {

@@ -68,7 +68,12 @@ function failureLogger(story: Story): Logger {
   };
 }
 
-function standInOf(effect: KnownEffect, own: AnyStandIns[string], { judged, time }: TestedWorld, logger: Logger): StandIn {
+function standInOf(
+  effect: KnownEffect,
+  own: AnyStandIns[string],
+  { judged, time }: TestedWorld,
+  logger: Logger,
+): StandIn {
   const secrets = typeof own === 'function' ? {} : own.secrets;
   const effects = {
     logsMessages: true,

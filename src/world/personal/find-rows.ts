@@ -91,7 +91,8 @@ function sourceIn(
     return [
       {
         of: table.name,
-        read: (after) => scanned(table, after, (row) => (isAbout(marksIn(marked, row), row, player) ? [told(row)] : [])),
+        read: (after) =>
+          scanned(table, after, (row) => (isAbout(marksIn(marked, row), row, player) ? [told(row)] : [])),
       },
     ];
   const all = (): readonly PersonalRow[] =>

@@ -148,7 +148,10 @@ test("a removed effect's work stays where erasures find it, until the effect ret
   assert.doesNotMatch(JSON.stringify(rows[0]?.row), /pin/);
   const returned = log.restored();
   for (const _ of [1, 2]) returned.pass(60_000);
-  assert.deepEqual(returned.outcomes.map(({ kind }) => kind), ['uncertain', 'uncertain']);
+  assert.deepEqual(
+    returned.outcomes.map(({ kind }) => kind),
+    ['uncertain', 'uncertain'],
+  );
   log.start('b.mail');
   assert.ok(log.queue.skip(1, log));
   assert.deepEqual([log.outcomes, Array.from(log.queue.open, (row) => row.effect)], [[], ['b.mail']]);

@@ -82,8 +82,10 @@ test('each committed start has one key and one outcome, with shards, zones and a
   game.check();
 });
 
-test('an outcome arrives once though its rule throws, and publishes remove, rename and change its feature', async ({ mock }) => {
-  const warned = mock.method(console, 'warn', () => {}).mock;
+test('an outcome arrives once though its rule throws, and publishes remove, rename and change its feature', async ({
+  mock,
+}) => {
+  const warned = mock.method(process, 'emitWarning', () => {}).mock;
   let isUp = true;
   const mail = () => (isUp ? { id: 7 } : assert.fail('the service is down'));
   const first = world({ bank: office('linearizable', { isBroken: true }) }, OPTIONS);
@@ -94,8 +96,10 @@ test('an outcome arrives once though its rule throws, and publishes remove, rena
   isUp = false;
   await ann.bank.post({ text: 'late' }).orThrow();
   await game.pass('1 min');
-  assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [{ name: 'bank.mail', state: 'stuck', player: 0 }]);
-  assert.equal(warned.calls.filter((call) => /bank.mail failed.*is down/.test(call.arguments[0])).length, 1);
+  assert.partialDeepStrictEqual(await game.call('$effects.sagas').orThrow(), [
+    { name: 'bank.mail', state: 'stuck', player: 0 },
+  ]);
+  assert.equal(warned.calls.filter((call) => /bank.mail failed.*is down/.test(String(call.arguments[0]))).length, 1);
   await game.publish(world({ bank: feature('linearizable', { notes: office('linearizable').parts.notes }) }, OPTIONS));
   const vault = office('linearizable', { more: { stamp: t.int.default(3) } }).was('bank');
   await game.publish(world({ vault }, OPTIONS));
@@ -125,25 +129,31 @@ test("an erasure blanks a waiting effect's input, and the effect ends as uncerta
   assert.deepEqual(await bob.bank.ends().orThrow(), ['stays uncertain']);
 });
 
-test('an erasure reaches the work of a removed effect, whose outcomes arrive once it returns', { skip: untilNight }, async () => {
-  const bank = office('linearizable');
-  const whole = world({ bank, beacon }, OPTIONS);
-  const game = await simulate(whole, { effects: { 'bank.mail': () => assert.fail('the service is down') } });
-  const [ann, bob] = [await game.player('ann'), await game.player('bob')];
-  await ann.bank.post({ text: 'mine' }).orThrow();
-  await bob.bank.post({ text: 'stays' }).orThrow();
-  await game.pass('1 s');
-  await game.publish(world({ bank: feature('linearizable', { notes: bank.parts.notes }), beacon }, OPTIONS));
-  await game.pass('2 h');
-  await game.call('erasures.erase', { player: ann.session.player, by: 'mara', days: 0 }).orThrow();
-  await game.pass('1 min');
-  const ofAnn = ann.session.player;
-  const peeking = bank.queries({ ends: ({ notes, player }) => [ofAnn, player].flatMap((each) => notes.get(each)?.ends ?? []) });
-  await game.publish(world({ bank: peeking, beacon }, OPTIONS));
-  await game.pass('3 min');
-  assert.deepEqual(await bob.bank.ends().orThrow(), ['- uncertain', 'stays uncertain']);
-  game.check();
-});
+test(
+  'an erasure reaches the work of a removed effect, whose outcomes arrive once it returns',
+  { skip: untilNight },
+  async () => {
+    const bank = office('linearizable');
+    const whole = world({ bank, beacon }, OPTIONS);
+    const game = await simulate(whole, { effects: { 'bank.mail': () => assert.fail('the service is down') } });
+    const [ann, bob] = [await game.player('ann'), await game.player('bob')];
+    await ann.bank.post({ text: 'mine' }).orThrow();
+    await bob.bank.post({ text: 'stays' }).orThrow();
+    await game.pass('1 s');
+    await game.publish(world({ bank: feature('linearizable', { notes: bank.parts.notes }), beacon }, OPTIONS));
+    await game.pass('2 h');
+    await game.call('erasures.erase', { player: ann.session.player, by: 'mara', days: 0 }).orThrow();
+    await game.pass('1 min');
+    const ofAnn = ann.session.player;
+    const peeking = bank.queries({
+      ends: ({ notes, player }) => [ofAnn, player].flatMap((each) => notes.get(each)?.ends ?? []),
+    });
+    await game.publish(world({ bank: peeking, beacon }, OPTIONS));
+    await game.pass('3 min');
+    assert.deepEqual(await bob.bank.ends().orThrow(), ['- uncertain', 'stays uncertain']);
+    game.check();
+  },
+);
 
 test('without a stand-in, the seed answers, and the real function never runs', async () => {
   const game = await simulate(world({ bank: office('linearizable') }, OPTIONS));
