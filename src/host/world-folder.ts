@@ -519,13 +519,19 @@ function publishedOf(value: unknown): PublishedCode | undefined {
 /** Throws `InvalidInputError` for what no version has written. */
 function ownOf(value: unknown): OwnFeatures | undefined {
   if (value === undefined) return undefined;
-  const { file, versions, digest, stock } = isObject(value) ? value : {};
+  const { file, versions, digest, stock, effects } = isObject(value) ? value : {};
   const isSound = isObject(versions) && Object.values(versions).every(Number.isSafeInteger);
   if (!isSound || typeof file !== 'string' || typeof digest !== 'string') {
     throw new InvalidInputError('own must be a file, its digest and the versions of its features');
   }
-  const chosen = namesOf(stock, 'own.stock');
-  return { file, versions: versions as OwnFeatures['versions'], digest, ...(chosen && { stock: chosen }) };
+  const [chosen, named] = [namesOf(stock, 'own.stock'), namesOf(effects, 'own.effects')];
+  return {
+    file,
+    versions: versions as OwnFeatures['versions'],
+    digest,
+    ...(chosen && { stock: chosen }),
+    ...(named && { effects: named }),
+  };
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

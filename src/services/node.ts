@@ -15,6 +15,7 @@ import { Reconciler } from './changes/reconciler.ts';
 import { DrainFinisher } from './changes/drain-finisher.ts';
 import { type ChangeAuthor, type TopologyEdit, type EditResult, TopologyLog } from './changes/topology-log.ts';
 import { metricsText } from './metrics.ts';
+import { missingSecrets } from './sagas/missing-secrets.ts';
 import { describedWorld, type DescribedWorld } from './calls/described-world.ts';
 import { AuditRoom } from './audit-room.ts';
 import { OutcomeChecks } from './outcome-checks.ts';
@@ -381,7 +382,7 @@ function statusOf(
     outcomes: role.outcomes(),
     seesMajority: role.seesMajority(),
     placement: role.placement(),
-    troubles: [...troublesOf(ports), ...troubles.list()],
+    troubles: [...troublesOf(setting), ...troubles.list()],
   };
 }
 
@@ -463,8 +464,10 @@ function holdersIn({ groups, regions }: Topology, log: number): readonly NodeId[
   return plan === undefined ? [] : holdersOf(plan);
 }
 
-function troublesOf({ machine, historyTrouble }: NodeSetting['ports']): NodeStatus['troubles'] {
-  return Object.entries({ machine: machine.trouble?.(), 'backup history': historyTrouble?.() }).flatMap(
+function troublesOf(setting: NodeSetting): NodeStatus['troubles'] {
+  const { machine, historyTrouble } = setting.ports;
+  const effects = missingSecrets(setting);
+  return Object.entries({ machine: machine.trouble?.(), 'backup history': historyTrouble?.(), effects }).flatMap(
     ([about, text]) => (text === undefined ? [] : [{ about, text, times: 1, lastsMs: 0 }]),
   );
 }

@@ -41,6 +41,7 @@ test('no function ends a node, and a receipt pays once though its leader dies', 
       async () => String(await ask('rogue.kinds')) === String(Array(count).fill('uncertain')),
     );
 
+  await until(world, ({ troubles }) => JSON.stringify(troubles).includes('environment lacks TEST_UNSET_SECRET, so'));
   await ask('rogue.stick');
   for (const way of WAYS) await ask('rogue.run', { way });
   await ended(WAYS.length);

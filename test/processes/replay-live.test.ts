@@ -83,7 +83,7 @@ test('the commands that status names replay from disks, and then from the backup
   const written = logged
     .split('\n')
     .filter((line) => line.includes('"text":"read '))
-    .map((line) => JSON.parse(line));
+    .map((line) => JSON.parse(line).facts);
   assert.deepEqual([written.length, logged.match(/Bob was here/g)?.length], [6, 3]);
   for (const { player, entry } of written) {
     if (player === 2) assert.match(await run(2, 'replay', entry), /player 2, who has been erased/);

@@ -159,7 +159,7 @@ export class EffectQueue {
       return true;
     }
     if (row.line === lineOf('ended', row.effect)) return false;
-    this.#giveUp(row, entry);
+    this.#end(row, { kind: 'uncertain', key: row.key }, entry);
     this.#askQueued(row.effect, entry);
     return true;
   }

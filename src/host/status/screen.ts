@@ -2,6 +2,7 @@
 //
 // `up.ts` draws it once a second on a terminal, and `bluemarble status` draws it once. It's pure: it turns a view into
 // lines that fit the terminal. Lines that don't fit are dropped from the bottom, but the last events always stay.
+import { EFFECTS } from '../../world/sagas/effects.ts';
 import type { CrowdStats } from '../../crowd/messages.ts';
 import { ALL_CALLS } from '../../crowd/tally.ts';
 import { problemsOf, troublesOf } from '../../wire/status/troubles.ts';
@@ -365,7 +366,7 @@ function asideLines({ gold, items, between }: HoldingsTotals): readonly Line[] {
 
 /** Names the rules that need the hub most often. A studio can act on shared tables, so those come first. */
 function hubLines({ homes = [] }: WorldView): readonly Line[] {
-  const all = homes.flatMap(({ inHub }) => inHub);
+  const all = homes.flatMap(({ inHub }) => inHub).filter(({ cause }) => cause !== EFFECTS);
   const onTables = all.filter(({ cause }) => /^[\w-]+\.\w+$/.test(cause));
   const rules = [...new Set([...onTables, ...all])].slice(0, HUB_RULES_MAX);
   const lines = rules.map(({ rule, cause, count: times }) => `${rule} needs ${cause} (${grouped(times)} ×)`);

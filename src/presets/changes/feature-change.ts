@@ -110,7 +110,13 @@ class Change {
     // A world's first file may have nothing but options.
     if (own === undefined && setupOf(this.#file?.features ?? []) !== undefined) return ["the file's options apply"];
     const isSame = own === undefined || this.#file === undefined || this.#file.digest === own.digest;
-    return isSame ? [] : ['your features run their changed code'];
+    if (isSame) return [];
+    const kept = (this.#file && remembered(this.#file).effects) ?? [];
+    const removed = (own.effects ?? []).filter((name) => !kept.includes(name));
+    return [
+      ...removed.map((name) => `the effect ${name} is removed. Its open work gets no outcome until you add it back`),
+      'your features run their changed code',
+    ];
   }
 
   topology(): Topology {

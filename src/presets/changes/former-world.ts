@@ -3,6 +3,7 @@
 // `feature-change.ts` and `stock-change.ts` compare them.
 import type { Topology } from '../../services/topology/topology.ts';
 import type { Feature } from '../../world/feature.ts';
+import { hasEffects } from '../../world/sagas/effects.ts';
 import { isOwnFeature } from '../../world/stock-mark.ts';
 import { setupOf } from '../../world/world-setup.ts';
 import { stockFeatures, worldFeatures } from '../registry.ts';
@@ -17,6 +18,8 @@ export interface OwnFeatures {
   readonly digest: string;
   /** The names of the stock features that the file chose. It's absent if the file has no options. */
   readonly stock?: readonly string[];
+  /** The names of the file's effects. It's absent if the file has none. */
+  readonly effects?: readonly string[];
 }
 
 export interface FormerWorld {
@@ -48,5 +51,6 @@ export function todaysStock(own: readonly Feature[] = []): Readonly<Record<strin
 export function remembered({ file, features, digest }: NamedFeatures): OwnFeatures {
   const versions = Object.fromEntries(features.map(({ name, version }) => [name, version]));
   const stock = setupOf(features)?.stock;
-  return { file, versions, digest, ...(stock === undefined ? {} : { stock }) };
+  const effects = features.find(hasEffects)?.effects.keys();
+  return { file, versions, digest, ...(stock && { stock }), ...(effects && { effects: [...effects] }) };
 }

@@ -4,6 +4,10 @@ import test from 'node:test';
 import { effect, feature, reject, t, table, takes, world } from 'bluemarble';
 import { simulate } from 'bluemarble/test';
 import { enterApiLevel } from '../../../src/base/api-level.ts';
+import { planFeatureChange } from '../../../src/presets/changes/feature-change.ts';
+import { remembered } from '../../../src/presets/changes/former-world.ts';
+import { withAllFeatures } from '../../../src/presets/world-topology.ts';
+import { seedTopology } from '../../../src/services/topology/topology.ts';
 import type { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { retryEvents } from '../../../src/wire/events/skipped-events.ts';
 import { untilNight } from '../../support/nightly.ts';
@@ -162,6 +166,20 @@ test('without a stand-in, the seed answers, and the real function never runs', a
   await game.pass('10 s');
   assert.match(String(await ann.bank.ends().orThrow()), /^hi (\d+|rejected)$/);
   assert.equal(realRuns, 0);
+});
+
+test('the plan of a publish names an effect that it removes', () => {
+  const mail = effect({ takes: letter }, () => {});
+  const fileWith = (part: string) => {
+    const features = world(
+      { bank: feature('linearizable', { [part as 'mail']: mail } as { mail: typeof mail }) },
+      OPTIONS,
+    );
+    return { file: 'world.ts', digest: part, features };
+  };
+  const topology = withAllFeatures(seedTopology({ world: 'mine' }), fileWith('charge').features);
+  const former = { folder: '', topology, own: remembered(fileWith('charge')) };
+  assert.match(JSON.stringify(planFeatureChange(former, fileWith('bill'))), /the effect bank.charge is removed/);
 });
 
 test('a file with an effect waits until every node can load it', () => {

@@ -1,0 +1,20 @@
+// Finds the secrets that a node would lack if it had to run the world's effects.
+//
+// A node's status asks here, so an operator hears of them before a failover makes that node the leader.
+import { EFFECTS, hasEffects } from '../../world/sagas/effects.ts';
+import type { NodeSetting } from '../node-role.ts';
+import { featuresNow } from '../topology/log-rules.ts';
+import { isSealed } from '../topology/rewind.ts';
+
+/** Returns the trouble's text, or `undefined`. */
+export function missingSecrets(setting: NodeSetting): string | undefined {
+  const { topology, node, ports } = setting;
+  const [host, effects] = [ports.effects, featuresNow(setting).find(hasEffects)?.effects];
+  if (host === undefined || effects === undefined || isSealed(topology)) return undefined;
+  if (!topology.groups.some(({ features, members }) => features.includes(EFFECTS) && members.includes(node)))
+    return undefined;
+  const names = new Set(effects.values().flatMap(({ secrets }) => secrets));
+  const missing = [...names].filter((name) => (host.secret(name) ?? '') === '').join(', ');
+  if (missing === '') return undefined;
+  return `the environment lacks ${missing}, so effects fail while this node leads the economy. Set it, and run \`bluemarble up\` again on this machine`;
+}
