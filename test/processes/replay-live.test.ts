@@ -47,7 +47,13 @@ test('the commands that status names replay from disks, and then from the backup
     await bob[board].write({ motto: 'Bob was here', after: 1 }).orThrow();
     await ann[board].write({ motto: 'Onward', after: 2 }).orThrow();
   }
-  await run(0, 'erase', 'bob', '--in', '0', '--why', 'a request');
+  const printed = async (...more: string[]) => (await runCommand([...more, '--data', world.folder])).out;
+  const { staffCall } = JSON.parse(await printed('erase', 'bob', '--in', '0', '--why', 'a request', '--json'));
+  const headers = { authorization: `Bearer ${await printed('key', 'ole', '--all')}` };
+  const confirm = `http://127.0.0.1:${port + 6}/v1/call/staff.confirm?confirms=${staffCall}`;
+  const confirmed = await fetch(confirm, { method: 'POST', headers });
+  assert.equal(confirmed.status, 200, await confirmed.text());
+  await waitUntil('bob has no name', async () => (await printed('who', 'bob', '--why', 'a check')) === '');
   await ann.shop.buy({ count: 2, ...GIFT }).orThrow();
   await ann.field.dig({ count: 13 }).orThrow();
   await run(0, 'checkpoint');

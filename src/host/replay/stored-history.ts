@@ -35,6 +35,7 @@ export function historyOnDisks(disks: readonly ReadDisk[], log: RegionName, span
   const term = Math.max(0, ...copies.map(({ end }) => end.term));
   const current = copies.filter(({ end }) => end.term === term);
   const last = Math.max(0, ...current.map(({ end }) => end.index));
+  if (span === undefined && last === 0) return { history: undefined, last };
   const histories = current.values().map(({ copy }) => historyIn(copy, log.world, span ?? { from: last, to: last }));
   return { history: histories.find((history) => history !== undefined), last };
 }
