@@ -19,7 +19,7 @@ import { serveControl } from '../../adapters/node/processes/control.ts';
 import { StartError } from '../../adapters/node/start-error.ts';
 import { MOMENT_EVERY_MS, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { listBackup } from '../../services/backup/reader.ts';
+import { findCut, listBackup } from '../../services/backup/reader.ts';
 import { formatDuration } from '../duration.ts';
 import { timeText } from '../past-time.ts';
 import { waitFor } from '../waits.ts';
@@ -92,6 +92,12 @@ function continueRestored(start: BucketStart, { terminal }: RestorePorts): void 
 async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePorts): Promise<void> {
   const { address, folder, isSealed } = start;
   const { clock, terminal } = ports;
+  const atMs = start.at?.atMs;
+  if (atMs !== undefined) {
+    terminal.note(`Looking for ${timeText(atMs)} …\n`);
+    // Players are waiting, so a wrong time is refused before the slower check.
+    if (!isSealed) await findCut(bucket, { atMs });
+  }
   if (!isSealed) await refuseRunning(bucket, ports);
   const beganMs = clock.monotonicMs();
   const draft = `${folder}/${DRAFT}`;

@@ -33,7 +33,7 @@ import { noteOwedErasures } from './owed-erasures.ts';
 import { fetchAuditLog, fetchKey } from './fetch-files.ts';
 import { type LatestFacts, latestFacts } from './latest-facts.ts';
 import { atCut, openPastWorld, type PastSource, type PastWorld } from './past-world.ts';
-import { refuseRepeated } from './repeated-restore.ts';
+import { refuseRepeated, refuseYesterday } from './mistaken-times.ts';
 import { versionAt } from './world-versions.ts';
 
 const BRANCH_ID_BYTES = 6;
@@ -68,7 +68,11 @@ export async function writeMoment(
   ports.terminal.note(`Fetching ${past.world.topology.world} as it was at ${timeText(past.atMs)} …\n`);
   const latest = await latestFacts(bucket, past);
   const at = writtenTime(wanted);
-  if (at !== undefined && !wanted.isSealed) refuseRepeated(latest.played, { at, toMs: past.atMs, again: wanted.again });
+  if (at !== undefined && !wanted.isSealed) {
+    const restore = { at, toMs: past.atMs, again: wanted.again };
+    refuseRepeated(latest.played, restore);
+    refuseYesterday(restore, ports.clock.wallMs());
+  }
   if (wanted.isSealed) loadOrCreateWorldKey(`${folder}/${KEY_FILE}`);
   else await fetchKey(bucket, folder);
   const restoring = { bucket, past, latest, ports };

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
 import { awaitOwedErasures, noteOwedErasures } from '../../../src/host/backup/owed-erasures.ts';
-import { refuseRepeated } from '../../../src/host/backup/repeated-restore.ts';
+import { refuseRepeated, refuseYesterday } from '../../../src/host/backup/mistaken-times.ts';
 import type { Clock } from '../../../src/runtime/ports.ts';
 import { rewindByLoss, rewindToMoment } from '../../../src/services/topology/rewind.ts';
 import { memoryLogger } from '../../support/tiny-world.ts';
@@ -27,6 +27,14 @@ test('--again works once', () => {
   const insisting = { ...wanted, again: 'second' };
   refuseRepeated([first, second], insisting);
   assert.throws(() => refuseRepeated([first, second, { ...second, id: 'third' }], insisting), /--again third/);
+});
+
+test('a time of yesterday needs its date', () => {
+  const late = { ...wanted, at: '23:00', toMs: Date.parse('2026-05-01T23:00Z') };
+  const nextDayMs = Date.parse('2026-05-02T21:10Z');
+  assert.throws(() => refuseYesterday(late, nextDayMs), /write --at 2026-05-01T23:00:00Z/);
+  refuseYesterday({ ...late, at: '2026-05-01 23:00' }, nextDayMs);
+  refuseYesterday(late, late.toMs + 600_000);
 });
 
 test('a node waits until the erasures are done, or until the operator follows its advice', async (t) => {

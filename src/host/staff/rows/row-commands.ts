@@ -5,12 +5,14 @@ import { InvalidInputError } from '../../../base/errors.ts';
 import type { RowValues } from '../../../wire/personal.ts';
 import {
   absentText,
+  CHANGED_SINCE,
   CORRECT,
   FIND_ROWS,
   type FoundRow,
   type FoundRows,
   isSameValue,
   jsonOrText,
+  NOT_CORRECTABLE,
   type RowSearch,
   type SortKey,
   typedValues,
@@ -70,11 +72,11 @@ export async function correctRow(
   const only = found && onlyRow(table, found, ports);
   if (world === undefined || found === undefined || only === undefined) return EXIT_NOT_DONE;
   const set = to && typedValues(to, (text, column) => (found.texts.includes(column) ? text : jsonOrText(text)));
-  const made = await callOrReport(world, { ...correctionOf(table, only, set), why }, ports, (reason) =>
-    reason === 'unknown-call'
-      ? `Rows of ${table} can't be corrected. Use a stock feature's own calls, or wait until an upgrade has ended.`
-      : undefined,
-  );
+  const made = await callOrReport(world, { ...correctionOf(table, only, set), why }, ports, (reason, detail) => {
+    if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE) return plainText(`Nothing was changed: ${detail ?? reason}`);
+    if (reason !== 'unknown-call') return undefined;
+    return `Rows of ${table} can't be corrected. Use a stock feature's own calls, or wait until an upgrade has ended.`;
+  });
   if (made === undefined) return EXIT_NOT_DONE;
   const { staffCall = null } = made;
   const change = set === null ? `Deleted ${JSON.stringify(only.row)}` : changesText(only.row, set) || 'No change';

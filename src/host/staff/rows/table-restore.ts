@@ -191,7 +191,7 @@ export class TableRestore {
     const lines = rows.slice(0, LISTED_MAX).map((row) => {
       const { region, key, was, set, why } = this.#shown(row);
       const what = why ?? (was && set ? changesText(was, set) : JSON.stringify(was ?? set));
-      return plainText(shortened(`  ${kind} ${key}${region === null ? '' : ` in ${region}`}: ${what}`, LINE_MAX));
+      return plainText(shortened(`  ${kind} row ${key}${region === null ? '' : ` in ${region}`}: ${what}`, LINE_MAX));
     });
     const more = rows.length - lines.length;
     return more === 0 ? lines : [...lines, `  ${kind}: ${more.toLocaleString('en')} more, which --json lists`];

@@ -1,9 +1,9 @@
-// Refuses to go back to a time again, once a world has played on from there.
+// Refuses an `--at` that would give up more play than its operator means to.
 //
 // A service file may keep its `--at`, and would run it again on a new disk. So the way to insist names the newest
 // timeline. Each restore begins another one, which makes a forgotten `--again` harmless too.
 import { StartError } from '../../adapters/node/start-error.ts';
-import { timeText } from '../past-time.ts';
+import { CLOCK, timeText } from '../past-time.ts';
 import type { PlayedTimeline } from './latest-facts.ts';
 
 interface WantedRestore {
@@ -11,6 +11,15 @@ interface WantedRestore {
   readonly at: string;
   readonly toMs: number;
   readonly again: string | undefined;
+}
+
+/** East of Greenwich, a local time of ten minutes ago would mean yesterday in UTC. Throws `StartError`. */
+export function refuseYesterday({ at, toMs }: WantedRestore, nowMs: number): void {
+  const [to, now] = [timeText(toMs), timeText(nowMs)];
+  if (!CLOCK.test(at) || to.split('T')[0] === now.split('T')[0]) return;
+  throw new StartError(
+    `Times are in UTC, where it's ${now} now. So ${at} was yesterday, and nothing was restored. If you mean that, write --at ${to}.`,
+  );
 }
 
 /** `played` has the newest timeline last. Throws `StartError`. */
