@@ -1,6 +1,6 @@
 // Carries out the options that start a world from a backup: `up --backup` and `dev --at`.
 import { relative } from 'node:path';
-import { namesIn, removeFolder } from '../adapters/node/files/process-files.ts';
+import { removeFolder } from '../adapters/node/files/process-files.ts';
 import { supervisorOf } from '../adapters/node/processes/control.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { shellWord } from '../base/shell-word.ts';
@@ -12,9 +12,6 @@ import type { RunPorts } from '../host/run.ts';
 import { runUp, type UpOptions } from '../host/up.ts';
 import { findWorld } from '../host/world-folder.ts';
 import { isSealed } from '../services/topology/rewind.ts';
-
-/** A command that is killed while it fetches a copy leaves only these names. */
-const LEFT_BY_FETCH = /^(?:\.from-backup.*|\.gitignore|control\.json|.*\.sock)$/;
 
 export interface BackupOptions extends Pick<UpOptions, 'folder' | 'only' | 'topologyFile'> {
   readonly address: string;
@@ -49,8 +46,6 @@ export async function runCopy({ of, at, ...options }: CopyOptions, ports: RunPor
   const left = findWorld(folder);
   if ((await supervisorOf(folder)) !== undefined || (left !== undefined && !isSealed(left.topology)))
     throw new StartError(`Another world uses ${folder}. End it, or run this command in another folder.`);
-  if (left === undefined && namesIn(folder).some((name) => !LEFT_BY_FETCH.test(name)))
-    throw new StartError(`${folder} has files that may be yours, and the copy would replace them. Move or delete it.`);
   removeFolder(folder);
   await beginFromBucket({ ...source, at, folder, isSealed: true }, ports);
   ports.terminal.note(

@@ -118,9 +118,11 @@ async function runPlanned(options: UpOptions, ports: RunPorts): Promise<number> 
   const notes = world.file === undefined ? [] : [...unkeptNotes(world.file), ...retiredNotes(former, world.file)];
   for (const line of [...fileNotes, ...plannedRisks(world.topology), ...notes]) terminal.note(`${line}\n`);
   if (passedOver !== undefined) {
-    terminal.note(
-      `${passedOver} is older than the published features, so this machine uses those. To go back, publish the file.\n`,
-    );
+    const why =
+      world.topology.rewind?.branch === undefined
+        ? 'is older than the published features, so this machine uses those. To go back, publish the file'
+        : 'has code that a restore or a publish has replaced, so this machine ignores it. Publish it only if it is correct';
+    terminal.note(`${passedOver} ${why}.\n`);
   }
   if (options.worldFile !== undefined && networkOf(world.topology) !== undefined)
     terminal.note(

@@ -174,7 +174,7 @@ async function assertRestored(studio: Studio, world: Up, harvests: number): Prom
 async function lookAtCopy(studio: Studio, live: Up): Promise<void> {
   const notes = join(studio.project, '.bluemarble-past/notes');
   mkdirSync(notes, { recursive: true });
-  assert.match(await studio.run(studio.words('dev --at 14:05'), 2), /files that may be yours/);
+  assert.match(await studio.run(studio.words('dev --at 14:05'), 2), /holds "notes" and no world/);
   rmSync(notes, { recursive: true });
   const copy = studio.start(studio.words('dev --at 14:05'), '.bluemarble-past');
   await assertRestored(studio, copy, 2);
@@ -214,11 +214,11 @@ async function assertRefusals(studio: Studio): Promise<void> {
   const damaged = join(studio.project, 'damaged');
   cpSync(studio.bucket, damaged, { recursive: true, filter: (file) => !/\/\.[^/]*$/.test(file) });
   for (const file of globSync(`${damaged}/logs/**`)) if (statSync(file).isFile()) truncateSync(file, 20);
-  assert.match(await refused(damaged, '--trial', '--at', studio.names['14:05'] ?? ''), /damaged/);
+  assert.match(await refused(damaged, '--trial', '--at', studio.names['14:05'] ?? ''), /damaged.*--at/);
   assert.equal(existsSync(join(studio.project, 'restored')), false);
   mkdirSync(join(studio.project, 'used/node-1'), { recursive: true });
   const intoUsed = ['up', '--data', 'used', '--backup', studio.bucket, '--trial'];
-  assert.match(await studio.run(intoUsed, 2), /would overwrite node-1/);
+  assert.match(await studio.run(intoUsed, 2), /holds "node-1" and no world/);
 }
 
 async function goBackWholly(studio: Studio): Promise<Up> {

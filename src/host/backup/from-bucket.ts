@@ -106,18 +106,9 @@ async function fetchWorld(bucket: Bucket, start: BucketStart, ports: RestorePort
   const to = timeText(await writeMoment(bucket, start, draft, ports));
   publishJson(draft, RESTORED_FILE, { address, at: writtenTime(start), isSealed, to });
   if (hasFile(`${folder}/.gitignore`)) removeFile(draft, '.gitignore');
-  refuseOverwriting(folder, namesIn(draft));
   finishFolder(draft, `${folder}/${WHOLE}`);
   const next = isSealed ? 'This copy calls nothing outside, and has no backup' : `Its backup continues in ${address}`;
   terminal.note(`Restored the world of ${to} in ${formatDuration(clock.monotonicMs() - beganMs)}. ${next}.\n`);
-}
-
-/** Nodes without a supervisor keep their data in a folder without `world.json`. */
-function refuseOverwriting(folder: string, names: readonly string[]): void {
-  // `rm -r FOLDER/*` leaves the record of an earlier restore.
-  const taken = names.filter((name) => name !== RESTORED_FILE && hasFile(`${folder}/${name}`));
-  if (taken.length === 0) return;
-  throw new StartError(`A restore would overwrite ${taken.join(', ')} in ${folder}. Name a new folder with --data.`);
 }
 
 async function refuseRunning(bucket: Bucket, { clock, terminal }: RestorePorts): Promise<void> {

@@ -20,6 +20,9 @@ import type { World } from '../world-folder.ts';
 import { fetchCode } from './fetch-files.ts';
 import { fetchedCodeOf, fetchVersions, versionAt, type WorldVersion } from './world-versions.ts';
 
+/** A moment needs only the objects since each log's last base, and nodes make a base every hour. */
+const AFTER_DAMAGE = 'A damaged object usually affects up to an hour, so an earlier or later --at may work.';
+
 export interface PastSource {
   readonly address: string;
   /** This timeline is preferred if several have the time. */
@@ -81,7 +84,8 @@ export async function withBackupAt<Result>(
   try {
     return await work(bucket);
   } catch (cause) {
-    if (cause instanceof BackupError) throw new StartError(cause.message, { cause });
+    if (cause instanceof BackupError)
+      throw new StartError(cause.kind === 'damaged' ? `${cause.message} ${AFTER_DAMAGE}` : cause.message, { cause });
     if (cause instanceof CorruptionError || cause instanceof ForeignDataError || cause instanceof InvalidInputError)
       throw new StartError(`The backup can't be read: ${cause.message}. Try another time with --at.`, { cause });
     throw cause;

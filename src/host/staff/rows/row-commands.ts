@@ -73,7 +73,8 @@ export async function correctRow(
   if (world === undefined || found === undefined || only === undefined) return EXIT_NOT_DONE;
   const set = to && typedValues(to, (text, column) => (found.texts.includes(column) ? text : jsonOrText(text)));
   const made = await callOrReport(world, { ...correctionOf(table, only, set), why }, ports, (reason, detail) => {
-    if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE) return plainText(`Nothing was changed: ${detail ?? reason}`);
+    if (reason === NOT_CORRECTABLE || reason === CHANGED_SINCE)
+      return plainText(`Nothing was changed: ${detail ?? reason}`);
     if (reason !== 'unknown-call') return undefined;
     return `Rows of ${table} can't be corrected. Use a stock feature's own calls, or wait until an upgrade has ended.`;
   });
