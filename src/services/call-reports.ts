@@ -130,7 +130,7 @@ export class CallReports {
       if (text === undefined || state === 'undone') continue;
       if (printed !== undefined) printed(withoutTexts(text, argumentsOf(call, 'secrets').hidden, PRINTED_LINE_MAX));
       else if (this.#takeRoom()) {
-        const shown = withoutTexts(text, argumentsOf(call, 'chat').hidden, LOGGED_LINE_MAX);
+        const shown = withoutTexts(text, argumentsOf(call, 'shown').hidden, LOGGED_LINE_MAX);
         const facts = { log, entry, at: call.at, player: call.player || undefined, text: shown };
         const write = (): void => ports.logger.log('info', 'rule-output', facts);
         if (entry === undefined || this.#held === undefined) write();

@@ -11,7 +11,7 @@ import test from 'node:test';
 import { WebSocket } from 'ws';
 import { issue } from '../../src/adapters/pki/authority.ts';
 import { findProgram } from '../../src/adapters/servers/server-process.ts';
-import type waving from '../../bin/new-game/world.ts';
+import type waving from '../../examples/world.ts';
 import { connect } from '../../src/client/index.ts';
 import { authority } from '../support/certificates.ts';
 import { deploy, linkedProject } from '../support/deployed-project.ts';

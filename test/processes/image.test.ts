@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } 
 import { dirname, join, matchesGlob, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import test from 'node:test';
-import type waving from '../../bin/new-game/world.ts';
+import type waving from '../../examples/world.ts';
 import { connect } from '../../src/client/index.ts';
 import { letServersIn } from '../support/engines.ts';
 import { freeBasePort } from '../support/free-base-port.ts';

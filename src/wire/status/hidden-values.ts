@@ -5,8 +5,8 @@
 import { shortened } from '../../base/shortened.ts';
 import type { Form } from '../schema.ts';
 
-/** `secrets` goes by the names of fields. `chat` adds the texts that other players may see, and `texts` adds all others. */
-export type Hiding = 'secrets' | 'chat' | 'texts';
+/** `secrets` goes by the names of fields. `shown` adds the texts that other players may see, and `texts` adds all others. */
+export type Hiding = 'secrets' | 'shown' | 'texts';
 
 const HIDDEN = '<hidden>';
 const SECRET =
@@ -63,7 +63,7 @@ export function showValue(whole: unknown, hiding: Hiding, wholeForm?: Form): Sho
 function isHidden(name: string, form: Form | undefined, hiding: Hiding): boolean {
   if (form?.kind === 'word') return false;
   if (hiding === 'texts' || SECRET_NAME.test(name)) return true;
-  return hiding === 'chat' && (form?.kind !== 'text' || form.isShown === true);
+  return hiding === 'shown' && (form?.kind !== 'text' || form.isShown === true);
 }
 
 /** Turns `giftCode` and `gift_code2` into `gift code`. */
