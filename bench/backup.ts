@@ -18,7 +18,7 @@ export async function benchBackup(rounds: number, words: readonly string[]): Pro
   Object.assign(process.env, S3_ENV);
   const s3 = await startS3();
   try {
-    const game = { rounds, players: setting('players', 100), seconds: setting('seconds', 14) };
+    const game = { rounds, players: setting('players', 100), seconds: setting('seconds', 30) };
     if (runs('game')) await benchGame(s3.addressOf('game'), game);
     if (runs('restore')) await benchRestore(s3.addressOf('accounts'), setting('accounts', 100_000));
   } finally {

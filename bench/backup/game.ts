@@ -5,6 +5,7 @@
 import { once } from 'node:events';
 import { createServer, request as forward } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock as clock } from '../../src/adapters/node/clock.ts';
 import { freeBasePort } from '../../src/host/free-base-port.ts';
 import { type LoadedServers, runLoadSteps } from '../../src/host/load/load-steps.ts';
@@ -15,9 +16,11 @@ import { spread, table } from '../spread.ts';
 import { programOf, ROOT, sideNamed } from '../whole-game/sides.ts';
 
 const DAY_MS = 86_400_000;
-const WARM_UP_MS = 8_000;
-/** The compiler keeps the nodes busy for the first minute. */
-const WARM_UP_TURNS = 3;
+const WARM_UP_MS = 2_000;
+/** A start loads the client for S3, uploads all states, and sweeps the bucket. The turns leave that out. */
+const STARTING_MS = 25_000;
+/** The compiler keeps the nodes busy for the first two minutes. */
+const WARM_UP_TURNS = 4;
 
 interface Sent {
   readonly atMs: number;
@@ -90,6 +93,7 @@ function switched(world: TemporaryWorld, to: string, turns: readonly boolean[], 
       prove(isFresh === was, was === true ? 'the backup was over 10 s old' : 'the backup ran while it was off');
       if (next === undefined && was) await setBackup(false);
       if (next !== was) await setBackup(next ?? true);
+      if (next === true && !was) await sleep(STARTING_MS);
       return sample;
     },
   };
