@@ -15,10 +15,16 @@ export function withLocalPaths(command: Command): Command {
   return command;
 }
 
+/** Returns the text, unless it names a URL or another machine's path. */
+export function localPath(text: string): string {
+  if (text.split(',').some(isRemotePath)) throw new InvalidArgumentError(NOT_LOCAL);
+  return text;
+}
+
 function refuseUrls(input: Argument | Option): void {
   const { parseArg } = input;
   input.argParser((text, previous: unknown) => {
-    if (text.split(',').some(isRemotePath)) throw new InvalidArgumentError(NOT_LOCAL);
-    return parseArg === undefined ? text : parseArg(text, previous);
+    const path = localPath(text);
+    return parseArg === undefined ? path : parseArg(path, previous);
   });
 }
