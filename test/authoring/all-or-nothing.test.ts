@@ -102,7 +102,7 @@ test('a row whose rule throws at its time rests, and all others are seen to', ()
   group.serve('fragile.serve', { key: 3, how: 'not' });
   assert.equal(
     faults.filter((each) => each.startsWith('kettles')).length,
-    3,
-    'once more as the log did it again, and once later',
+    2,
+    'the later try is reported, and the repeated entry is not',
   );
 });

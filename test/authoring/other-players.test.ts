@@ -106,6 +106,6 @@ test('code of the first API level keeps its commands', () => {
         .at('pits.at', () => {}, { sees: 5, max: 99 }),
     });
   const [field] = atApiLevel(FIRST_API_LEVEL, make);
-  assert.deepEqual(Object.keys(field?.commands ?? {}), ['go', '$turn']);
+  assert.deepEqual(Object.keys(field?.commands ?? {}), ['go', '$correct', '$restore', '$turn']);
   assert.ok(field?.commands['go'] && !('wants' in field.commands['go']));
 });

@@ -116,7 +116,7 @@ test('messages that the runbook quotes are what the program says', () => {
     .replaceAll(/\$\{(?:[^{}]|\{[^}]*\})*\}/g, '\0')
     .replaceAll('\\', '');
   const quoted = [
-    ...(tree.get('docs/operate/runbook.md') ?? '').replaceAll(/^```[^]*?^```$/gm, '').matchAll(/`([^`]+)`/g),
+    ...(tree.get('docs/operate/runbook.md') ?? '').replaceAll(/^ *```[^]*?^ *```$/gm, '').matchAll(/`([^`]+)`/g),
   ].map(([, text = '']) => text);
   // Names and numbers are examples.
   const phrases = quoted.filter(

@@ -20,7 +20,7 @@ test('the check names the scans of zoned features, and no search by the partitio
   const features = world({ inn, apart }).map((each) => check.watch(each));
   for (const each of features) {
     const state = each.create(new Map());
-    for (const call of Object.values(each.commands))
+    for (const call of Object.values(each.commands).filter(({ by }) => by === 'player'))
       call.apply(state, null, { ...entryContext(), player: playerId(1) });
   }
   const { faults, scans } = check.report(features, ['inn', 'apart']);

@@ -65,7 +65,8 @@ export async function invite(
     .map(({ host, secret }) => ({ host, token: tokenText({ secret, pin, host }) }));
   const endsAt = new Date(answer.endsAtMs).toISOString();
   const data = options.isFolderNamed ? ` --data ${shellWord(folder)}` : '';
-  const up = `npx bluemarble up${data}${playersPort === undefined ? '' : ` --players-port ${playersPort}`}`;
+  const port = playersPort === undefined ? '' : ` --players-port ${playersPort}`;
+  const up = ['npx bluemarble up', data, port].join('');
   const proxies = trustProxy.length === 0 ? '' : ` --trust-proxy ${shellWord(trustProxy.join())}`;
   const lines = invited.flatMap(({ host, token }) => [
     `On ${host}, in your project and with an empty data folder:`,
