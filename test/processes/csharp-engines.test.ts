@@ -72,7 +72,7 @@ function scratch(t: Ending, name: string, content = ''): string {
   return file;
 }
 
-async function openJslib(t: TestContext, address = 'about:blank'): Promise<{ page: Page; call: CallJslib }> {
+async function openJslib(t: TestContext, address?: string): Promise<{ page: Page; call: CallJslib }> {
   const page = await (await sharedBrowser()).newPage();
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(String(error)));
@@ -80,7 +80,7 @@ async function openJslib(t: TestContext, address = 'about:blank'): Promise<{ pag
     await page.close();
     assert.deepEqual(errors, []);
   });
-  await page.goto(address);
+  if (address !== undefined) await page.goto(address);
   return { page, call: await linkJslib(page) };
 }
 
