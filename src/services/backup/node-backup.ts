@@ -256,7 +256,7 @@ export class NodeBackup implements LogBackup {
     const { troubles } = this.#o;
     const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
     if (unshipped !== undefined)
-      troubles.report('backup', `the backup is behind. ${unshipped} Players aren't affected`);
+      troubles.report('backup', `the backup is behind. ${unshipped} Play goes on without it`);
     else if (unswept !== undefined)
       troubles.report('backup', `old backups can't be removed. ${unswept} The bucket grows`);
     else troubles.end('backup');
