@@ -20,6 +20,7 @@ interface BackupOptions extends AskOptions {
 
 export function backupCommand(program: Command): void {
   const command = withData(program.command('backup'))
+    .usage('[options] <folder>\n   or: bluemarble backup [options] --to <address> | --keep <span> | --stop | --list')
     .summary('back up the whole world while players play')
     .description(
       'Starts, changes or lists the continuous backup, which pauses nobody. With a folder instead, it copies the world once, and players wait a fraction of a second.',

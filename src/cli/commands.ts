@@ -136,8 +136,9 @@ function staffCommands(program: Command): void {
   locksCommand(program);
 }
 
-/** The words of `test` include its options, and scripts may read the list of commands. */
+/** Scripts may read the list of commands, so each keeps its released form. The words of `test` include its options. */
 function subcommandTerm(command: Command): string {
   const term = new Help().subcommandTerm(command);
+  if (command.name() === 'backup') return term.replace('[folder]', '<folder>');
   return command.name() === 'test' ? term.replace(' [options]', '') : term;
 }

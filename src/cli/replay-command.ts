@@ -5,7 +5,6 @@ import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import { parseCallName } from '../wire/status/call-place.ts';
 import { type AskOptions, EXIT_HELP, folder, PORT, withData, withJson } from './options.ts';
-import { localPath } from './local-paths.ts';
 
 /** Debuggers look here first. */
 const DEBUGGER_PORT = 9_229;
@@ -18,12 +17,13 @@ interface ReplayFlags extends AskOptions {
 
 export function replayCommand(program: Command, readPort: (text: string) => number): void {
   withJson(withData(program.command('replay')))
+    .usage('[options] <file>\n   or: bluemarble replay [options] <log:entry>')
     .summary('run one call again, or show a recording')
     .description(
       'Runs one call again on the state before it, and changes nothing. With a file, shows a recording of a fault ' +
         'test or of the dashboard in the browser, until Ctrl-C.',
     )
-    .argument('<call|file>', 'LOG:ENTRY, as `status` and `audit` name it, or a recording: *-story.jsonl', callOrFile)
+    .argument('<file>', 'a recording, *-story.jsonl; or a call, as `status` and `audit` name it: LOG:ENTRY')
     .option('--world <file>', 'run the call with the code of this world file', folder)
     .option('--inspect', 'wait for a debugger on this machine, and stop at the start of the rule', false)
     .option(
@@ -43,11 +43,6 @@ Examples:
 ${EXIT_HELP}`,
     )
     .action(replay);
-}
-
-/** A call such as `store@eu:812` looks like another machine's path. */
-function callOrFile(text: string): string {
-  return parseCallName(text) === undefined ? localPath(text) : text;
 }
 
 async function replay(target: string, { data, json, world, inspect, port }: ReplayFlags): Promise<void> {

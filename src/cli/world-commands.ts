@@ -213,7 +213,11 @@ function topologyOf(given: string | undefined): { topologyFile: string | undefin
 
 function withBackupOptions(up: Command): Command {
   return up
-    .option('--backup <address>', 'create the world from a backup: a folder, or s3://BUCKET/PREFIX', bucketAddress)
+    .option(
+      '--backup <folder>',
+      'create the world from a backup in this folder, or in s3://BUCKET/PREFIX',
+      bucketAddress,
+    )
     .option('--at <time>', 'with --backup: go back to this time in UTC, such as 14:05 or "10m ago"', pastTime)
     .option('--again <timeline>', 'with --at: repeat an earlier restore, and give up the play since')
     .option('--trial', 'with --backup: make only a copy, which calls nothing outside and has no backup', false);

@@ -2,6 +2,7 @@
 //
 // The topology stores the address, and `status` prints it. So an address with a secret is refused, and never quoted.
 import { resolve } from 'node:path';
+import { isRemotePath } from '../../base/remote-path.ts';
 import { StartError } from '../node/start-error.ts';
 
 const SCHEME = /^[a-z][a-z\d+.-]+:\//i;
@@ -23,6 +24,8 @@ export interface S3Address {
 export function bucketAddress(text: string): string {
   if (text.trim() === '') throw new StartError(`The backup's address is empty. Name a folder, or ${EXAMPLE}.`);
   const s3 = s3Address(text);
+  if (s3 === undefined && isRemotePath(text))
+    throw new StartError(`A backup can't use another machine's path. Mount that folder here, or name ${EXAMPLE}.`);
   if (s3 === undefined) return resolve(text);
   const { bucket, prefix, endpoint, region } = s3;
   const options = [endpoint && `endpoint=${endpoint}`, region && `region=${region}`].filter(Boolean).join('&');
