@@ -7,11 +7,11 @@ import { endOfState } from '../../../src/runtime/stored-log.ts';
 import { findCut, listBackup, type WorldCut } from '../../../src/services/backup/reader.ts';
 import { logsOf } from '../../../src/services/changes/unfinished-changes.ts';
 import { restoredTopology } from '../../../src/services/restore/restored-topology.ts';
-import { type EmptyDisks, writeDisks } from '../../../src/services/restore/write-disks.ts';
 import { SimulatedGame } from '../../../src/sim/simulate/game.ts';
 import { assertExcusedGap } from './excused-gap.ts';
 import { CALLS, NAMES, type NotedCall, NotedPlayers } from './noted-players.ts';
 import { BEGAN_MS, FIRST_CODE, LATER_CODE, SKEW_MS_MAX, TroubledPlay } from './troubled-play.ts';
+import { untilShipped, writeCut } from './troubled-world.ts';
 import { byMarkers, TrueCuts } from './true-cuts.ts';
 
 /** A call this close to the moment may lie on either side of it. */
@@ -34,7 +34,7 @@ export async function playSeed(seed: number): Promise<PlayedSeed> {
   const moments = [];
   for (let atMs = play.fromMs + MARGIN_MS + MOMENT_EVERY_MS; atMs <= play.untilMs; atMs += MOMENT_EVERY_MS)
     moments.push(momentAt(BEGAN_MS + atMs));
-  await play.untilShipped(moments.at(-1) ?? 0);
+  await untilShipped(play.game, play.bucket, moments.at(-1) ?? 0);
   play.game.finish();
   play.game.end();
   return { seed, play, moments };
@@ -100,19 +100,7 @@ async function restoredGame(seed: number, cut: WorldCut): Promise<SimulatedGame>
   const earlier = new Map([[FIRST_CODE.digest, worldFeatures(FIRST_CODE.features)]]);
   const copy = { topology, wallMs: times.nowMs, digest: LATER_CODE.digest, earlier };
   const game = new SimulatedGame(LATER_CODE.features, { seed, regions: true, isDrawn: true, copy });
-  const { globals, regions } = game.judged.cluster;
-  const diskOf: EmptyDisks['diskOf'] = (node, { kind, number, name }) => {
-    const host = regions.get(node);
-    const drives = { group: globals.get(node)?.drive, region: host?.drives.get(number), store: host?.store?.drive };
-    return drives[kind]?.disk ?? assert.fail(`node ${node} has no disk for ${name}`);
-  };
-  const stores = await cut.readStore();
-  await writeDisks(
-    topology,
-    { log: ({ number }) => cut.read(number), store: async (node) => stores.get(node) },
-    { world: '', diskOf },
-  );
-  game.judged.noteRestored();
+  await writeCut(game, cut);
   return game;
 }
 
