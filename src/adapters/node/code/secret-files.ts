@@ -1,6 +1,6 @@
 // Recognises files that hold secrets, so that no world's folder or backup gets a copy of them.
 //
-// `file-reads.ts` asks for each file that a world file reads. docs/build/change.md lists the same rules for studios.
+// `file-reads.ts` asks for each file that a world file reads. docs/reference/configuration.md lists the same rules.
 
 const SECRET_PATHS: readonly RegExp[] = [
   /\/\.env[^/]*$|\.env$/i,
