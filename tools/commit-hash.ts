@@ -1,4 +1,4 @@
-// Finds the hash that picks the tests' samples and the seeds of campaigns. `test.ts` and `nightly.ts` call it.
+// Finds the hash that picks the tests' samples and the seeds of campaigns. `test.ts` and `release.ts` call it.
 import { spawnSync } from 'node:child_process';
 
 /** Returns the hash of the commit in `root`, or `no-git` if git or the history is missing. */

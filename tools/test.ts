@@ -21,6 +21,7 @@ npm test -- --checks          types, layers and tidiness of the tree
 npm test -- --unit            the tests of both sets that need no processes of their own
 npm test -- --processes       the tests of both sets that start processes
 npm test -- --sample HASH     picks samples as that run did; "all" takes every case
+npm test -- --part 2/12       the second of twelve parts of the chosen files
 npm test -- --times           also prints the processor time of each file
 npm test -- -t WORDS          the tests of both sets whose name matches WORDS`;
 
@@ -44,6 +45,7 @@ interface Wanted {
   readonly processes: boolean;
   readonly nightly: boolean;
   readonly times: boolean;
+  readonly part: readonly [part: number, parts: number];
   readonly patterns: readonly string[];
   readonly name: string | undefined;
 }
@@ -56,8 +58,10 @@ async function main(): Promise<number> {
   const sample = wanted.sample ?? process.env['TEST_SAMPLE'] ?? commitHash('.');
   process.env['TEST_SAMPLE'] = sample;
   process.env['TEST_SETS'] = wanted.sets.join();
-  const files = chooseFiles(wanted);
-  const vain = wanted.patterns.find((pattern) => !files.some((file) => file.includes(pattern)));
+  const [part, parts] = wanted.part;
+  const chosen = chooseFiles(wanted);
+  const files = chosen.filter((_, at) => at % parts === part - 1);
+  const vain = wanted.patterns.find((pattern) => !chosen.some((file) => file.includes(pattern)));
   if (vain !== undefined) {
     console.error(`npm test: none of these test files has ${vain} in its path\n${USAGE}`);
     return 2;
@@ -88,6 +92,7 @@ function readOptions(): Wanted | undefined {
         sample: { type: 'string' },
         nightly: { type: 'boolean', default: false },
         times: { type: 'boolean', default: false },
+        part: { type: 'string', default: '1/1' },
         name: { type: 'string', short: 't' },
       },
     });
@@ -101,6 +106,7 @@ function readOptions(): Wanted | undefined {
       processes: all || values.processes,
       nightly: values.nightly,
       times: values.times,
+      part: partOf(values.part),
       patterns: positionals,
       name: values.name,
     };
@@ -108,6 +114,12 @@ function readOptions(): Wanted | undefined {
     console.error(`npm test: ${error instanceof Error ? error.message : error}\n${USAGE}`);
     return undefined;
   }
+}
+
+function partOf(text: string): Wanted['part'] {
+  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
+  if (part < 1 || part > parts) throw new Error('--part takes a part and the number of parts, such as 2/12');
+  return [part, parts];
 }
 
 /** In the order in which they begin. */

@@ -1,5 +1,5 @@
 // Worlds go back to random moments. `BACKUP_SEEDS=17` repeats a seed, and `BACKUP_SEEDS=1-200` plays a range.
-// `npm run nightly` plays 200 seeds that the commit picks.
+// `npm run release` plays new seeds that the commit picks.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type PlayedSeed, playSeed, restoreSeed } from './restore-seed.ts';

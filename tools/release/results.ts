@@ -1,0 +1,45 @@
+// Keeps the result and the log of each finished step in a folder, so that a stopped run can resume.
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+export interface Result {
+  readonly hasPassed: boolean;
+  readonly seconds: number;
+  /** A step that passed after a failure is flaky, so the report keeps this count. */
+  readonly failures: number;
+}
+
+export class Results {
+  readonly #folder: string;
+
+  constructor(folder: string) {
+    this.#folder = folder;
+    mkdirSync(folder, { recursive: true });
+  }
+
+  /** Returns `undefined` for a step that has never finished. */
+  of(step: string): Result | undefined {
+    const file = this.#fileOf(step);
+    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
+  }
+
+  /** Each failure keeps its own log. */
+  nextLogOf(step: string): string {
+    return join(this.#folder, `${step}.${this.#failuresOf(step) + 1}.log`);
+  }
+
+  record(step: string, hasPassed: boolean, seconds: number): void {
+    const result: Result = { hasPassed, seconds, failures: this.#failuresOf(step) + (hasPassed ? 0 : 1) };
+    const file = this.#fileOf(step);
+    writeFileSync(`${file}.new`, JSON.stringify(result), { flush: true });
+    renameSync(`${file}.new`, file);
+  }
+
+  #failuresOf(step: string): number {
+    return this.of(step)?.failures ?? 0;
+  }
+
+  #fileOf(step: string): string {
+    return join(this.#folder, `${step}.json`);
+  }
+}

@@ -1,0 +1,68 @@
+// Runs the steps that haven't passed yet. A failure doesn't end the run, so one run finds all failures.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { endLeft } from '../end-left.ts';
+import type { Results } from './results.ts';
+import { commandLine, type Step } from './steps.ts';
+
+export interface RunOptions {
+  readonly root: string;
+  readonly results: Results;
+  /** It kills the running steps, which then count as not run. */
+  readonly stop: AbortSignal;
+  /** A step that takes longer is killed, and has failed. */
+  readonly stepMsMax: number;
+  /** A result counts only if the code is still the one that the run began with. */
+  isSameCode(): boolean;
+  say(line: string): void;
+}
+
+export async function runSteps(steps: readonly Step[], o: RunOptions): Promise<void> {
+  const open = steps.filter(({ name }) => o.results.of(name)?.hasPassed !== true);
+  while (open.length > 0 && !o.stop.aborted && o.isSameCode()) {
+    const finished = steps.length - open.length;
+    const next = open.splice(0, open[0]?.usesOneCore && open[1]?.usesOneCore ? 2 : 1);
+    o.say(`step ${finished + 1} of ${steps.length}: ${next.map(({ name }) => name).join(' and ')}`);
+    await Promise.all(next.map((step) => runStep(step, o)));
+  }
+}
+
+async function runStep(step: Step, o: RunOptions): Promise<void> {
+  const [log, startMs] = [o.results.nextLogOf(step.name), performance.now()];
+  const failure = await failureOf(step, log, o);
+  if (o.stop.aborted || !o.isSameCode()) return;
+  const seconds = Math.round((performance.now() - startMs) / 1_000);
+  o.results.record(step.name, failure === undefined, seconds);
+  if (failure === undefined) o.say(`  ${step.name} passed in ${seconds} s`);
+  else o.say(`  ${step.name} FAILED (${failure}). Read ${log}, or repeat it:\n    ${commandLine(step)}`);
+}
+
+/** Returns `undefined` if the step has passed. Either way, all processes that it started have ended. */
+async function failureOf(step: Step, log: string, o: RunOptions): Promise<string | undefined> {
+  const [program, ...words] = step.command;
+  // Worlds make sockets below this folder, and a socket's path must be short.
+  const home = mkdtempSync(join(tmpdir(), 'bm'));
+  const output = openSync(log, 'w');
+  const late = AbortSignal.timeout(o.stepMsMax);
+  const child = spawn(program, words, {
+    cwd: o.root,
+    env: { ...process.env, ...step.env, TMPDIR: home },
+    stdio: ['ignore', output, output],
+    signal: AbortSignal.any([o.stop, late]),
+    // Ctrl-C must not reach the step first, or its early end could count as a result.
+    detached: true,
+  });
+  try {
+    const [code, signal] = await once(child, 'exit');
+    return code === 0 ? undefined : (signal ?? `exit code ${code}`);
+  } catch (error) {
+    return late.aborted ? 'it took too long' : String(error);
+  } finally {
+    closeSync(output);
+    await endLeft(home);
+    rmSync(home, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,94 @@
+// Lists the steps of `npm run release` and `npm run nightly`. A stopped run repeats its last step, so steps are short.
+import { NEMESES } from '../../src/chaos/schedule.ts';
+import { plantedFaults } from '../planted/all.ts';
+
+export interface Step {
+  /** It names the step's log, and `--only` matches its beginning. */
+  readonly name: string;
+  readonly command: readonly [program: string, ...words: string[]];
+  readonly env?: Readonly<Record<string, string>>;
+  /** Two such steps run side by side. Each other step has the machine to itself. */
+  readonly usesOneCore?: boolean;
+}
+
+/** Each commit gets a range of this many seeds. */
+export const SEEDS_IN_RANGE = 10_000;
+const TEST_PARTS = 12;
+const PLANTED_IN_STEP = 40;
+const NEMESES_IN_STEP = 8;
+const LOOT = '--world examples/loot.ts --shards 3';
+const QUEST = '--world examples/quest/world.ts --shards 2';
+
+/** `scale` multiplies the seeds and the length of the drills. It's 1 for a release, and 10 at most. */
+export function stepsFrom(seed: number, scale: number): readonly Step[] {
+  const names = plantedFaults.map(({ name }) => name);
+  return [
+    npm('tests-checks', 'test -- --nightly --checks'),
+    npm('tests-pure', 'test -- --nightly --unit'),
+    ...numbered(TEST_PARTS, (at) => npm('tests', `test -- --nightly --processes --part ${at + 1}/${TEST_PARTS}`)),
+    ...inGroups(names, PLANTED_IN_STEP, (some) => npm('planted', `run sim -- --planted ${some.join(' ')}`)),
+    ...seedSteps(seed, scale),
+    ...drillSteps(seed / SEEDS_IN_RANGE, scale),
+  ];
+}
+
+function seedSteps(seed: number, scale: number): readonly Step[] {
+  const played = (name: string, steps: number, seeds: number, words: string): Step[] =>
+    numbered(steps * scale, (at) =>
+      npm(name, `run bluemarble -- ${words} --seeds ${seeds} --from ${seed + at * seeds}`),
+    );
+  const tested = (name: string, variable: string, seeds: number): Step[] =>
+    numbered(2 * scale, (at) => ({
+      ...npm(name, `test -- ${name}/seeds`),
+      env: { [variable]: `${seed + at * seeds}-${seed + (at + 1) * seeds - 1}` },
+      usesOneCore: true,
+    }));
+  return [
+    npm('fuzz', `run fuzz -- --from ${seed}`),
+    ...tested('every-part', 'PART_SEEDS', 30),
+    ...tested('backup', 'BACKUP_SEEDS', 50),
+    ...tested('zones', 'ZONE_SEEDS', 500),
+    ...played('sim', 4, 125, 'sim'),
+    ...played('sim-small', 1, 250, 'sim --topology small'),
+    ...played('sim-loot', 1, 20, `sim ${LOOT}`),
+    ...played('sim-quest', 1, 20, `sim ${QUEST}`),
+    ...played('twin-loot', 1, 20, 'test --twin --world examples/loot.ts'),
+    ...played('twin-quest', 1, 20, 'test --twin --world examples/quest/world.ts'),
+    ...played('twin-homestead', 1, 20, 'test --twin --world examples/homestead/world.ts'),
+  ];
+}
+
+function drillSteps(seed: number, scale: number): readonly Step[] {
+  const chaos = (name: string, seconds: number, words: string): Step =>
+    npm(`chaos-${name}`, `run bluemarble -- chaos --seed ${seed} --for ${seconds * scale}s ${words}`);
+  return [
+    ...inGroups(NEMESES, NEMESES_IN_STEP, (some) => chaos('each', 30, `--each --nemesis ${some.join()}`)),
+    chaos('all', 60, ''),
+    chaos('small', 40, '--topology small'),
+    chaos('fight', 60, '--fight'),
+    chaos('loot', 40, LOOT),
+    chaos('quest', 40, QUEST),
+    chaos('grow', 90, '--grow'),
+    chaos('grow-quest', 90, `--grow ${QUEST}`),
+    npm('csharp-faults', `run bench -- csharp ${scale} faults`),
+    npm('failover', 'run bench -- failover 1 kill'),
+  ];
+}
+
+function npm(name: string, words: string): Step {
+  return { name, command: ['npm', ...words.trim().split(' ')] };
+}
+
+function numbered(count: number, make: (at: number) => Step): Step[] {
+  const steps = Array.from({ length: count }, (_, at) => make(at));
+  return steps.map((step, at) => ({ ...step, name: `${step.name}-${String(at + 1).padStart(2, '0')}` }));
+}
+
+function inGroups(names: readonly string[], size: number, make: (some: readonly string[]) => Step): Step[] {
+  return numbered(Math.ceil(names.length / size), (at) => make(names.slice(at * size, (at + 1) * size)));
+}
+
+/** Returns the step as a line for a shell. */
+export function commandLine({ env = {}, command }: Step): string {
+  return [...Object.entries(env).map((pair) => pair.join('=')), ...command].join(' ');
+}
