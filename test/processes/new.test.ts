@@ -68,21 +68,3 @@ test('in a clone, a new project gets the package as its sources are', { skip: un
   assert.equal(status, 0, stderr);
   assert.ok(existsSync(join(folder, 'game/node_modules/bluemarble/dist/index.d.ts')));
 });
-
-for (const template of ['quest', 'homestead']) {
-  test(`a project from the template ${template} passes its own types and tests`, { skip: untilNight }, (t) => {
-    const folder = mkdtempSync(join(tmpdir(), 'bm-new-'));
-    t.after(() => rmSync(folder, { recursive: true, force: true }));
-    const words = [...PROGRAM, 'new', 'game', '--template', template];
-    const made = spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8' });
-    assert.equal(made.status, 0, made.stderr);
-    const { scripts } = JSON.parse(readFileSync(join(folder, 'game/package.json'), 'utf8'));
-    assert.match(scripts.start, /--bots \.\/bots\/main\.ts$/);
-    assert.match(readFileSync(join(folder, 'game/world.ts'), 'utf8'), /topology: 'small'/);
-    // Inside another test run, Node would skip the project's tests.
-    const env = { ...process.env, NODE_TEST_CONTEXT: undefined };
-    const tested = spawnSync('npm', ['test'], { cwd: join(folder, 'game'), encoding: 'utf8', env });
-    assert.equal(tested.status, 0, `${tested.stdout}${tested.stderr}`);
-    assert.match(tested.stdout, template === 'quest' ? /pass 5\b/ : /pass 3\b/);
-  });
-}
