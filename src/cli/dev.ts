@@ -11,7 +11,7 @@ import type { PastTime } from '../host/past-time.ts';
 import { EXIT_HELP, folder, pastTime, PORT, wholeNumber } from './options.ts';
 import { DATA_FOLDER, DEV_FOLDER } from './running-dev.ts';
 import { version } from './version.ts';
-import { besidePage } from './world-commands.ts';
+import { besidePage } from './beside-page.ts';
 
 const PORT_MIN = 1_024;
 const PORT_MAX = 65_435;

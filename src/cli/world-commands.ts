@@ -2,15 +2,13 @@
 import { existsSync, statSync } from 'node:fs';
 import { type Command, Option } from 'commander';
 import { bucketAddress } from '../adapters/buckets/address.ts';
-import type { GamePage } from '../adapters/node/http/game-page.ts';
 import { StartError } from '../adapters/node/start-error.ts';
 import { openTerminal } from '../adapters/node/terminal.ts';
 import type { JoinOptions } from '../host/growth/join-world.ts';
 import type { PastTime } from '../host/past-time.ts';
-import type { ServePage } from '../host/up.ts';
 import type { AddNodes } from '../services/changes/added-nodes.ts';
+import { besidePage, type PageOptions } from './beside-page.ts';
 import { enginesOf } from './engines.ts';
-import { gatewaysOf } from './feature-commands.ts';
 import { replayCommand } from './replay-command.ts';
 import {
   type AskOptions,
@@ -23,7 +21,6 @@ import {
   type NodeAtHost,
   nodeAtHost,
   pastTime,
-  PORT,
   SHARDS_MAX,
   sizeOrAll,
   wholeNumber,
@@ -38,14 +35,11 @@ export const SEED_MAX = 1_000_000;
 export const BASE_PORT_MAX = 65_435;
 export const PORT_MAX = 65_535;
 const PORT_MIN = 1_024;
-/** Below the first port of the world. */
-const PAGE_BELOW_WORLD = 10;
 
-interface UpOptions extends AskOptions {
+interface UpOptions extends AskOptions, PageOptions {
   readonly players: number;
   readonly seed: number;
   readonly port?: number;
-  readonly page?: string;
   readonly bots?: string;
   readonly backup?: string;
   readonly at?: PastTime;
@@ -102,6 +96,7 @@ export function upCommand(program: Command, script: string): void {
     .summary('start a world')
     .description('Starts a new world, or the one in the folder, and shows its state until Ctrl-C.')
     .option('--page <folder>', "serve your game's web page from this folder, on --port minus 10", folder)
+    .option('--kill-button', "with --page: let the page kill a region's primary, to show a failover")
     .option('--bots <file>', 'run this program of yours while the world runs, as `bluemarble run` does', folder)
     .option('--players <n>', 'simulated players who walk and trade', wholeNumber(0, PLAYERS_MAX), 0)
     .option('--for <span>', 'stop after this time and print a report: 30s, 5m', duration)
@@ -180,6 +175,7 @@ async function start(options: UpOptions, script: string): Promise<void> {
   // A node would say so, and again at each start.
   proxiesAt(trustProxy ?? []);
   if (bots !== undefined && !existsSync(bots)) throw new StartError(`There is no file ${bots}. Correct --bots.`);
+  if (options.killButton && options.page === undefined) throw new StartError('--kill-button needs a page. Add --page.');
   checkBackupOptions(options);
   if (isDryRun) {
     process.exitCode = await dryRun(settings, ports);
@@ -268,25 +264,6 @@ function gatewayOf({ gateway, site, url, playersMax }: UpOptions): AddNodes | un
   return { kind: 'add-nodes', nodes: [gateway.name], role: 'gateway', joins: [], ...place, ...settings };
 }
 
-/** Gives `run` a function that serves the game's page, and closes the page when the run ends. */
-export async function besidePage(
-  { page, data }: Pick<UpOptions, 'page' | 'data'>,
-  run: (servePage?: ServePage) => Promise<number>,
-): Promise<number> {
-  if (page === undefined) return run();
-  const { openGamePage } = await import('../adapters/node/http/game-page.ts');
-  let served: GamePage | undefined;
-  try {
-    return await run(async (basePort = PORT) => {
-      const port = basePort - PAGE_BELOW_WORLD;
-      served = await openGamePage({ folder: page, port, gateways: () => gatewaysOf(data) });
-      return served.address;
-    });
-  } finally {
-    await served?.close();
-  }
-}
-
 export function statusCommand(program: Command): void {
   withJson(withData(program.command('status')), 'print one line of JSON')
     .summary('show whether all is well')
@@ -321,6 +298,7 @@ export function pageCommands(program: Command): void {
   withJson(withData(program.command('dashboard')), 'print one line of JSON')
     .summary('print the URL of the dashboard')
     .description("Prints the URL of the dashboard. It contains the operator's key, so don't share it.")
+    .option('--game', "print the URL of your game's page instead, with the key of --kill-button", false)
     .addHelpText(
       'after',
       `
@@ -331,6 +309,8 @@ Examples:
   xdg-open "$(bluemarble dashboard)"
 ${EXIT_HELP}`,
     )
-    .action((options: AskOptions) => askWorld({ kind: 'page' }, options));
+    .action((options: AskOptions & { game: boolean }) =>
+      askWorld({ kind: options.game ? 'game-page' : 'page' }, options),
+    );
   replayCommand(program, wholeNumber(PORT_MIN, PORT_MAX));
 }

@@ -41,7 +41,7 @@ const MOVE_MS_MAX = 60_000;
 export type Question =
   | { readonly kind: 'status' }
   /** Where the world is seen in a browser. */
-  | { readonly kind: 'page' }
+  | { readonly kind: 'page' | 'game-page' }
   | { readonly kind: NodeAction; readonly nodes: readonly string[] }
   /** `sides` as `partition.ts` reads them. */
   | { readonly kind: 'partition'; readonly sides: string; readonly fault: LinkFault }
@@ -98,6 +98,7 @@ export interface Operated extends SagaSources {
   hasStock?(feature: string): boolean;
   /** Absent where the world has none, as in a drill. */
   readonly pageAddress?: string | undefined;
+  readonly gameAddress?: string | undefined;
   /** Absent in a world on one machine. */
   readonly machines?: Pick<Machines, 'notifyAll' | 'apiLevel'> | undefined;
   /** Whether the last node has been upgraded to 0.3.0. */
@@ -131,6 +132,7 @@ const ANSWERS: ReadonlyMap<string, Answering<Operated>> = new Map(
       apiLevel: Math.max(machines?.apiLevel ?? NEWEST_API_LEVEL, isRevised?.() === true ? NAMED_API_LEVEL : 0),
     }),
     page,
+    'game-page': gamePage,
     heal,
     partition,
     checkpoint,
@@ -211,6 +213,11 @@ async function act(nodeControl: NodeControl, action: NodeAction): Promise<Deed> 
 function page({ pageAddress: address }: Operated): Answer {
   if (address !== undefined) return { kind: 'page', address };
   return refused('This world has no dashboard. The terminal in which it was started says why.');
+}
+
+function gamePage({ gameAddress: address }: Operated): Answer {
+  if (address !== undefined) return { kind: 'page', address };
+  return refused("This world doesn't serve a game's page. Start it with --page FOLDER.");
 }
 
 /** Asked of everybody who holds copies and runs: each saves what it holds, durably when this answers. */

@@ -242,6 +242,7 @@ export class Run {
         nodeControl: (name) => this.#nodeControl(name),
         network: this.#network,
         pageAddress: this.#page?.operatorAddress,
+        gameAddress: this.#options.gameAddress,
         machines: this.#apart?.machines,
         isRevised: () => isRevised(watch),
         changeable: this.#changeable(watch),
@@ -427,7 +428,7 @@ export class Run {
     if (this.#stops.isStopping) return void (await this.#drainGateway(early));
     const readyAtMs = clock.monotonicMs();
     const startMs = readyAtMs - this.#startedAtMs;
-    this.#show.ready(formatDuration(startMs));
+    this.#show.ready(this.#world.folder, formatDuration(startMs));
     await this.#openPage();
     if (this.#options.forMs === undefined) this.#show.event('Ctrl-C stops the world');
     const watch = this.#watch ?? this.#openEyes();

@@ -1,21 +1,18 @@
 // The page of the example game, played in a real browser by real clicks, beside its bots and on real servers.
 //
-// `QUEST_PICTURES=folder` saves a picture of each stage there. `town.png` is the README's `docs/build/quest.png`.
+// Its picture `town.png` is the README's `docs/build/quest.png`.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import test from 'node:test';
 import type { Page } from 'playwright-core';
 import { openGamePage } from '../../src/adapters/node/http/game-page.ts';
-import { openBrowser, openWindow, withoutBrowser } from '../support/browser.ts';
+import { withoutBrowser } from '../support/browser.ts';
 import { untilNight } from '../support/nightly.ts';
 import { urlOf } from '../support/players.ts';
+import { GAME, openGame, picture, press, sees } from '../support/quest-page.ts';
 import { allUp, order, until, type Up, upSmall } from '../support/real-world.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-const GAME = join(import.meta.dirname, '../../examples/quest');
-const PICTURES = process.env['QUEST_PICTURES'];
-/** The processor paints each frame, so the browser gets only a few a second. */
-const FEW_FRAMES = 'window.requestAnimationFrame = (draw) => setTimeout(() => draw(performance.now()), 120)';
 /** Finds the green of a slime east of the hero, in the window's pixels. */
 const FIND_SLIME = `(() => {
   const { width, height, clientWidth } = art;
@@ -25,15 +22,7 @@ const FIND_SLIME = `(() => {
   return found < 0 ? null : [found % width, Math.floor(found / width)].map((each) => (each * clientWidth) / width);
 })()`;
 
-const press = (page: Page, name: string | RegExp): Promise<void> =>
-  page.getByRole('button', { name, exact: true }).first().click();
-const sees = (page: Page, id: string, text: string | RegExp): Promise<void> =>
-  page.locator(`#${id}`, { hasText: text }).waitFor();
 const textOf = (page: Page, id: string): Promise<string> => page.locator(`#${id}`).innerText();
-
-async function picture(page: Page, name: string): Promise<void> {
-  if (PICTURES !== undefined) await page.screenshot({ path: join(PICTURES, `${name}.png`) });
-}
 
 /** Presses the hint's button again and again, and drinks when the hero is weak, until `isDone`. */
 async function followHints(page: Page, goal: string, isDone: () => Promise<boolean>): Promise<void> {
@@ -135,10 +124,7 @@ test(
     await until(world, allUp);
     const served = await openGamePage({ folder: join(GAME, 'page'), port: 0, gateways: () => urlOf(basePort + 4) });
     t.after(() => served.close());
-    const { page, errors } = await openWindow(await openBrowser(t), 'about:blank');
-    await page.addInitScript(FEW_FRAMES);
-    await page.setViewportSize({ width: 1280, height: 720 });
-    await page.goto(served.address);
+    const { page, errors } = await openGame(t, served.address);
     await picture(page, 'title');
     await press(page, 'Play');
     await sees(page, 'area', 'Hearthwick');

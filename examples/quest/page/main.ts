@@ -7,11 +7,12 @@ import { showBag } from './panels/bag.ts';
 import { showChat } from './panels/chat.ts';
 import { part, partOf } from './panels/elements.ts';
 import { showHint } from './panels/hint.ts';
+import { showKillButton } from './panels/kill-button.ts';
 import { showLadder } from './panels/ladder.ts';
 import { showParty } from './panels/party.ts';
 import { showSignposts } from './panels/signposts.ts';
 import { showSmallMap } from './panels/small-map.ts';
-import { enterGame } from './panels/title.ts';
+import { enterGame, sayRetrying } from './panels/title.ts';
 import { showVendor } from './panels/vendor.ts';
 import { drawOthersVitals, showVitals } from './panels/vitals.ts';
 import { showWindows } from './panels/windows.ts';
@@ -20,6 +21,7 @@ import { Game } from './play/game.ts';
 import { Orders } from './play/orders.ts';
 import { sentenceFor } from './play/sentences.ts';
 import { Sight } from './play/sight.ts';
+import { untilDecided } from './play/until-decided.ts';
 import { backdrop } from './view/backdrop.ts';
 import { Stage } from './view/stage.ts';
 
@@ -51,9 +53,10 @@ const followers = [
 ];
 
 // The world remembers where the hero stood, even in a dungeon.
-const entered = await game.me.position.enter();
+const entered = await untilDecided(() => game.me.position.enter(), sayRetrying);
 if (entered.kind === 'done') {
   const steering = listen(game, orders, stage);
+  showKillButton(entered.value.region);
   part('title').hidden = true;
   part('interface').hidden = false;
   drawFrame = (elapsedMs) => {
@@ -64,5 +67,6 @@ if (entered.kind === 'done') {
   };
 } else {
   part('title-status').textContent = sentenceFor(entered);
+  part('play').removeAttribute('disabled');
   part('play').addEventListener('click', () => location.reload());
 }

@@ -6,6 +6,7 @@
 import type { Terminal } from '../../adapters/node/terminal.ts';
 import { formatDuration } from '../duration.ts';
 import { fit, paintLine, piece, printResult } from '../lines.ts';
+import { toType } from '../refusals.ts';
 import { describeReport, type Report } from './report.ts';
 import { renderPlain, renderScreen } from './screen.ts';
 import type { NodeFacts, WorldView } from './view.ts';
@@ -25,7 +26,7 @@ export interface ShowOptions {
   /** How long the world runs once it's ready. `undefined` means until somebody stops it. */
   readonly forMs: number | undefined;
   readonly isJson: boolean;
-  /** The URL of the studio's game page, if it's served beside the world. */
+  /** The URL of the studio's game page, if it's served beside the world. The key of `--kill-button` follows a `#`. */
   readonly gameAddress?: string | undefined;
 }
 
@@ -56,9 +57,14 @@ export class Show {
   }
 
   /** Reports that players can connect. The game's address only appears now, because its page needs a running world. */
-  ready(after: string): void {
+  ready(folder: string, after: string): void {
     this.progress(`ready in ${after}`);
-    if (this.#gameAddress !== undefined) this.progress(`The page of your game: ${this.#gameAddress}`);
+    if (this.#gameAddress === undefined) return;
+    // Others may read redirected output, so only a terminal gets the key.
+    const [address, key] = this.#isLive ? [this.#gameAddress] : this.#gameAddress.split('#');
+    this.progress(`The page of your game: ${address}`);
+    if (key !== undefined)
+      this.progress(`${toType('dashboard --game', folder)} prints the address with the kill button.`);
   }
 
   /** Shows an event to the operator immediately. */

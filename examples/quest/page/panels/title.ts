@@ -4,6 +4,7 @@ import type world from '../../world.ts';
 import { pick } from '../art/noise.ts';
 import type { Me } from '../play/game.ts';
 import { sentenceFor } from '../play/sentences.ts';
+import { untilDecided } from '../play/until-decided.ts';
 import { part, partOf } from './elements.ts';
 
 const BEGINNINGS = ['Ar', 'Bel', 'Cal', 'Dor', 'El', 'Fen', 'Gal', 'Ivo', 'Lor', 'Mar', 'Ros', 'Tam', 'Wil'] as const;
@@ -18,10 +19,11 @@ export function enterGame(): Promise<Me> {
   const { promise, resolve } = Promise.withResolvers<Me>();
   const submit = async () => {
     play.disabled = true;
+    part('title-status').textContent = 'Logging in …';
     const entered = await logIn(input.value.trim());
+    if (typeof entered !== 'string') return resolve(entered);
     play.disabled = false;
-    if (typeof entered === 'string') part('title-status').textContent = entered;
-    else resolve(entered);
+    part('title-status').textContent = entered;
   };
   form.addEventListener('submit', (event) => {
     event.preventDefault();
@@ -32,16 +34,21 @@ export function enterGame(): Promise<Me> {
   return promise;
 }
 
+export function sayRetrying(): void {
+  part('title-status').textContent = 'The world is slow to answer. Trying again …';
+}
+
 /** Returns the player, or a sentence that says what went wrong. */
 async function logIn(heroName: string): Promise<Me | string> {
   // The account has a password, because guests can't use the auction.
   const name = remembered('quest.account', `hero-${crypto.randomUUID().slice(0, 13)}`);
   const password = remembered('quest.password', crypto.randomUUID());
   const inLine = (place: number) => (part('title-status').textContent = `You are number ${place} in line.`);
-  const entered = await connect<typeof world>().enter({ name, password }, { inLine }).outcome();
+  const enter = () => connect<typeof world>().enter({ name, password }, { inLine }).outcome();
+  const entered = await untilDecided(enter, sayRetrying);
   if (entered.kind !== 'done') return sentenceFor(entered);
   const me = entered.value;
-  const claimed = await me.names.claim({ name: heroName });
+  const claimed = await untilDecided(() => me.names.claim({ name: heroName }), sayRetrying);
   if (claimed.kind === 'done' || (claimed.kind === 'rejected' && claimed.reason === 'has-a-name')) {
     localStorage.setItem('quest.hero', heroName);
     return me;

@@ -2,6 +2,7 @@
 //
 // `bluemarble up --page` opens it, on a loopback port. It reads each file when the browser asks for it, so a saved file is
 // there after a reload. It serves the folder of the page and the client of this package: never the rules of the world.
+import { randomBytes } from 'node:crypto';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stripTypeScriptTypes } from 'node:module';
@@ -10,12 +11,15 @@ import { fileURLToPath } from 'node:url';
 
 import { http } from './listen.ts';
 import { isFromHere, listenSomewhere } from './page-server.ts';
+import { isSameToken } from '../keys/world-key.ts';
 import { StartError } from '../start-error.ts';
 
 /** The build leaves the client here, in a clone and in the package alike. */
 const BUILT: string = fileURLToPath(new URL('../../../../dist/', import.meta.url));
 const BUILT_PATH = /^\/(?:client\/index|parts\/client-[\w-]+)\.js$/;
 const CLIENT_PREFIX = '/bluemarble';
+const KILL_PREFIX = `${CLIENT_PREFIX}/kill/`;
+const KEY_BYTES = 16;
 const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const CONNECTIONS_MAX = 256;
 const REQUEST_MS_MAX = 10_000;
@@ -33,12 +37,19 @@ const TYPES: Readonly<Record<string, string>> = {
   '.wasm': 'application/wasm',
 };
 
+export type KillAnswer =
+  /** `successor` is absent if no other node took the region in time. */
+  | { readonly kind: 'killed'; readonly node: string; readonly successor: string | undefined }
+  | { readonly kind: 'refused'; readonly sentence: string };
+
 export interface GamePageOptions {
   readonly folder: string;
   /** Where it is taken, the system chooses another. */
   readonly port: number;
   /** The addresses that `connect()` tries on this page; separated by commas. Empty while there is no world. */
   gateways(): string;
+  /** With this, `POST /bluemarble/kill/REGION` works for callers who have the key in the page's address. */
+  readonly killButton?: { press(region: string): Promise<KillAnswer> } | undefined;
 }
 
 export interface GamePage {
@@ -57,16 +68,20 @@ export async function openGamePage(options: GamePageOptions): Promise<GamePage> 
   if (fileIn(options.folder, '/index.html') === undefined) {
     throw new StartError(`There is no index.html in ${options.folder}: name the folder of your page with --page.`);
   }
+  const key = randomBytes(KEY_BYTES).toString('hex');
   const server = http.createServer(
     { requestTimeout: REQUEST_MS_MAX, headersTimeout: REQUEST_MS_MAX },
     (request, response) => {
-      send(request, response, answer(request, options));
+      void answer(request, options, key)
+        // An editor or a build can remove a file while it's being read.
+        .catch(() => refusal(500, 'This request failed on the server. Reload the page.'))
+        .then((reply) => send(request, response, reply));
     },
   );
   server.maxConnections = CONNECTIONS_MAX;
   const port = await listenSomewhere(server, options.port);
   return {
-    address: `http://127.0.0.1:${port}/`,
+    address: `http://127.0.0.1:${port}/${options.killButton === undefined ? '' : `#${key}`}`,
     async close() {
       const ended = Promise.withResolvers<void>();
       server.close(() => ended.resolve());
@@ -76,11 +91,20 @@ export async function openGamePage(options: GamePageOptions): Promise<GamePage> 
   };
 }
 
-function answer(request: IncomingMessage, { folder, gateways }: GamePageOptions): Reply {
+async function answer(request: IncomingMessage, options: GamePageOptions, key: string): Promise<Reply> {
   if (!isFromHere(request)) return refusal(403, 'Open this page by the address that `bluemarble up` prints.');
-  if (request.method !== 'GET' && request.method !== 'HEAD') return refusal(405, 'This page takes only GET and HEAD.');
   const path = pathOf(request.url ?? '/');
   if (path === undefined) return refusal(400, 'This address is damaged.');
+  if (request.method === 'GET' || request.method === 'HEAD') return fileAt(path, options);
+  if (request.method !== 'POST' || options.killButton === undefined || !path.startsWith(KILL_PREFIX))
+    return refusal(405, 'This page takes only GET and HEAD.');
+  if (!isSameToken(request.headers.authorization, key))
+    return refusal(403, 'This page lacks the current key. Open the address that `bluemarble up` has printed.');
+  const killed = await options.killButton.press(path.slice(KILL_PREFIX.length));
+  return { code: 200, type: 'application/json', body: JSON.stringify(killed) };
+}
+
+function fileAt(path: string, { folder, gateways }: GamePageOptions): Reply {
   const built = path.startsWith(`${CLIENT_PREFIX}/`) ? path.slice(CLIENT_PREFIX.length) : undefined;
   if (built !== undefined && BUILT_PATH.test(built))
     return { code: 200, type: SCRIPT, body: readFileSync(join(BUILT, built)) };
