@@ -71,3 +71,14 @@ test('a gift with stacks is refused at once in a world without a catalogue', asy
   assert.deepEqual([code, await world.valueOf('gifts.sent', null)], [2, []]);
   assert.match(err, /only a world with a catalogue has stacks/);
 });
+
+test("a repeat names another person's waiting call, and asks for no second confirmation", async (t) => {
+  const world = await StaffedWorld.open(t);
+  await world.enter();
+  const send = () => world.run((options, ports) => sendGift(request, options, ports));
+  const { gift, staffCall } = sentIn(await send());
+  const others = await world.ask('gifts.open', { gift, players: 1, text: 'sorry', gold: 100, items: [], days: 30 });
+  await world.valueOf('staff.decline', { staffCall });
+  assert.equal(sentIn(await send()).staffCall, others.staffCall);
+  assert.equal((await world.valueOf<unknown[]>('staff.waiting', { after: 0 })).length, 1);
+});

@@ -19,8 +19,8 @@ export interface Addressed {
   readonly gift: number;
   readonly players: number;
   readonly isOpen: boolean;
-  /** An earlier run has asked a second person, so the gift keeps the receivers of that run. */
-  readonly isWaiting: boolean;
+  /** An earlier run has asked a second person with this staff call, so the gift keeps the receivers of that run. */
+  readonly waiting?: number;
 }
 
 interface WaitingCall {
@@ -45,14 +45,14 @@ export async function addressGift(
     const answer = await callOrReport(world, order, ports, (reason) =>
       reason === 'too-many-gifts' ? TOO_MANY : undefined,
     );
-    return answer && { ...(answer.value as Omit<Addressed, 'isWaiting'>), isWaiting: false };
+    return answer?.value as Addressed | undefined;
   };
   // A call without receivers finds an earlier run's gift, and adds nobody to it.
   let addressed = await add([]);
   if (addressed?.isOpen === false && addressed.players > 0) {
-    const isWaiting = await waitsForSecond(addressed.gift, world, ports);
-    if (isWaiting === undefined) return undefined;
-    if (isWaiting) return { ...addressed, isWaiting };
+    const waiting = await waitingCallOf(addressed.gift, world, ports);
+    if (waiting === undefined) return undefined;
+    if (waiting !== null) return { ...addressed, waiting };
   }
   for (let first = 0; first < parts.length && addressed?.isOpen === false; first += PARTS_MAX) {
     addressed = await add(parts.slice(first, first + PARTS_MAX));
@@ -84,26 +84,28 @@ async function formerGift(
     const preview = await callOrReport(world, { call: 'gifts.address', args, why, isPreview: true }, ports);
     if (preview === undefined) return undefined;
     const { outcome } = preview.value as Preview;
-    const found = outcome.kind === 'done' ? (outcome.value as Omit<Addressed, 'isWaiting'>) : undefined;
+    const found = outcome.kind === 'done' ? (outcome.value as Addressed) : undefined;
     if (found === undefined || found.players === 0) continue;
-    if (found.isOpen) return { ...found, isWaiting: false };
-    const isWaiting = await waitsForSecond(found.gift, world, ports);
-    if (isWaiting === undefined) return undefined;
-    if (isWaiting) return { ...found, isWaiting };
+    if (found.isOpen) return found;
+    const waiting = await waitingCallOf(found.gift, world, ports);
+    if (waiting === undefined) return undefined;
+    if (waiting !== null) return { ...found, waiting };
   }
   return null;
 }
 
-async function waitsForSecond(gift: number, world: World, ports: CommandPorts): Promise<boolean | undefined> {
+/** Returns the staff call that would open the gift, or `null` if none waits. */
+async function waitingCallOf(gift: number, world: World, ports: CommandPorts): Promise<number | null | undefined> {
   // Long arguments are shown in another order, and cut off.
   const field = new RegExp(`[{,]"gift":${gift}[,}]`);
   for (let after = 0; ;) {
     const page = await callOrReport(world, { call: 'staff.waiting', args: { after } }, ports);
     if (page === undefined) return undefined;
     const calls = page.value as readonly WaitingCall[];
-    if (calls.some(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs))) return true;
+    const found = calls.find(({ call, shownArgs }) => call === 'gifts.open' && field.test(shownArgs));
+    if (found !== undefined) return found.staffCall;
     const last = calls.at(-1);
-    if (last === undefined) return false;
+    if (last === undefined) return null;
     after = last.staffCall;
   }
 }

@@ -80,7 +80,7 @@ interface Opening {
 }
 
 async function openGift(
-  { gift, players, isOpen, isWaiting }: Addressed,
+  { gift, players, isOpen, waiting }: Addressed,
   { content, why, receivers, isJson }: Opening,
   world: World,
   { terminal, clock }: CommandPorts,
@@ -100,8 +100,10 @@ async function openGift(
     why,
     id: `gift-${gift}`,
   };
-  if (!isWaiting && (await withdrawIfUnfit(order, { gift, content }, world, { terminal, clock }))) return EXIT_USAGE;
-  const outcome = await callAsOperator(world, order, clock);
+  if (!waiting && (await withdrawIfUnfit(order, { gift, content }, world, { terminal, clock }))) return EXIT_USAGE;
+  const outcome = waiting
+    ? ({ kind: 'waiting', staffCall: waiting } as const)
+    : await callAsOperator(world, order, clock);
   if (outcome.kind === 'rejected' && ENDED.includes(outcome.reason)) {
     terminal.note(
       `The request for gift ${gift} was declined or dropped, so nobody got it. To ask again, run \`bluemarble gift --withdraw ${gift} --why …\`, and then repeat this command.\n`,
@@ -123,7 +125,7 @@ async function openGift(
       : `Players don't see it before another person runs \`bluemarble confirm ${outcome.staffCall}\`.`;
   printResult(terminal, isJson, { gift, players, staffCall: outcome.staffCall, isOpen: outcome.kind === 'done' }, [
     words,
-    ...(isWaiting ? ['An earlier run began this gift. It keeps the players of that run.'] : []),
+    ...(waiting ? ['An earlier run began this gift. It keeps the players of that run.'] : []),
     ...cost,
     next,
   ]);
