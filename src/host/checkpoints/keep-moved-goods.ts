@@ -62,8 +62,9 @@ export function keepMovedGoods(
   if (exchanges.hasOwn)
     risks.push(...handWritten(restored.parts(), newest.parts()), ...Array.from(rows.reloaded, reloadedFeature));
   // A publish may have added a stock feature that holds goods by now.
+  const restoredTables = tablesIn(restored.parts());
   const lacksStock = [...tablesIn(newest.parts())].some(
-    ([name, { part }]) => !isOwnFeature(part.feature) && !tablesIn(restored.parts()).has(name),
+    ([name, { part }]) => !isOwnFeature(part.feature) && !restoredTables.has(name),
   );
   for (const stop of renames.stops) risks.push(...(takeRules(restored, stop, options) ?? []));
   risks.push(...renames.dropped().map(droppedOnTheWay));
@@ -170,7 +171,7 @@ function keepRows(old: PartTable | undefined, now: PartTable | undefined, keys: 
   if (old === undefined || now === undefined) return 'a publish has changed which tables exist';
   const [to, from] = [old.table as Table<AnyRow>, now.table as Table<AnyRow>];
   const [timers, laterTimers] = [old, now].map(({ part }) => part.feature.keeping?.timers(part.state));
-  // One entry may change only so many rows, and this is none.
+  // The undo log holds only one entry's rows, so each row is committed at once.
   const undoLog = old.part.feature.undoLog?.(old.part.state);
   const count = [...keys].filter((key) => JSON.stringify(to.get(key)) !== JSON.stringify(from.get(key))).length;
   for (const key of keys) {

@@ -99,8 +99,6 @@ export type Restored =
       readonly goesOnAt: number;
       /** The folders with the previous data, one for each copy that had any. */
       readonly aside: readonly string[];
-      /** An earlier restore had already gone to this point. */
-      readonly isRepeat?: boolean;
       readonly jobs: WaitingJobs;
       readonly stockEvents?: OneSided['stockEvents'];
       /** Machines with a release before 0.3.0 send neither of these. */
@@ -216,7 +214,6 @@ export function restoreRegion(
       stockEvents,
       kept,
       risks,
-      isRepeat: repeated !== undefined,
     } as const;
     return requests === undefined ? restored : { ...restored, requests };
   } finally {
@@ -255,6 +252,14 @@ function earlierRestore(
   return { target: { kind: 'sequence', sequence: last.goesOnAt }, restoredAt: last.goesOnAt, repeated: last };
 }
 
+/** A repeat only finishes an interrupted restore. It must not take back the play since a finished one. */
+function playedOn(region: string, { goesOnAt }: LastRestore): Refusal {
+  const sentence =
+    `${region} was already restored to that point, and has gone on since. So nothing was changed. ` +
+    `To take that later play back too, use --to ${goesOnAt}.`;
+  return { kind: 'refused', sentence, isBinding: true };
+}
+
 function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
   const { code, beyond } = wanted;
   const topology = withZoneFeatures(world.topology, code.features);
@@ -269,7 +274,8 @@ function findIn(world: World, region: string, wanted: RestoreOptions): Planned {
   const restored = create();
   const copies = copiesOf(world, plan).map(({ copy }) => lookInto(copy));
   let amended: Amended = { kept: {}, risks: [], needsConsent: false, replayed: undefined };
-  const { target, restoredAt } = earlierRestore(copiesOf(world, plan), wanted.target);
+  const { target, restoredAt, repeated } = earlierRestore(copiesOf(world, plan), wanted.target);
+  if (repeated && (endOfCopies(name, copies)?.last.index ?? 0) > repeated.goesOnAt) return playedOn(region, repeated);
   const found = findState(name, {
     restoredAt,
     copies,

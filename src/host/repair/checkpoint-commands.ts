@@ -134,9 +134,6 @@ function reportRestored(
   const json = { region, sequence, timeMs, goesOnAt, aside, jobs, requests, stockEvents, kept, risks };
   printResult(terminal, isJson, json, [
     `Restored ${region} to entry ${sequence} (${new Date(timeMs).toISOString()}). Its log continues at ${goesOnAt}.`,
-    ...(restored.isRepeat
-      ? [`${region} was already restored to that point. Any play since then has now gone back too.`]
-      : []),
     ...aside.map((before) => `The data from before is in ${before}.`),
     ...(rows === '' ? [] : [`These tables kept rows in their newest state, because other logs rely on them: ${rows}.`]),
     ...(risks.length === 0
@@ -257,7 +254,9 @@ async function restoreApart(
     const done = (await others.machines.askOne(best.host, question, FOLDER_MS_MAX)) as MachineAnswer | undefined;
     if (done?.kind !== 'restored') {
       return untouched(
-        done?.kind === 'refused' ? done.sentence : `${best.host} doesn't answer. ${region} is unchanged.`,
+        done?.kind === 'refused'
+          ? done.sentence
+          : `${best.host} doesn't answer, so ${region} may or may not be restored. Run the same command again.`,
       );
     }
     for (const { host } of hosts) {

@@ -2,11 +2,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { feature, t, table, world } from 'bluemarble';
-import { findRestorable, restoreRegion } from '../../../src/host/checkpoints/restoring.ts';
+import { openFolder } from '../../../src/adapters/node/files/disk.ts';
+import { endOfRegion, findRestorable, holdersOf, restoreRegion } from '../../../src/host/checkpoints/restoring.ts';
+import { COPY_SEGMENT_BYTES } from '../../../src/runtime/copy-journal.ts';
+import { Journal } from '../../../src/runtime/journal.ts';
 import { restorerOf } from '../../support/restored-region.ts';
 import { EU, StoredWorld } from '../../support/stored-world.ts';
 
-test('a restore can be repeated, and says that it has ended the other points', async (context) => {
+test('a restore can be repeated until the region goes on, and says that it has ended the other points', async (context) => {
   const field = feature('regional', { piles: table({ id: t.id, gold: t.int }) })
     .commands({ lay: ({ piles }) => piles.insert({ gold: 1 }).id })
     .queries({ count: ({ piles }) => piles.all().length });
@@ -17,9 +20,9 @@ test('a restore can be repeated, and says that it has ended the other points', a
   region.ask(7, 'field.lay');
   const { folder } = await restorerOf(context, game)(point);
   const to = (sequence: number) => ({ target: { kind: 'sequence', sequence }, code: game.code }) as const;
-  for (const isRepeat of [false, true, true]) {
+  for (let round = 0; round < 3; round++) {
     const done = restoreRegion(folder, 'eu', to(point));
-    assert.deepEqual(done.kind === 'restored' ? [done.sequence, done.isRepeat] : done, [point, isRepeat]);
+    assert.deepEqual(done.kind === 'restored' ? done.sequence : done, point);
   }
   const found = findRestorable(folder, 'eu', to(point));
   region.restore(found.kind === 'found' ? found.state : assert.fail(found.sentence));
@@ -28,4 +31,18 @@ test('a restore can be repeated, and says that it has ended the other points', a
     const vain = restoreRegion(folder, 'eu', to(other));
     assert.match(vain.kind === 'refused' ? vain.sentence : '', /An earlier restore ended all points before entry/);
   }
+
+  const { index, term, timeMs } = endOfRegion(folder, 'eu')?.last ?? assert.fail();
+  const { journal } = Journal.open(openFolder(`${folder}/${holdersOf(folder, 'eu')[0]}/regions/eu`), {
+    segmentBytes: COPY_SEGMENT_BYTES,
+  });
+  const data = game.entriesOf(EU).at(-1)?.command ?? assert.fail();
+  journal.stage(EU, { entries: [{ index: index + 1, term, timeMs, kind: 'command', data }] });
+  await new Promise<void>((resolve) => journal.flush(resolve));
+  journal.close();
+  assert.match(
+    JSON.stringify(restoreRegion(folder, 'eu', to(point))),
+    new RegExp(`nothing was changed.*--to ${index}`),
+  );
+  assert.equal(restoreRegion(folder, 'eu', to(index)).kind, 'restored');
 });
