@@ -15,6 +15,7 @@ import { mustBeNotice } from '../wire/peers/peer.ts';
 import type { RowEdit } from '../wire/personal.ts';
 import { AWAITS_REPLY } from '../wire/events/requests.ts';
 import { Blame } from './blame.ts';
+import { isRevised } from './revision.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { EntryChance } from './chance.ts';
 import type { Duties } from './duties.ts';
@@ -515,15 +516,19 @@ export class EntryWork {
       return sendable(replyOf(asked, applyCall(asked, command.call, args, context), step.index), context.here);
     const goods: GoodsAsked = { list, player, session, call: command.call, nowMs: step.timeMs };
     const isWatched = mayHaveToStay(goods);
-    const parts = this.#parts;
     // The command may be judged by its player's newest session. It may also open their holdings, and only owners are noted.
     this.#noteSession(session, context);
     const decision = isWatched
       ? this.#unlessTaken(goods, part, applyCall.bind(undefined, asked, command.call, args, context))
       : applyCall(asked, command.call, args, context);
     this.#noteSession(session, context);
-    if (command.call === OPEN_HOLDINGS && decision.kind === 'done') welcomeOwner(parts, player, context);
+    if (command.call === OPEN_HOLDINGS && decision.kind === 'done') this.#welcome(command, context);
     return sendable(replyOf(asked, decision, step.index), context.here);
+  }
+
+  #welcome(opening: NestedCommand, context: CommandContext): void {
+    if (isRevised(context.here)) this.effects.attribution.movedBy(opening, this.#moved());
+    welcomeOwner(this.#parts, opening.player, context);
   }
 
   #noteSession(session: number, context: CommandContext): void {

@@ -32,6 +32,11 @@ export class MoveAttribution {
     this.#share(TIME, moves);
   }
 
+  /** The moves so far belong to this command, and not to the rules that it's about to start. */
+  movedBy(command: NestedCommandHead, moves: number): void {
+    this.#share(moveSourceOf(command), moves);
+  }
+
   /** `name`: of a studio's event, which mostly names no command. */
   eventTaken(moves: number, name: string): void {
     const event = { ...EVENT, call: name };
