@@ -10,6 +10,7 @@ import { InvalidInputError } from '../base/errors.ts';
 import { checkedFields, checkedKey, isObject } from './json-checks.ts';
 import type { PersonalMarks } from './personal-marks.ts';
 import { list, nothing, nullable, object, type Schema, text } from './schema.ts';
+import type { RowTraffic } from './staff/row-traffic.ts';
 
 /** Calls of each log that no feature has: our own services make them. */
 export const FIND_PERSONAL = '$personal';
@@ -75,6 +76,8 @@ export interface PersonalPage {
   readonly next: PersonalPlace | null;
   /** The first page of the store lists all its features that have data of players. */
   readonly features?: readonly string[];
+  /** A log whose rows can move says which moves it has seen. */
+  readonly traffic?: RowTraffic | undefined;
 }
 
 const BYTES = '~bytes';

@@ -13,6 +13,7 @@ import { ELSEWHERE, SHARDS } from '../wire/economy/journeys.ts';
 import { FIND_PERSONAL } from '../wire/personal.ts';
 import { FIND_PLAYED } from '../wire/accounts/played.ts';
 import { PREVIEW } from '../wire/calls/preview.ts';
+import { trafficOf } from './rows/rows-under-way.ts';
 import { isOwnFeature } from './stock-mark.ts';
 import { AWAKE } from './duties.ts';
 import { needsBudget } from './budgeted-calls.ts';
@@ -109,7 +110,8 @@ export class FeatureReads {
     const parts = this.#o.parts();
     if (query.call === PREVIEW)
       return previewOf(query, { work, parts, scopes: this.#o.scopes().all, index: index + 1, timeMs });
-    if (query.call === FIND_PERSONAL) return personalReply(query, holdersIn(parts, this.#o.rules), index);
+    if (query.call === FIND_PERSONAL)
+      return personalReply(query, holdersIn(parts, this.#o.rules), index, zoneHooksOf(this.#o) && trafficOf(parts.all));
     if (query.call === FIND_ROWS) return searchReply(query, parts.all, index);
     if (query.call === FIND_PLAYED) return playedReply(query, holdersIn(parts, this.#o.rules), index);
     if (query.call === HELD_GOODS && query.player === 0)

@@ -3,8 +3,11 @@
 // It reads every log and the CRDT store page by page. So no log is blocked, and a million rows don't fill the memory.
 // The export includes what others wrote about the player, but not who reported them. The audit log adds transfers of
 // goods, and staff actions with their reasons. An export covers all characters of the player's account.
+import { done, type Outcome } from '../../base/errors.ts';
 import type { Clock } from '../../runtime/ports.ts';
+import { lookAt } from '../../services/outside/table-search.ts';
 import { STORE_NAME } from '../../services/topology/store-plan.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import type { StaffAnswer } from '../../wire/staff/outside-call.ts';
 import {
   FIND_PERSONAL,
@@ -13,6 +16,7 @@ import {
   type PersonalRow,
   STORE_AS_LOG,
 } from '../../wire/personal.ts';
+import type { LogRows } from '../../wire/staff/row-search.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE } from '../ask.ts';
 import { missingHistory } from '../audit/missing-history.ts';
 import { saidBefore, saidInArchive } from '../audit/said-before.ts';
@@ -23,7 +27,7 @@ import { wholeWorldIn } from './erasures.ts';
 import { askFolders, NO_REMOTE_ANSWERS, openOthers } from '../machines/far-world.ts';
 import { charactersInWorld, playerMeant } from './find-player.ts';
 import { purposeOf } from './purposes.ts';
-import { nameInRegion } from './same-rows.ts';
+import { FirstListings } from './same-rows.ts';
 import { shownTo } from '../audit/staff-history.ts';
 import type { World } from '../world-folder.ts';
 
@@ -148,30 +152,35 @@ async function printRows(
   print: (log: string, rows: readonly PersonalRow[]) => void,
 ): Promise<string | undefined> {
   const { groups, regions } = world.topology;
-  /** The log that first listed each row that can move between logs. */
-  const listed = new Map<string, string>();
-  const isNew = (log: string, row: PersonalRow): boolean => {
-    const name = nameInRegion(world.topology, log, row);
-    if (name !== undefined && !listed.has(name)) listed.set(name, log);
-    return name === undefined || listed.get(name) === log;
-  };
-  for (const { name: region } of [...groups, ...regions, { name: STORE_AS_LOG }]) {
+  const listings = new FirstListings(world.topology);
+  let hindrance: string | undefined;
+  const read = async (region: string): Promise<Outcome<LogRows>> => {
     const log = region === STORE_AS_LOG ? STORE_NAME : region;
-    let from: PersonalPlace | null = null;
+    const isNew = listings.beginLook(log);
+    let [from, traffic]: [PersonalPlace | null, PersonalPage['traffic']] = [null, undefined];
     do {
-      const outcome = await callAsOperator(
-        world,
-        { call: FIND_PERSONAL, args: JSON.stringify({ player, from }), region, why },
-        clock,
-      );
-      if (outcome.kind !== 'done') return hindranceAt(log, outcome);
+      const args = JSON.stringify({ player, from });
+      const outcome = await callAsOperator(world, { call: FIND_PERSONAL, args, region, why }, clock);
+      if (outcome.kind !== 'done') {
+        hindrance ??= hindranceAt(log, outcome);
+        return { kind: 'uncertain' };
+      }
       const page = outcome.value as PersonalPage;
-      print(
-        log,
-        page.rows.filter((row) => isNew(log, row)),
-      );
+      print(log, page.rows.filter(isNew));
       from = page.next;
+      // A row may be missing if it has come after the first page, or left before the last one.
+      traffic = page.traffic && { ...(traffic ?? page.traffic), sent: page.traffic.sent };
     } while (from !== null);
+    return done({ rows: [], next: null, traffic });
+  };
+  const plans = [...groups, ...regions, { number: STORE, name: STORE_AS_LOG }];
+  // A region and its zones are read again while things cross between them.
+  for (const sharing of Map.groupBy(plans, (plan) => ('zoneOf' in plan && plan.zoneOf) || plan.number).values()) {
+    const logs = sharing.map(({ number, name }) => ({ number, log: name, region: null }));
+    const ask = (number: number) => read(logs.find((each) => each.number === number)?.log ?? '');
+    const [late] = (await lookAt(logs, { ask, clock })).absent;
+    if (late !== undefined)
+      return hindrance ?? `Rows are on their way to ${late.log}, so this export is not complete. Repeat it.`;
   }
   return undefined;
 }

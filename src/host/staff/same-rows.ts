@@ -23,3 +23,24 @@ export function nameInRegion(
   if (region === undefined || of === SKIPPED_ROWS || zonesOf(topology, region).length === 0) return undefined;
   return JSON.stringify([region, of, key]);
 }
+
+/** Remembers which look at a log has first listed each row that can be listed again. */
+export class FirstListings {
+  readonly #topology: Topology;
+  readonly #looks = new Map<string, number>();
+  #count = 0;
+
+  constructor(topology: Topology) {
+    this.#topology = topology;
+  }
+
+  /** Returns a test that passes the rows which no other look has listed. */
+  beginLook(log: string): (row: PersonalRow) => boolean {
+    const look = ++this.#count;
+    return (row) => {
+      const name = row.of === SKIPPED_ROWS ? JSON.stringify([log, row.key]) : nameInRegion(this.#topology, log, row);
+      if (name !== undefined && !this.#looks.has(name)) this.#looks.set(name, look);
+      return name === undefined || this.#looks.get(name) === look;
+    };
+  }
+}

@@ -109,7 +109,10 @@ function whyNoTable(of: string, feature: Feature | undefined): string {
 }
 
 /** Asks logs that share rows. It looks again until no row is under way, or those of its first look have arrived. */
-async function lookAt(logs: readonly TableLog[], { ask, clock }: TableSearchOptions) {
+export async function lookAt(
+  logs: readonly TableLog[],
+  { ask, clock }: Pick<TableSearchOptions, 'ask' | 'clock'>,
+): Promise<Pick<FoundRows, 'absent' | 'isMoving'> & { readonly pages: readonly Answered[] }> {
   const pages: Answered[] = [];
   const absent: FoundRows['absent'][number][] = [];
   const answerOf = async ({ number, log, region }: TableLog): Promise<readonly Answered[]> => {

@@ -7,6 +7,7 @@ import { COMMAND_BYTES_MAX } from '../calls/command.ts';
 import { checkedFields, checkedKey, checkedKeyOrColumns, isObject } from '../json-checks.ts';
 import { EDITS_MAX, jsonText, type RowValues } from '../personal.ts';
 import { boolean, type Infer, integer, list, nothing, nullable, object, type Schema, text } from '../schema.ts';
+import type { RowTraffic } from './row-traffic.ts';
 
 export const FIND_ROWS = '$find-rows';
 /** These follow a feature's name, as in `farm.$correct`. */
@@ -42,14 +43,6 @@ const search = object({
   hidden: nullable(boolean()),
 });
 export type RowSearch = Infer<typeof search>;
-
-/** Has the numbers of the last events that a log has sent to other logs, and has taken from them. */
-export interface RowTraffic {
-  readonly sent: Readonly<Record<number, number>>;
-  readonly taken: Readonly<Record<number, number>>;
-  /** Some rows have arrived, and are in no table yet. */
-  readonly isUnpacking: boolean;
-}
 
 /** One log answers a search with this. */
 export interface LogRows {

@@ -30,11 +30,12 @@ export function personalReply(
   { player, args: bytes }: Pick<QueryEnvelope, 'player' | 'args'>,
   parts: readonly HeldFeature[],
   index: number,
+  traffic?: PersonalPage['traffic'],
 ): Uint8Array {
   if (!mayAsk('service', player > 0)) return refusal('not-allowed', index);
   const args = argsOf(findPersonal.args, bytes);
   if (args instanceof InvalidInputError) return refusal('invalid-input', index, args.message);
-  return valueReply(findPersonal.value, done(personalPage(parts, args)), index);
+  return valueReply(findPersonal.value, done({ ...personalPage(parts, args), ...(traffic && { traffic }) }), index);
 }
 
 export function personalPage(

@@ -6,7 +6,7 @@ import { InvalidInputError } from '../../base/errors.ts';
 import * as homeLetters from '../../wire/economy/home-letters.ts';
 import { HOMES } from '../../wire/economy/homes.ts';
 import { type EventShape, openEvent } from '../../wire/events/events.ts';
-import type { RowTraffic } from '../../wire/staff/row-search.ts';
+import type { RowTraffic } from '../../wire/staff/row-traffic.ts';
 import { decodeLetter, type LetterBody, letterPiece, type MovingRow } from '../../wire/zones/zone-letters.ts';
 import { ZONES } from '../../wire/zones/zones.ts';
 import { eventStateIn } from '../events.ts';
