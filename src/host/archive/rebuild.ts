@@ -43,6 +43,13 @@ export async function clearForRebuild(archive: Archive, world: World): Promise<E
   return { kind: 'unavailable', why };
 }
 
+/** Says why the archive tells another history than this world's. It can know that only of the logs on this machine. */
+export function otherHistoryIn(places: ReadonlyMap<string, ArchivedLog>, world: World | undefined): string | undefined {
+  if (world?.topology.rewind === undefined) return undefined;
+  const lostHistory = new LostHistory(readersOf(world), () => world.topology.rewind);
+  return Array.from(places, ([log, standing]) => lostHistory.faultIn(log, standing)).find((why) => why !== undefined);
+}
+
 export function readersOf(world: World): readonly AuditLogReader[] {
   return booksIn(world).map((folder) => new AuditLogReader(folder));
 }

@@ -4,11 +4,9 @@
 // be running or stopped. A member lacks the entries that it received in a snapshot. Another member has those, on this
 // machine or another.
 import { AuditLogReader } from '../../adapters/node/audit/audit-log-file.ts';
-import { invariant } from '../../base/errors.ts';
-import type { ArchiveBatch } from '../../runtime/ports.ts';
 import type { AuditLine, Move } from '../../wire/staff/audit-log.ts';
 import { STACKS_FACT } from '../../wire/economy/goods.ts';
-import { Projector, type ProjectorOptions } from '../archive/projector.ts';
+import { linesAfter } from '../archive/projector.ts';
 import { booksIn, type World } from '../world-folder.ts';
 import type { ArchivedLines } from './archived-lines.ts';
 import type { ReadMore } from './lines-in-order.ts';
@@ -83,34 +81,11 @@ export class LogsInFolder {
     this.#readers = booksIn(world).map((folder) => new AuditLogReader(folder));
   }
 
-  /**
-   * Returns the next page, or `undefined` at the end. It poses as an archive, so that `Projector` merges the members'
-   * logs.
-   */
+  /** Returns the next page, or `undefined` at the end. */
   async next(log: string, after: number): Promise<LinesPage | undefined> {
-    let found: ArchiveBatch | undefined;
-    const archive: ProjectorOptions['archive'] = {
-      // This reader keeps nothing, so it has nothing to erase.
-      erase: async () => ({ kind: 'done', value: null }),
-      places: async () => ({ kind: 'done', value: new Map([[log, { place: after, atMs: 0 }]]) }),
-      take: async (batch) => {
-        found = batch;
-        // One page is enough for now.
-        return { kind: 'done', value: false };
-      },
-    };
-    const round = await new Projector({
-      archive,
-      readers: this.#readers.map((reader) => ({
-        logs: () => reader.logs().filter((each) => each === log),
-        after: (name, place) => reader.after(name, place),
-      })),
-      isOurs: () => true,
-      mayPassGap: () => true,
-    }).round();
-    invariant(round.kind === 'done', `the audit log of ${log} is read from files`);
+    const found = linesAfter(this.#readers, log, after);
     if (found === undefined) return undefined;
-    const { upTo, hasGap = false, lines } = found;
+    const { upTo, hasGap, lines } = found;
     const isBeginning = after === 0 && hasGap && lines.some(({ facts }) => facts !== undefined);
     return { upTo, hasGap: hasGap && !isBeginning, lines: lines.map((line) => withoutOtherFacts(line, isBeginning)) };
   }

@@ -9,6 +9,7 @@ import type { Topology } from '../../services/topology/topology.ts';
 import { done } from '../../base/errors.ts';
 import type { Archive, LoggedLine } from '../../runtime/ports.ts';
 import { SERVICE_SESSIONS } from '../../wire/calls/command.ts';
+import { otherHistoryIn } from '../archive/rebuild.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../ask.ts';
 import {
   describeMove,
@@ -211,6 +212,11 @@ async function archivedStory(
   const archive = await openArchive(address, { folder, world: topology.world });
   try {
     const places = await archive.places();
+    const why = places.kind === 'done' ? otherHistoryIn(places.value, findWorld(folder)) : undefined;
+    if (why !== undefined) {
+      terminal.note(`This comes from the nodes' audit logs. The archive is left out, because ${why}.\n`);
+      return { ...none, isArchiveSilent: true };
+    }
     const story =
       places.kind !== 'done'
         ? places

@@ -117,9 +117,9 @@ export function callAsOperator(
   const own = staffKey();
   if (own !== undefined) return retryUntilDecided([() => askGateway(own, { ...request, id })], clock);
   return retryUntilDecided(
-    world.topology.nodes
-      .filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true)
-      .map((node) => () => askNode(world.folder, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock)),
+    nodesForStaff(world.topology).map(
+      (node) => () => askNode(world.folder, node, requestOf({ ...request, id }, ANSWER_MS_MAX), clock),
+    ),
     clock,
   );
 }
@@ -214,7 +214,7 @@ const NOT_RECORDED =
 async function isRecorded({ folder, topology }: World, key: IssuedKey, clock: Clock): Promise<boolean> {
   const call = requestOf({ call: NOTE_KEY, args: JSON.stringify(key), region: undefined, id: newId() }, ANSWER_MS_MAX);
   const untilMs = clock.monotonicMs() + DECIDED_MS_MAX;
-  for (const node of topology.nodes.filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true)) {
+  for (const node of nodesForStaff(topology)) {
     if ((await askNode(folder, node, call, clock))?.kind === 'done') return true;
     if (clock.monotonicMs() >= untilMs) break;
   }
@@ -323,6 +323,11 @@ export async function postSigned(
   // At the end of a drain, this machine and that node get the new salts at different moments.
   const isWrongKey = answer?.kind === 'rejected' && answer.reason === 'wrong-key';
   return isWrongKey && saltsIn(folder) !== undefined ? { kind: 'unavailable', retryAfterMs: AGAIN_MS } : answer;
+}
+
+/** An added gateway must not get an operator's key. */
+function nodesForStaff({ nodes }: World['topology']): readonly NodePlan[] {
+  return nodes.filter(({ kind, isGateway }) => kind === 'region' && isGateway !== true);
 }
 
 function saltsIn(folder: string): Salts | undefined {

@@ -19,6 +19,8 @@ import { findNode, lostIn, type NodePlan, type Topology } from '../topology/topo
 import { HistoryExchange, type HistoryReport } from './history-exchange.ts';
 
 const TROUBLE = 'audit history';
+/** A question about this name only shows whether a node answers. */
+const NO_LOG = '';
 /** The pause doubles while work is left, because nobody may have the missing lines. */
 const PAUSE_MS_MIN = 250;
 const PAUSE_MS_MAX = 60_000;
@@ -159,7 +161,7 @@ export class HistoryKeeper {
     );
     if (role !== 'leader') return role === undefined || leaving.length === 0;
     const answering = await this.#reports(
-      '',
+      NO_LOG,
       leaving.map(({ id }) => id),
     );
     for (const node of leaving.filter(({ id }) => answering.every((report) => report.node !== id))) {

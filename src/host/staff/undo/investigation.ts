@@ -2,8 +2,10 @@
 //
 // The world may be running or stopped. If it's stopped, the findings are shown but no plan is saved.
 import { openArchive } from '../../../adapters/archive/open.ts';
+import { StartError } from '../../../adapters/node/start-error.ts';
 import type { PlannedLoss } from '../../../system/undo.ts';
 import type { Cause } from '../../../system/taint/taint.ts';
+import { otherHistoryIn } from '../../archive/rebuild.ts';
 import { type AskOptions, type CommandPorts, EXIT_NOT_DONE, EXIT_USAGE } from '../../ask.ts';
 import { openOthers, type Others } from '../../machines/far-world.ts';
 import { count, grouped, printResult } from '../../lines.ts';
@@ -120,6 +122,9 @@ async function followIn(
   const archive = address === undefined ? undefined : await openArchive(address, { folder, world: topology.world });
   const others = await openOthers(folder);
   try {
+    const places = await archive?.places();
+    const why = places?.kind === 'done' ? otherHistoryIn(places.value, findWorld(folder)) : undefined;
+    if (why !== undefined) throw new StartError(`Nothing was investigated, because of the archive: ${why}.`);
     const archived = archive && new ArchivedLines(archive, cause.fromMs);
     const { logs, incomplete } = openAuditLogs(world, { archived, askOthers: others && askerOf(others) });
     return { found: await follow(logs, cause, earlier), incomplete };
