@@ -29,8 +29,7 @@ export async function beginFrom(options: BackupOptions, ports: RunPorts): Promis
   }
   if (at !== undefined || options.isSealed)
     throw new StartError(`${address} has no continuous backup, which --at and --trial need. Check the address.`);
-  const warning = await beginFromBackup({ backup: address, folder, only });
-  if (warning !== undefined) ports.terminal.note(`${warning}\n`);
+  ports.terminal.note(`${await beginFromBackup({ backup: address, folder, only })}\n`);
   return undefined;
 }
 

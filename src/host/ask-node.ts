@@ -6,6 +6,7 @@ import { sharedHalfOf, supervisorToken } from '../adapters/node/keys/world-key.t
 import type { SupervisorRoutes, HttpRoutes, SupervisorAnswer } from '../adapters/node/http/http.ts';
 import { atHost } from '../base/host.ts';
 import type { Clock } from '../runtime/ports.ts';
+import { isFenced } from '../services/backup/timeline.ts';
 import { holdersOf } from '../services/topology/growth.ts';
 import { scrapeTargets } from '../services/topology/scrape-targets.ts';
 import type { WorldNode } from '../services/node.ts';
@@ -56,7 +57,7 @@ export async function askNode(
 export function routesOf(node: WorldNode): HttpRoutes {
   return {
     health: () => true,
-    ready: () => node.isReady() && !isDraining(node),
+    ready: () => node.isReady() && !isDraining(node) && !isFenced(node.topology()),
     status: () => node.status(),
     metrics: () => node.metrics(),
     targets: () => scrapeTargets(node.topology()),

@@ -142,6 +142,8 @@ export interface HeapUse {
 export interface DiskRoom {
   readonly auditLogBytes: number;
   readonly freeBytes: number;
+  /** The time of the oldest file that a repair, a move or a restore has set aside, in Unix ms. */
+  readonly oldestAsideMs?: number | undefined;
 }
 
 /** What the archive has of one log. */

@@ -7,6 +7,7 @@ import { erasures } from '../system/erasures.ts';
 import { STORE } from '../wire/calls/levels.ts';
 import type { Feature } from '../world/feature.ts';
 import { isSagaFeature } from '../world/sagas/feature.ts';
+import { isFenced } from './backup/timeline.ts';
 import type { Route } from './calls/route.ts';
 import { Dispatcher, ledGroup, type LedLog } from './dispatcher.ts';
 import { ErasureOutbox } from './erasures/erasure-outbox.ts';
@@ -110,8 +111,10 @@ export class GroupOutboxes {
       return feature !== undefined && isSagaFeature(feature) ? feature : undefined;
     };
     const isHere = ({ name }: Feature): boolean => homeIn(setting.topology, name) === log.number;
-    const features = () => askingAmong(featuresNow(setting)).filter(isHere);
-    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former });
+    // Two worlds must not both act for one game, so the steps of a fenced one wait.
+    const features = () => (isFenced(setting.topology) ? [] : askingAmong(featuresNow(setting)).filter(isHere));
+    const restoredMs = setting.topology.rewind?.restoredMs;
+    return new SagaOutbox(log, { route: this.#o.route, outside: this.#outside, features, former, restoredMs });
   }
 
   #erasuresOf(log: LedLog): ErasureOutbox {

@@ -1,6 +1,7 @@
 // Opens the parts of a gateway that list the world's logs, so that their lists follow the topology.
 //
 // `region-node.ts` calls it. Staff reach zones by name, but players know only the named regions.
+import { isFenced } from './backup/timeline.ts';
 import { RegionCalls, type RegionCallsOptions } from './calls/region-calls.ts';
 import type { NodeSetting } from './node-role.ts';
 import { OutsideCalls, type OutsideCallsOptions } from './outside/outside-calls.ts';
@@ -52,6 +53,7 @@ export function openOutsideCalls(
     secrets: isLimitedGateway(setting, setting.node) ? { ...secrets, staff: null } : secrets,
     salts: () => setting.topology.salts,
     homes: () => openHomes(setting.topology),
+    isFenced: () => isFenced(setting.topology),
     logger,
     rows,
     get regions() {

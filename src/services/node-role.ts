@@ -147,8 +147,11 @@ export interface NodePorts {
   keepFailedCall?(place: CallPlace): void;
   /** Opens a group's log in an external service. Global nodes call it if the topology puts the log there. */
   openLog?(group: string): CommandLog;
-  /** Opens the bucket of a continuous backup. Without it, the node ships nothing. */
-  readonly openBucket?: ((address: string) => Bucket) | undefined;
+  /**
+   * Opens the bucket of a continuous backup. Without it, the node ships nothing.
+   * The bucket calls `superseded` if a restore or the original of this world owns it.
+   */
+  readonly openBucket?: ((address: string, superseded: () => void) => Bucket) | undefined;
   /** Notes how far the node has shipped. Without it, a copy of the node's disk goes unnoticed. */
   readonly backupReceipt?: ReceiptFile | undefined;
   /** Stores a log's audit lines up to a committed entry in the bucket. A base waits for it. It never fails. */

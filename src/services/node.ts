@@ -287,7 +287,7 @@ function sharedParts(
     releases?.lost(other);
   };
   const { links, common, moment } = linksAndClocks(given, troubles, { known, closed, adopt: later.adopt });
-  const { peers } = links;
+  const { peers, requests } = links;
   const ports = { ...given.ports, peers, clock: trustsOwnClock === true ? own : common.clock };
   const releases = releasesFor(given, { peers, known, troubles, release: version });
   const preparations = preparationsFor(ports, { self: node, known, releases });
@@ -308,7 +308,7 @@ function sharedParts(
   });
   const reconciler = new Reconciler({ ...ports, troubles, isActive: () => isInLog(known.now) });
   topologyLog.watch(() => reconciler.wake());
-  const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits }, known);
+  const backup = backupFor(given, { clock: ports.clock, moment, troubles, topologyLog, limits, requests }, known);
   const parts = { topologyLog, reconciler, links, moment, backup, preparations, outcomeChecks, playerRoom };
   const setting = settingOf({ ...given, ...parts, ports, troubles, releases, threw, printed }, known);
   return { ...parts, setting, known, common };
@@ -316,7 +316,7 @@ function sharedParts(
 
 function backupFor(
   given: GivenSetting,
-  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits'>,
+  parts: Pick<NodeBackupOptions, 'clock' | 'moment' | 'troubles' | 'topologyLog' | 'limits' | 'requests'>,
   known: KnownTopology,
 ): NodeBackup | undefined {
   const { openBucket } = given.ports;
@@ -366,6 +366,7 @@ function statusOf(
     heapBytesMax: heap?.limitBytes,
     auditLogBytes: o.audit?.room?.auditLogBytes,
     diskFreeBytes: o.audit?.room?.freeBytes,
+    oldestAsideMs: o.audit?.room?.oldestAsideMs,
     loopLateMsMax: o.lateness.read(),
     ...links.status(),
     replaced: ageOf(now),

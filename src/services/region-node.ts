@@ -9,6 +9,7 @@ import { STORE } from '../wire/calls/levels.ts';
 import { lookMetresOf } from '../world/space-rules.ts';
 import { hasMaps, needsLayers } from '../world/maps/plots.ts';
 import { regionAt } from '../world/space/region-map.ts';
+import { isFenced } from './backup/timeline.ts';
 import { Accounts, type AccountsOptions } from './gateway/accounts.ts';
 import { BrowserLogIns } from './gateway/browser-log-ins.ts';
 import { Appointments, type AppointmentsOptions } from './placement/appointments.ts';
@@ -307,7 +308,9 @@ function openGateway(
   const outside = openOutsideCalls(setting, { calls, ...keys, clock, survey, shards, profiles, zones });
   const gateway: Gateway = new Gateway({
     finder: openFinder(setting, () => gateway.links),
-    isDraining: () => setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
+    isDraining: () =>
+      isFenced(setting.topology) ||
+      setting.topology.nodes.some(({ id, isDraining }) => id === self && isDraining === true),
     clock,
     logger,
     calls,

@@ -33,6 +33,14 @@ export function namesPlayers(mark: PersonalMark): boolean {
   return mark.kind === 'list' ? namesPlayers(mark.of) : mark.kind === 'player';
 }
 
+/** Returns whether such a value, or a part of it, is withheld or unexported. */
+export function hidesValues(mark: PersonalMark): boolean {
+  if (mark.isWithheld === true || mark.isUnexported === true) return true;
+  return mark.kind === 'fields'
+    ? Object.values(mark.of).some(hidesValues)
+    : mark.kind === 'list' && hidesValues(mark.of);
+}
+
 /** Returns whether a value lacks a column or field that can name players. */
 export function lacksPlayers(mark: PersonalMark, value: unknown): boolean {
   if (value === undefined) return namesPlayers(mark);

@@ -4,11 +4,12 @@
 // their spans, so any holder of the log can go on. Invariant: a piece is removed only after its successor is stored.
 import { sha256 } from '../../adapters/node/code/code-digest.ts';
 import type { AuditHistory, Bucket } from '../../runtime/ports.ts';
+import { valueOf } from '../../services/backup/backup-error.ts';
 import { list } from '../../wire/schema.ts';
 import { COVERED, lineHeads, RESUMED } from '../../wire/staff/audit-log.ts';
 import { type AuditExtent, position, type Span, uncovered } from '../../wire/staff/audit-spans.ts';
 import { ByteWriter } from '../../base/bytes.ts';
-import { answered, type AuditPiece, getJson, hasLines, listPieces, pieceKey, putJson } from './bucket-files.ts';
+import { type AuditPiece, getJson, hasLines, listPieces, pieceKey, putJson } from './bucket-files.ts';
 
 const PIECE_BYTES: number = 2 * 1024 * 1024;
 /** This object lists the erased players whose texts the pieces no longer have. */
@@ -42,7 +43,7 @@ export async function uploadAuditLog(upload: AuditUpload): Promise<boolean> {
   for (const span of uncovered({ after: start, upTo }, [...kept, ...extent.gaps])) {
     for (let { after } = span; after < span.upTo;) {
       const piece = await readPiece(upload, { after, upTo: span.upTo }, PIECE_BYTES);
-      await answered(bucket.put(piece.key, piece.bytes));
+      valueOf(await bucket.put(piece.key, piece.bytes));
       after = piece.upTo;
     }
   }
@@ -50,7 +51,7 @@ export async function uploadAuditLog(upload: AuditUpload): Promise<boolean> {
   const gaps = extent.gaps.filter((gap) => (gap.isTrimmed ? gap.upTo === start : overlaps(gap, lacking)));
   for (const gap of gaps) {
     const key = gap.isTrimmed ? pieceKey(folder, { ...gap, after: 0 }, 'trimmed') : pieceKey(folder, gap, 'gap');
-    if (all.every((piece) => piece.key !== key)) await answered(bucket.put(key, await files.read(log, gap)));
+    if (all.every((piece) => piece.key !== key)) valueOf(await bucket.put(key, await files.read(log, gap)));
   }
   // A piece may reach past the trim. It goes once its later lines are stored again.
   const isReplaced = (piece: AuditPiece): boolean =>
@@ -58,7 +59,7 @@ export async function uploadAuditLog(upload: AuditUpload): Promise<boolean> {
   const trimmed = all.filter((piece) =>
     hasLines(piece) ? piece.after < start && isReplaced(piece) : piece.upTo < start,
   );
-  if (trimmed.length > 0) await answered(bucket.remove(trimmed.map(({ key }) => key)));
+  if (trimmed.length > 0) valueOf(await bucket.remove(trimmed.map(({ key }) => key)));
   await forgetErased(
     upload,
     all.filter((piece) => piece.content !== 'trimmed' && piece.after >= start),
@@ -78,12 +79,12 @@ async function forgetErased(upload: AuditUpload, pieces: readonly AuditPiece[], 
     if (!hasLines(old)) {
       // A mark may carry a whole state.
       const gap = extent.gaps.find((each) => each.upTo === old.upTo);
-      await answered(gap === undefined ? bucket.remove([old.key]) : bucket.put(old.key, await files.read(log, gap)));
+      valueOf(await (gap === undefined ? bucket.remove([old.key]) : bucket.put(old.key, await files.read(log, gap))));
     } else if (isAtHand(old, extent, upTo)) {
       const { key, bytes } = await readPiece(upload, old, Infinity);
       if (key === old.key) continue;
-      await answered(bucket.put(key, bytes));
-      await answered(bucket.remove([old.key]));
+      valueOf(await bucket.put(key, bytes));
+      valueOf(await bucket.remove([old.key]));
     } else isComplete = false;
   }
   if (isComplete) await putJson(bucket, folder + FORGOTTEN, forgotten);

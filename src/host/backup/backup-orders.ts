@@ -6,7 +6,7 @@ import { openBucketInThread } from '../../adapters/buckets/in-thread.ts';
 import { bearer } from '../../adapters/node/http/bearer.ts';
 import type { SupervisorRoutes } from '../../adapters/node/http/http.ts';
 import { staffHalfOf, supervisorToken } from '../../adapters/node/keys/world-key.ts';
-import { StartError } from '../../adapters/node/start-error.ts';
+import { BackupError } from '../../services/backup/backup-error.ts';
 import { type SetBackup, setBackup } from '../../services/changes/backup-change.ts';
 import type { WorldNode } from '../../services/node.ts';
 import { isOnOneMachine } from '../../services/restore/restored-topology.ts';
@@ -86,7 +86,7 @@ async function carryOut(order: BackupOrder, node: OrderedNode, isSupervised: boo
     else await probeBucket(bucket, order.claim);
     return { kind: 'done', isChanged: false };
   } catch (cause) {
-    if (!(cause instanceof StartError)) throw cause;
+    if (!(cause instanceof BackupError)) throw cause;
     return { kind: 'refused', why: whyOf(cause) };
   } finally {
     await bucket.close();

@@ -2,8 +2,9 @@
 //
 // `node-uploads.ts` asks it before each call. `services/backup/backup-id.ts` has the rule.
 import type { Bucket, Clock } from '../../runtime/ports.ts';
-import { FENCED, mayWrite, restoredId } from '../../services/backup/backup-id.ts';
-import { BucketError, type BucketOwner, bucketOwner, getJson, OWNER, putJson } from './bucket-files.ts';
+import { unusable } from '../../services/backup/backup-error.ts';
+import { FENCED, mayWrite, originOf, restoredId } from '../../services/backup/backup-id.ts';
+import { type BucketOwner, bucketOwner, getJson, OWNER, putJson } from './bucket-files.ts';
 
 /** An old world that runs during a restore stops within this time. */
 const OWNER_CHECK_MS = 20_000;
@@ -22,19 +23,24 @@ export async function successorId(
   return former && restoredId(former, name);
 }
 
-/** Returns a check that throws `BucketError`. Only a put takes over, so that a full bucket can still be swept. */
+/** Returns a check that throws `BackupError`. Only a put takes over, so that a full bucket can still be swept. */
 export function ownerCheck(
   bucket: Bucket,
   clock: Pick<Clock, 'monotonicMs'>,
   backupId: () => string | undefined,
+  superseded: () => void,
 ): (isPut: boolean) => Promise<void> {
   let last: { readonly owner: BucketOwner; readonly atMs: number } | undefined;
   return async (isPut) => {
     const [id = '', atMs] = [backupId(), clock.monotonicMs()];
     if (last?.owner.id === id && atMs < last.atMs + OWNER_CHECK_MS) return;
     const owner = await getJson(bucket, OWNER, bucketOwner);
-    if (owner === undefined) throw new BucketError(NOT_CLAIMED);
-    if (!mayWrite(id, owner.id)) throw new BucketError(FENCED);
+    if (owner === undefined) throw unusable(NOT_CLAIMED);
+    if (!mayWrite(id, owner.id)) {
+      // A stranger's bucket is only a wrong address, and must not stop the game.
+      if (originOf(id) === originOf(owner.id)) superseded();
+      throw unusable(FENCED);
+    }
     if (isPut && owner.id !== id) await putJson(bucket, OWNER, { ...owner, id });
     last = { owner, atMs };
   };

@@ -2,9 +2,9 @@
 //
 // Nodes write them (`world-uploads.ts`, `audit-uploads.ts`), and restores read them (`fetch-files.ts`).
 // Invariant: an object is written after all objects that it names. A bucket without a key has no backup.
-import { StartError } from '../../adapters/node/start-error.ts';
 import { InvalidInputError } from '../../base/errors.ts';
-import type { Bucket, EngineAnswer } from '../../runtime/ports.ts';
+import type { Bucket } from '../../runtime/ports.ts';
+import { BackupError, unusable, valueOf } from '../../services/backup/backup-error.ts';
 import { FILES_FOLDER } from '../../services/backup/format.ts';
 import { integer, list, object, type Schema, text } from '../../wire/schema.ts';
 import type { Span } from '../../wire/staff/audit-spans.ts';
@@ -81,39 +81,23 @@ export function sortable(number: number): string {
   return String(Math.round(number)).padStart(16, '0');
 }
 
-/** The bucket has failed, or an object is wrong. `why` is a clause for other sentences. */
-export class BucketError extends StartError {
-  readonly why: string;
-
-  constructor(why: string) {
-    super(`The backup can't be used: ${why}.`);
-    this.why = why;
-  }
-}
-
 /** Explains any failed upload in a clause. */
 export function whyOf(cause: unknown): string {
-  if (cause instanceof BucketError) return cause.why;
+  if (cause instanceof BackupError) return cause.why;
   return (cause instanceof Error ? cause.message : String(cause)).replace(/\.$/, '');
 }
 
-/** Returns the value of a bucket's answer. Throws `BucketError` otherwise, as all functions below do. */
-export async function answered<Value>(call: Promise<EngineAnswer<Value>>): Promise<Value> {
-  const answer = await call;
-  if (answer.kind !== 'done') throw new BucketError(answer.why);
-  return answer.value;
-}
-
+/** Throws `BackupError`, as all functions below do. */
 export async function listNames(bucket: Bucket, folder: string): Promise<readonly string[]> {
-  return (await answered(bucket.list(folder))).map(({ key }) => key.slice(folder.length));
+  return valueOf(await bucket.list(folder)).map(({ key }) => key.slice(folder.length));
 }
 
 export function missing(key: string): never {
-  throw new BucketError(`the object ${key} is missing`);
+  throw unusable(`the object ${key} is missing`);
 }
 
 export async function getBytes(bucket: Bucket, key: string): Promise<Uint8Array> {
-  return (await answered(bucket.get(key))) ?? missing(key);
+  return valueOf(await bucket.get(key)) ?? missing(key);
 }
 
 export async function getJson<Value>(
@@ -121,15 +105,15 @@ export async function getJson<Value>(
   key: string,
   schema: Pick<Schema<Value>, 'parse'>,
 ): Promise<Value | undefined> {
-  const bytes = await answered(bucket.get(key));
+  const bytes = valueOf(await bucket.get(key));
   try {
     return bytes && schema.parse(JSON.parse(new TextDecoder().decode(bytes)), 'object');
   } catch (cause) {
     if (!(cause instanceof InvalidInputError || cause instanceof SyntaxError)) throw cause;
-    throw new BucketError(`the object ${key} is damaged`);
+    throw unusable(`the object ${key} is damaged`);
   }
 }
 
 export async function putJson(bucket: Bucket, key: string, value: unknown): Promise<void> {
-  await answered(bucket.put(key, new TextEncoder().encode(JSON.stringify(value))));
+  valueOf(await bucket.put(key, new TextEncoder().encode(JSON.stringify(value))));
 }

@@ -2,46 +2,36 @@
 //
 // `backup-orders.ts` calls it. One node claims the bucket, and then every node must see that very claim.
 import type { Bucket } from '../../runtime/ports.ts';
+import { unusable, valueOf } from '../../services/backup/backup-error.ts';
 import { mayWrite } from '../../services/backup/backup-id.ts';
-import {
-  answered,
-  BucketError,
-  type BucketOwner,
-  bucketOwner,
-  getJson,
-  KEYS,
-  listNames,
-  OWNER,
-  PROBES,
-  putJson,
-} from './bucket-files.ts';
+import { type BucketOwner, bucketOwner, getJson, KEYS, listNames, OWNER, PROBES, putJson } from './bucket-files.ts';
 
-/** `isInUse` means that the world backs up to this address now. Throws `BucketError`. */
+/** `isInUse` means that the world backs up to this address now. Throws `BackupError`. */
 export async function claimBucket(bucket: Bucket, claim: BucketOwner, isInUse: boolean): Promise<void> {
   const owner = await getJson(bucket, OWNER, bucketOwner);
   // A restored world may not have taken its bucket over yet.
   const isOwn = owner !== undefined && (isInUse ? mayWrite(claim.id, owner.id) : owner.id === claim.id);
   if (!isOwn && (await listNames(bucket, KEYS)).length > 0) {
     const named = owner === undefined ? '' : ` (${owner.world})`;
-    throw new BucketError(
+    throw unusable(
       `it has the backup of another world${named}. Name another folder or prefix, or restore that world with \`bluemarble up --backup\``,
     );
   }
   // The nodes would go on after the objects that are gone.
   if (!isOwn && isInUse)
-    throw new BucketError("it has lost this world's backup. Mount it again, or run `bluemarble backup --stop` first");
+    throw unusable("it has lost this world's backup. Mount it again, or run `bluemarble backup --stop` first");
   await putJson(bucket, OWNER, claim);
 }
 
-/** Reads, writes, lists and removes an object. Throws `BucketError`. */
+/** Reads, writes, lists and removes an object. Throws `BackupError`. */
 export async function probeBucket(bucket: Bucket, { probe }: BucketOwner): Promise<void> {
   if ((await getJson(bucket, OWNER, bucketOwner))?.probe !== probe) {
-    throw new BucketError(
+    throw unusable(
       "it doesn't see what another node wrote there. All machines must share the folder: mount it on each, or use S3",
     );
   }
   await putJson(bucket, PROBES + probe, null);
   const names = await listNames(bucket, PROBES);
-  if (!names.includes(probe)) throw new BucketError("it doesn't list an object that was just written");
-  await answered(bucket.remove(names.map((name) => PROBES + name)));
+  if (!names.includes(probe)) throw unusable("it doesn't list an object that was just written");
+  valueOf(await bucket.remove(names.map((name) => PROBES + name)));
 }

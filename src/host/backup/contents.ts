@@ -31,7 +31,7 @@ import { namedHere } from '../logged-topology.ts';
 import { noteRewind } from './backup-rewind.ts';
 import { OWNER } from './bucket-files.ts';
 import { orRefuse } from '../refusals.ts';
-import { findWorld } from '../world-folder.ts';
+import { findWorld, WORLD_FILE } from '../world-folder.ts';
 
 export const CONTENTS_FILE = 'backup.json';
 const FORMAT = 1;
@@ -124,12 +124,15 @@ export function checkBackup(
   return faults.length === 0 ? 0 : 1;
 }
 
-const WORLD_FILE = 'world.json';
 /** Of a node. */
 const INCARNATIONS_FILE = 'incarnations.json';
 /** In the world's folder: half written, and whole. Hidden files do not keep a world from beginning there. */
 export const DRAFT = '.from-backup.partial';
 export const WHOLE = '.from-backup';
+const SESSIONS_GO_ON =
+  'This copy lacks later bans, sign-outs and changed passwords. To end all its sessions, run `bluemarble end-sessions`.';
+const NO_BACKUP =
+  'This world has NO continuous backup. If it replaces the old one, run `bluemarble backup --to` with a new folder or prefix.';
 const KEYS_GO_ON =
   'A release before 0.2.0 made this backup, so keys that were revoked since then work again. ' +
   'Look at `bluemarble keys` and `bluemarble staff`, and revoke them again.';
@@ -151,10 +154,10 @@ export interface BeginOptions {
  * 3. Members know each other by new incarnations. So they turn away one that was started with its folder of the old world,
  *    which remembers a future that the others never had. Region nodes do not know each other so: each node gets the folders
  *    of the old world.
- * Returns a warning for the operator, if there is one.
+ * Returns the warnings for the operator.
  * Throws `StartError` for a folder that has a world, and a backup that is not whole.
  */
-export async function beginFromBackup({ backup, folder, only }: BeginOptions): Promise<string | undefined> {
+export async function beginFromBackup({ backup, folder, only }: BeginOptions): Promise<string> {
   const contents = readContents(backup);
   const there = namesIn(folder);
   if (!there.includes(WHOLE)) {
@@ -174,10 +177,9 @@ export async function beginFromBackup({ backup, folder, only }: BeginOptions): P
     finishFolder(`${folder}/${DRAFT}`, `${folder}/${WHOLE}`);
   }
   moveInto(`${folder}/${WHOLE}`, folder, WORLD_FILE);
-  const to = findWorld(backup)?.topology.backup?.to;
-  if (to !== undefined)
-    return `This world has NO continuous backup. If it replaces the old one, run \`bluemarble backup --to ${shellWord(to)}\`.`;
-  return findWorld(folder)?.topology.rewind?.keepsKeys === true ? KEYS_GO_ON : undefined;
+  const hadBackup = findWorld(backup)?.topology.backup !== undefined;
+  const keepsKeys = findWorld(folder)?.topology.rewind?.keepsKeys === true;
+  return [SESSIONS_GO_ON, ...(keepsKeys ? [KEYS_GO_ON] : []), ...(hadBackup ? [NO_BACKUP] : [])].join('\n');
 }
 
 export function hasWorldAlready(folder: string): StartError {

@@ -1,6 +1,6 @@
 // Fetches all that a continuous backup has besides its logs: `world.json`, code, skips, the key and the audit logs.
 //
-// Restores and replays call it, with a folder that no node uses yet. Each function throws `StartError` if the bucket
+// Restores and replays call it, with a folder that no node uses yet. Each function throws `BackupError` if the bucket
 // fails, or if an object is missing or damaged.
 import { FetchedAuditLog } from '../../adapters/node/audit/fetched-audit-log.ts';
 import { sha256 } from '../../adapters/node/code/code-digest.ts';
@@ -8,6 +8,7 @@ import { keepFetched } from '../../adapters/node/code/kept-copies.ts';
 import { makeWithParents } from '../../adapters/node/files/process-files.ts';
 import { writeWorldKey } from '../../adapters/node/keys/world-key.ts';
 import type { Bucket } from '../../runtime/ports.ts';
+import { unusable } from '../../services/backup/backup-error.ts';
 import { uncovered } from '../../wire/staff/audit-spans.ts';
 import { type Skip, skipSchema } from '../../wire/status/hangs.ts';
 import { codeFolder } from '../code/kept-code.ts';
@@ -15,7 +16,6 @@ import { keepSkips } from '../code/kept-skips.ts';
 import { KEY_FILE } from '../world-folder.ts';
 import {
   auditFolder,
-  BucketError,
   CODE,
   CODE_FILES,
   factsFolder,
@@ -44,7 +44,7 @@ export interface FactsVersion {
 export async function listFacts(bucket: Bucket, timeline: string): Promise<readonly FactsVersion[]> {
   const folder = factsFolder(timeline);
   const names = await listNames(bucket, folder);
-  if (names.length === 0) throw new BucketError('it has no world.json');
+  if (names.length === 0) throw unusable('it has no world.json');
   const facts = { parse: (value: unknown): WorldFacts => ({ ...(value as object) }) };
   return names.map((name) => ({
     atMs: Number.parseInt(name),
@@ -55,7 +55,7 @@ export async function listFacts(bucket: Bucket, timeline: string): Promise<reado
 /** Writes the newest `world.key` into a world's folder. So a replaced key stays replaced at every moment. */
 export async function fetchKey(bucket: Bucket, worldFolder: string): Promise<void> {
   const name = (await listNames(bucket, KEYS)).at(-1);
-  if (name === undefined) throw new BucketError(`it has no ${KEY_FILE}`);
+  if (name === undefined) throw unusable(`it has no ${KEY_FILE}`);
   makeWithParents(worldFolder);
   writeWorldKey(`${worldFolder}/${KEY_FILE}`, await getBytes(bucket, KEYS + name));
 }
@@ -70,7 +70,7 @@ export async function fetchCode(bucket: Bucket, timeline: string, worldFolder: s
     const contents: { name: string; hash: string; bytes: Uint8Array }[] = [];
     for (const { name, hash } of files) {
       const bytes = before.get(hash) ?? (await getBytes(bucket, CODE_FILES + hash));
-      if (sha256(bytes) !== hash) throw new BucketError(`the object ${CODE_FILES}${hash} is damaged`);
+      if (sha256(bytes) !== hash) throw unusable(`the object ${CODE_FILES}${hash} is damaged`);
       contents.push({ name, hash, bytes });
     }
     keepFetched(codeFolder(worldFolder), { digest, keptAtMs, files: contents });

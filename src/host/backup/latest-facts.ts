@@ -1,4 +1,4 @@
-// Reads the facts that must never go back in time: erasures, salts, external services and the retention.
+// Reads the facts that must never go back in time: erasures, sign-outs, salts, external services and the retention.
 //
 // A restore takes them from the ends of all timelines, whichever moment it restores. Damage at an end must not block
 // earlier moments. So it reads as far as it can, and says what may be missing.
@@ -9,6 +9,7 @@ import type { StoredState } from '../../runtime/stored-log.ts';
 import { ignoreDamage } from '../../services/backup/backup-error.ts';
 import { findCut, listBackup, readNewest, type Timeline } from '../../services/backup/reader.ts';
 import { erasuresIn, type KnownErasures } from '../../services/restore/later-erasures.ts';
+import { LaterSignOuts } from '../../services/restore/later-sign-outs.ts';
 import { openPastLog } from '../../services/restore/past-log.ts';
 import { DEFAULT_KEEP_MS } from '../../services/topology/backup-plan.ts';
 import { homeIn } from '../../services/topology/surroundings.ts';
@@ -30,6 +31,7 @@ export interface LatestFacts {
   /** Has the timelines with a moment, the newest last. */
   readonly played: readonly PlayedTimeline[];
   readonly erasures: KnownErasures;
+  readonly signOuts: LaterSignOuts;
   readonly topology: Topology;
   readonly keepMs: number;
   /** Each says which erasures may be missing. */
@@ -44,6 +46,7 @@ export async function latestFacts(
   const log = homeIn(world.topology, erasures.name);
   const timelines = (await listBackup(bucket)).toSorted((a, b) => endOf(a) - endOf(b));
   let known: KnownErasures = { begun: new Set(), waiting: new Map() };
+  const signOuts = new LaterSignOuts();
   let { topology } = world;
   const played: PlayedTimeline[] = [];
   const warnings = timelines.filter(({ faults }) => faults.length > 0).map((each) => warningFor(endOf(each)));
@@ -58,7 +61,9 @@ export async function latestFacts(
     const end = log === undefined ? {} : await readableEnd(bucket, timeline, log, isOwn ? cut.moment : 0);
     if (end.damagedAfter !== undefined) warnings.push(warningFor(end.damagedAfter));
     if (log !== undefined && end.stored !== undefined) {
-      const found = erasuresIn(openPastLog({ topology, code: await fetchedCodeOf(last) }, log, end.stored));
+      const accounts = openPastLog({ topology, code: await fetchedCodeOf(last) }, log, end.stored);
+      const found = erasuresIn(accounts);
+      signOuts.note(accounts);
       known = { begun: known.begun.union(found.begun), waiting: found.waiting };
     }
     if (!isOwn) removeFolder(folder);
@@ -69,7 +74,7 @@ export async function latestFacts(
   const end = newest && (await findCut(bucket, { timeline: newest.id, atMs: newest.endMs }).catch(ignoreDamage));
   const isCutLater = newest?.id === cut.timeline && (world.topology.revision ?? 0) > (topology.revision ?? 0);
   topology = end?.topology ?? (isCutLater ? world.topology : topology);
-  return { played, erasures: known, topology, keepMs, warnings: [...new Set(warnings)] };
+  return { played, erasures: known, signOuts, topology, keepMs, warnings: [...new Set(warnings)] };
 }
 
 function endOf({ spans }: Timeline): number {

@@ -8,14 +8,14 @@ import type { Terminal } from '../../adapters/node/terminal.ts';
 import { timeOfMoment } from '../../base/moment.ts';
 import { shellWord } from '../../base/shell-word.ts';
 import type { Bucket } from '../../runtime/ports.ts';
-import { BackupError } from '../../services/backup/backup-error.ts';
+import { BackupError, valueOf } from '../../services/backup/backup-error.ts';
 import { listBackup, type Timeline } from '../../services/backup/reader.ts';
 import { type AskOptions, EXIT_NOT_DONE } from '../ask.ts';
 import { formatLongSpan } from '../duration.ts';
 import { byteCount, printResult } from '../lines.ts';
+import { timeText } from '../past-time.ts';
 import { readPlaces } from '../topology-file.ts';
 import { TOPOLOGY_FILE } from '../world-folder.ts';
-import { answered, BucketError } from './bucket-files.ts';
 import { publishTimes } from './world-versions.ts';
 
 interface Times {
@@ -46,7 +46,7 @@ export async function runListBackup(
     printResult(terminal, isJson, { address, timelines, fileBytes }, [...timelines.flatMap(linesOf), end]);
     return isEmpty || timelines.some(({ faults }) => faults.length > 0) ? EXIT_NOT_DONE : 0;
   } catch (cause) {
-    if (!(cause instanceof BackupError || cause instanceof BucketError)) throw cause;
+    if (!(cause instanceof BackupError)) throw cause;
     if (isJson) printResult(terminal, true, { address, fault: cause.message }, []);
     terminal.note(`${cause.message}\n`);
     return EXIT_NOT_DONE;
@@ -63,7 +63,7 @@ function addressIn(folder: string): string {
 }
 
 async function bytesOfFiles(bucket: Bucket): Promise<number> {
-  return (await answered(bucket.list('files/'))).reduce((sum, { bytes }) => sum + bytes, 0);
+  return valueOf(await bucket.list('files/')).reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
 async function listed(
@@ -78,18 +78,15 @@ async function listed(
 }
 
 function linesOf({ id, world, keepMs, bytes, spans, gaps, publishedAtMs, faults }: ListedTimeline): readonly string[] {
-  const row = (label: string, { fromMs, toMs }: Times): string => `  ${label}  ${timeOf(fromMs)} to ${timeOf(toMs)}`;
+  const row = (label: string, { fromMs, toMs }: Times): string =>
+    `  ${label}  ${timeText(fromMs)} to ${timeText(toMs)}`;
   return [
     `${world}, timeline ${id}: keeps ${formatLongSpan(keepMs)}, ${byteCount(bytes)} of logs before compression`,
     ...spans.flatMap((span, at) => [
       row('RESTORES', span),
       ...gaps.slice(at, at + 1).map((gap) => row('GAP     ', gap)),
     ]),
-    ...publishedAtMs.map((atMs) => `  PUBLISH   ${timeOf(atMs - (atMs % 1_000))}`),
+    ...publishedAtMs.map((atMs) => `  PUBLISH   ${timeText(atMs)}`),
     ...faults.map((fault) => `  FAULT     ${fault}`),
   ];
-}
-
-function timeOf(atMs: number): string {
-  return new Date(atMs).toISOString().replace('.000', '');
 }

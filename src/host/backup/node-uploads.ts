@@ -10,6 +10,7 @@ import { SectorFile } from '../../adapters/node/files/sector-file.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { NodeId } from '../../base/id.ts';
 import type { AuditHistory, Bucket, Clock, EngineAnswer } from '../../runtime/ports.ts';
+import { unusable } from '../../services/backup/backup-error.ts';
 import { receipt, type ReceiptFile } from '../../services/backup/shelf-guard.ts';
 import { timelineOf } from '../../services/backup/timeline.ts';
 import { logsOf } from '../../services/changes/unfinished-changes.ts';
@@ -19,7 +20,7 @@ import { holdersOf } from '../../services/topology/growth.ts';
 import { type Wait, waitFor } from '../waits.ts';
 import { uploadAuditLog } from './audit-uploads.ts';
 import { ownerCheck } from './bucket-claim.ts';
-import { auditFolder, BucketError, whyOf } from './bucket-files.ts';
+import { auditFolder, whyOf } from './bucket-files.ts';
 import { NodeFacts, type NodeFactsOptions } from './node-facts.ts';
 import { WorldUploads } from './world-uploads.ts';
 
@@ -46,7 +47,7 @@ export function backupPorts(
 ): Pick<NodePorts, 'openBucket' | 'backupReceipt' | 'keepHistory' | 'historyTrouble'> {
   const uploads = new NodeUploads(options);
   return {
-    openBucket: (address) => uploads.open(address),
+    openBucket: (address, superseded) => uploads.open(address, superseded),
     backupReceipt: receiptIn(new SectorFile(`${options.data}/${RECEIPT_FILE}`)),
     keepHistory: (log, upTo) => uploads.keepHistory(log, upTo),
     historyTrouble: () => uploads.trouble(),
@@ -87,9 +88,9 @@ class NodeUploads {
     return this.#troubles.values().next().value;
   }
 
-  open(address: string): Bucket {
+  open(address: string, superseded: () => void): Bucket {
     const bucket = openBucketInThread(address);
-    const checkOwner = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId);
+    const checkOwner = ownerCheck(bucket, this.#o.clock, () => this.#o.node().topology().backupId, superseded);
     const uploadFiles = this.#fileUpload(bucket);
     const guarded: Bucket = {
       put: (key, bytes) => after(checkOwner(true).then(uploadFiles), () => bucket.put(key, bytes)),
@@ -163,7 +164,7 @@ class NodeUploads {
     let turn: Promise<unknown> = Promise.resolve();
     const upload = async (): Promise<void> => {
       const timeline = this.#timeline();
-      if (timeline === undefined) throw new BucketError('the backup has no timeline yet');
+      if (timeline === undefined) throw unusable('the backup has no timeline yet');
       if (current?.timeline !== timeline)
         current = { timeline, uploads: new WorldUploads({ bucket, timeline, key, facts: this.#facts, ...ofNode }) };
       await current.uploads.upload();

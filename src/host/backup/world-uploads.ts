@@ -7,20 +7,11 @@ import { changedAtMs, readKept } from '../../adapters/node/code/kept-copies.ts';
 import { descriptionMark } from '../../adapters/node/code/kept-module.ts';
 import { markOfKey, staffHalfOf } from '../../adapters/node/keys/world-key.ts';
 import type { Bucket } from '../../runtime/ports.ts';
+import { valueOf } from '../../services/backup/backup-error.ts';
 import type { Topology } from '../../services/topology/topology.ts';
 import { codeFolder, keptDigests } from '../code/kept-code.ts';
 import { keptSkips, skipId } from '../code/kept-skips.ts';
-import {
-  answered,
-  CODE,
-  CODE_FILES,
-  factsFolder,
-  KEYS,
-  listNames,
-  putJson,
-  skipsFolder,
-  sortable,
-} from './bucket-files.ts';
+import { CODE, CODE_FILES, factsFolder, KEYS, listNames, putJson, skipsFolder, sortable } from './bucket-files.ts';
 import type { NodeFacts, NotedFacts } from './node-facts.ts';
 
 const FILES_AT_ONCE = 8;
@@ -71,7 +62,7 @@ export class WorldUploads {
     if (staffHalfOf(key) === null) return;
     const [names, mark] = [await listNames(bucket, KEYS), markOfKey(key)];
     if (names.some((name) => name.endsWith(mark))) return;
-    await answered(bucket.put(`${KEYS}${sortable(Number.parseInt(names.at(-1) ?? '0') + 1)}-${mark}`, key));
+    valueOf(await bucket.put(`${KEYS}${sortable(Number.parseInt(names.at(-1) ?? '0') + 1)}-${mark}`, key));
   }
 
   async #uploadCode(home: string): Promise<void> {
@@ -85,7 +76,7 @@ export class WorldUploads {
       const kept = await readKept(folder, digest);
       for (let at = 0; at < kept.files.length; at += FILES_AT_ONCE) {
         const files = kept.files.slice(at, at + FILES_AT_ONCE).filter(({ hash }) => hashes?.has(hash) !== true);
-        await Promise.all(files.map(({ hash, bytes }) => answered(bucket.put(CODE_FILES + hash, bytes))));
+        await Promise.all(files.map(async ({ hash, bytes }) => valueOf(await bucket.put(CODE_FILES + hash, bytes))));
         for (const { hash } of files) hashes.add(hash);
       }
       await putJson(bucket, CODE + version, { ...kept, files: kept.files.map(({ name, hash }) => ({ name, hash })) });

@@ -3,11 +3,11 @@
 // `past-world.ts` asks here. A version's time comes from one machine's clock, so the logs decide near a publish.
 import { StartError } from '../../adapters/node/start-error.ts';
 import type { Bucket } from '../../runtime/ports.ts';
+import { unusable } from '../../services/backup/backup-error.ts';
 import type { WorldCode } from '../../services/topology/log-rules.ts';
 import { isCodeKept } from '../code/kept-code.ts';
 import { codeOf } from '../code/remembered-code.ts';
 import { parseWorld, type World } from '../world-folder.ts';
-import { BucketError } from './bucket-files.ts';
 import { listFacts } from './fetch-files.ts';
 
 export interface WorldVersion<Facts = World> {
@@ -37,7 +37,7 @@ export async function publishTimes(bucket: Bucket, timeline: string): Promise<re
 /** It never falls back to a file on this machine, which may have changed since. */
 export function fetchedCodeOf(world: World): Promise<WorldCode> {
   const { folder, own } = world;
-  if (own !== undefined && !isCodeKept(folder, own.digest)) throw new BucketError(`the code ${own.digest} is missing`);
+  if (own !== undefined && !isCodeKept(folder, own.digest)) throw unusable(`the code ${own.digest} is missing`);
   return codeOf(world);
 }
 

@@ -11,6 +11,7 @@ import type { NodeId } from '../../base/id.ts';
 import { COPIES_FOLDER } from '../../runtime/copy-journal.ts';
 import type { Bucket, Disk, Entropy } from '../../runtime/ports.ts';
 import type { StoredState } from '../../runtime/stored-log.ts';
+import { randomName } from '../../services/backup/timeline.ts';
 import { type LogPlan, logsOf } from '../../services/changes/unfinished-changes.ts';
 import { repeatErasures } from '../../services/restore/later-erasures.ts';
 import { openPastLog, type PastLog } from '../../services/restore/past-log.ts';
@@ -97,7 +98,7 @@ async function placedWorld(wanted: WantedMoment, { bucket, past, latest, ports }
   const { salts = world.topology.salts } = latest.topology;
   const backup = { ...world.topology.backup, to: address, keepMs: latest.keepMs };
   const today = withEnginesOf(latest.topology, { ...world.topology, backup, ...(salts && { salts }) });
-  const id = Buffer.from(ports.entropy.bytes(BRANCH_ID_BYTES)).toString('hex');
+  const id = randomName(ports.entropy, BRANCH_ID_BYTES);
   // The nodes take the bucket over with this ID, which keeps the old world out.
   const backupId = isSealed ? undefined : await successorId(bucket, today.backupId, id);
   const owning = { ...today, ...(backupId && { backupId }) };
@@ -126,7 +127,8 @@ async function writeNodes(world: World, restoring: Restoring): Promise<ReadonlyS
     const folders = holdersOf(plan).map((node) => folderOf(world, node));
     await fetchAuditLog(bucket, { timeline: past.cut.timeline, log: name, upTo: opened.end.index, folders });
     if (number !== homeIn(topology, erasures.name)) return stored;
-    return { ...stored, entries: [...stored.entries, ...eraseAgain(opened, world, restoring)] };
+    const erasing = eraseAgain(opened, world, restoring);
+    return { ...stored, entries: [...stored.entries, ...erasing, ...signOutAgain(opened, erasing, restoring)] };
   };
   const stores = await past.cut.readStore();
   await writeDisks(
@@ -141,6 +143,21 @@ function eraseAgain(accounts: PastLog, world: World, { latest, ports }: Restorin
   const { entries, due, added } = repeatErasures(accounts, latest.erasures, ports.clock.wallMs());
   if (due > 0) noteOwedErasures(world.folder, due);
   if (added > 0) ports.terminal.note(`  The world repeats ${count(added, 'later erasure')} before anybody gets in.\n`);
+  return entries;
+}
+
+/** `earlier` has the entries that the restore has already added. */
+function signOutAgain(
+  accounts: PastLog,
+  earlier: StoredState['entries'],
+  { latest, ports }: Restoring,
+): StoredState['entries'] {
+  const log = { ...accounts, end: earlier.at(-1) ?? accounts.end };
+  const { entries, players } = latest.signOuts.repeat(log, accounts.end.timeMs, ports.clock.wallMs());
+  if (players.length > 0)
+    ports.terminal.note(
+      `  These players were signed out later, and are again: ${players.join(', ')}. Their passwords and identities go back.\n`,
+    );
   return entries;
 }
 

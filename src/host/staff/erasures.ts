@@ -177,6 +177,7 @@ export async function listErasures({ folder, isJson }: AskOptions, ports: Comman
       : shown.map(lineFor),
   );
   if (shown.some(({ state }) => state === 'erasing')) terminal.note(hindrancesIn(statuses));
+  if (shown.some(({ state }) => state === 'in old files')) terminal.note(setAsideIn(statuses));
   if (erasures.filter(({ number }) => number === 0).length >= LISTED_MAX)
     terminal.note(`This lists only ${LISTED_MAX} waiting erasures. \`bluemarble who\` shows that of any player.\n`);
   if (!isJson && erasures.length >= LISTED_MAX) terminal.note('To list all erasures that have begun, add --json.\n');
@@ -189,6 +190,12 @@ export function hindrancesIn(statuses: ReadonlyMap<string, Pick<NodeStatus, 'tro
     (status?.troubles ?? []).flatMap(({ about, text }) => (about.startsWith(ERASURES_OF) ? `${node}: ${text}.\n` : [])),
   );
   return [...new Set(lines)].join('');
+}
+
+function setAsideIn(statuses: ReadonlyMap<string, NodeStatus | undefined>): string {
+  const nodes = [...statuses].flatMap(([node, status]) => (status?.oldestAsideMs === undefined ? [] : node));
+  if (nodes.length === 0) return '';
+  return `Data that was set aside at ${nodes.join(', ')} stays until you delete it: *.aside-*, *.retired-* and lost-*.bin.\n`;
 }
 
 async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<string, NodeStatus | undefined>> {
@@ -204,7 +211,7 @@ async function statusesOf({ folder, topology }: World): Promise<ReadonlyMap<stri
 function oldestOf(status: NodeStatus | undefined): number {
   if (status === undefined) return 0;
   const all = [...status.groups, ...status.copies, ...(status.store === undefined ? [] : [status.store])];
-  return Math.min(...all.map(({ oldestMs }) => oldestMs ?? 0));
+  return Math.min(status.oldestAsideMs ?? Infinity, ...all.map(({ oldestMs }) => oldestMs ?? 0));
 }
 
 export function shownErasures(

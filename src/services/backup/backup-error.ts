@@ -8,10 +8,13 @@ export type BackupFault = 'away' | 'damaged' | 'absent';
 export class BackupError extends Error {
   override readonly name = 'BackupError';
   readonly kind: BackupFault;
+  /** Gives the reason as a clause for other sentences. */
+  readonly why: string;
 
-  constructor(kind: BackupFault, message: string) {
+  constructor(kind: BackupFault, message: string, why: string = message.replace(/\.$/, '')) {
     super(message);
     this.kind = kind;
+    this.why = why;
   }
 }
 
@@ -19,7 +22,12 @@ export class BackupError extends Error {
 export function valueOf<Value>(answer: EngineAnswer<Value>): Value {
   if (answer.kind === 'done') return answer.value;
   const { why, isDamaged } = answer;
-  throw new BackupError(isDamaged === true ? 'damaged' : 'away', `${why.charAt(0).toUpperCase()}${why.slice(1)}.`);
+  throw new BackupError(isDamaged === true ? 'damaged' : 'away', `${why.charAt(0).toUpperCase()}${why.slice(1)}.`, why);
+}
+
+/** Reports a fault of the whole bucket, which no other time avoids. */
+export function unusable(why: string): BackupError {
+  return new BackupError('away', `The backup can't be used: ${why}.`, why);
 }
 
 export function isDamage(cause: unknown): cause is BackupError {

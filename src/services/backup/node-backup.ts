@@ -3,7 +3,7 @@
 // `node.ts` has one, and each copy of a log adds itself. While the backup is off, it has no timer and sees no entry.
 // The node that leads the group `world` also names the timeline, and removes old objects.
 import type { NodeId } from '../../base/id.ts';
-import { MOMENT_EVERY_MS, momentAt } from '../../base/moment.ts';
+import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../base/moment.ts';
 import { nextTickMs } from '../../base/ticks.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import type { BackedLog, LogBackup } from '../../runtime/backed-log.ts';
@@ -11,20 +11,24 @@ import { pauseFor } from '../../runtime/in-pieces.ts';
 import type { NodeMoment } from '../../runtime/log-markers.ts';
 import type { Bucket, Clock, Entropy, Logger } from '../../runtime/ports.ts';
 import type { Troubles } from '../../runtime/troubles.ts';
+import { STORE } from '../../wire/calls/levels.ts';
 import type { BackupStatus, ShippedLog } from '../../wire/status/backup-status.ts';
 import type { TopologyLog } from '../changes/topology-log.ts';
 import type { BackupPlan } from '../topology/backup-plan.ts';
 import { worldGroupOf } from '../topology/sites.ts';
-import { copiedId } from './backup-id.ts';
+import type { Topology } from '../topology/topology.ts';
+import { copiedId, FENCED } from './backup-id.ts';
 import { BucketJob } from './bucket-job.ts';
 import type { Shelf } from './format.ts';
 import { Layouts, type LayoutSource } from './layouts.ts';
 import { LogTail } from './log-tail.ts';
 import { sweep } from './retention.ts';
 import { type ReceiptFile, ShelfGuard } from './shelf-guard.ts';
+import { serveShelfState, type ShelfRequests, type ShelfState, stateOfMost } from './shelf-vote.ts';
 import { Shipment, SHIPPING_LIMITS, type ShippingLimits } from './shipment.ts';
-import { randomName, timelineOf, withTimeline } from './timeline.ts';
+import { isFenced, randomName, timelineOf, withTimeline } from './timeline.ts';
 
+const MINUTE_MS = 60_000;
 const SWEEP_EVERY_MS = 600_000;
 /** A node that restarts often must still sweep. */
 const FIRST_SWEEP_MS = 15_000;
@@ -42,7 +46,8 @@ export interface NodeBackupOptions extends LayoutSource {
   readonly troubles: Pick<Troubles, 'report' | 'end'>;
   readonly topologyLog: Pick<TopologyLog, 'change'>;
   readonly limits?: Partial<ShippingLimits> | undefined;
-  openBucket(address: string): Bucket;
+  readonly requests: ShelfRequests;
+  openBucket(address: string, superseded: () => void): Bucket;
   readonly backupReceipt?: ReceiptFile | undefined;
   readonly keepHistory?: ((log: string, upTo: number) => Promise<void>) | undefined;
 }
@@ -54,6 +59,8 @@ interface Target {
   readonly guard: ShelfGuard;
   readonly shipment: Shipment;
   readonly sweeping: BucketJob;
+  /** The bucket names a related world as its owner. */
+  isSuperseded: boolean;
   sweptMs: number | undefined;
   readonly openedMs: number;
 }
@@ -72,6 +79,7 @@ export class NodeBackup implements LogBackup {
 
   constructor(options: NodeBackupOptions) {
     this.#o = options;
+    serveShelfState(options.requests, (timeline) => this.#shelfState(timeline));
   }
 
   add(log: BackedLog, journaled?: readonly Entry[]): void {
@@ -174,7 +182,7 @@ export class NodeBackup implements LogBackup {
     this.#tickAt(nextTickMs(this.#o.clock.monotonicMs(), MOMENT_EVERY_MS));
     if (this.#target === undefined && this.#logs.size > 0) this.#opening.run(() => this.#open(backup));
     this.#target?.shipment.tick(this.#tails.values());
-    if (this.#target?.guard.isFenced === true) this.#fenceWorld(this.#target);
+    if (this.#target !== undefined) this.#checkRivals(this.#target);
     if (this.#target?.guard.isTrusted === true) this.#sweepIfDue(this.#target, backup);
     this.#report();
   }
@@ -183,7 +191,8 @@ export class NodeBackup implements LogBackup {
     const { self: node, clock, entropy, logger, keepHistory, topology } = this.#o;
     const timeline = timelineOf(topology());
     if (timeline === undefined) return this.#nameTimeline();
-    const shelf = { bucket: this.#o.openBucket(address), timeline, node };
+    const bucket = this.#o.openBucket(address, () => void (target.isSuperseded = true));
+    const shelf = { bucket, timeline, node };
     const guard = new ShelfGuard({ shelf, clock, name: randomName(entropy), file: this.#o.backupReceipt });
     const shipment = new Shipment({
       shelf,
@@ -202,16 +211,18 @@ export class NodeBackup implements LogBackup {
         logger.log('warn', 'backup-gap', { timeline });
       },
     });
-    this.#target = {
+    const target: Target = {
       address,
       backupId: topology().backupId,
       shelf,
       guard,
       shipment,
       sweeping: new BucketJob(),
+      isSuperseded: false,
       sweptMs: undefined,
       openedMs: clock.monotonicMs(),
     };
+    this.#target = target;
   }
 
   async #nameTimeline(): Promise<void> {
@@ -222,15 +233,27 @@ export class NodeBackup implements LogBackup {
     if (result.kind === 'refused') throw new Error(result.sentence);
   }
 
-  /** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
-  #fenceWorld({ shelf, backupId, guard }: Target): void {
-    if (backupId === undefined || this.#o.topology().backupId !== backupId) return;
-    const fenced = { backupId: copiedId(backupId, guard.name) };
+  /** A node that can't reach the bucket wouldn't notice a rival, so it vouches for nothing. */
+  #shelfState(timeline: string): ShelfState {
+    if (this.#target?.shelf.timeline !== timeline) return 'unknown';
+    const { guard, shipment } = this.#target;
+    if (guard.isOvertaken) return 'overtaken';
+    return guard.isTrusted && shipment.trouble === undefined ? 'own' : 'unknown';
+  }
+
+  #checkRivals(target: Target): void {
+    const { shelf, guard, isSuperseded } = target;
+    const topology = this.#o.topology();
+    if (!(isSuperseded || guard.isOvertaken) || isFenced(topology)) return;
+    const members = worldGroupOf(topology)?.members.filter((node) => topology.lost?.includes(node) !== true) ?? [];
     this.#fencing.run(async () => {
-      // A node that was down may only have missed a new timeline.
-      await this.#o.topologyLog.change((now) =>
-        now.backupId === backupId && timelineOf(now) === shelf.timeline ? { ...now, ...fenced } : now,
-      );
+      const most = isSuperseded ? 'overtaken' : await stateOfMost(this.#o.requests, members, shelf.timeline);
+      if (most === 'overtaken') await this.#o.topologyLog.change((now) => withFence(now, target));
+      if (most !== 'own') return;
+      // This copy of the store numbers some entries a second time. They must not seem to continue the shipped ones.
+      const store = this.#tails.get(STORE);
+      store?.replaced(store.log.state.mark);
+      guard.takeShelf();
     });
   }
 
@@ -253,12 +276,27 @@ export class NodeBackup implements LogBackup {
   }
 
   #report(): void {
-    const { troubles } = this.#o;
-    const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
-    if (unshipped !== undefined)
-      troubles.report('backup', `the backup is behind. ${unshipped} Play goes on without it`);
-    else if (unswept !== undefined)
-      troubles.report('backup', `old backups can't be removed. ${unswept} The bucket grows`);
-    else troubles.end('backup');
+    const trouble = this.#trouble();
+    if (trouble === undefined) this.#o.troubles.end('backup');
+    else this.#o.troubles.report('backup', trouble);
   }
+
+  #trouble(): string | undefined {
+    const { topology, moment, clock } = this.#o;
+    if (isFenced(topology())) return `this world lets nobody play, because ${FENCED}`;
+    const [unshipped, unswept] = [this.status()?.trouble, this.#target?.sweeping.trouble];
+    if (unshipped !== undefined) return `the backup is behind. ${unshipped} Play goes on without it`;
+    if (unswept !== undefined) return `old backups can't be removed. ${unswept} The bucket grows`;
+    const minutes = Math.floor((timeOfMoment(moment.now) - clock.wallMs()) / MINUTE_MS);
+    if (this.#target === undefined || minutes < 1) return undefined;
+    return `the backup's times are ${minutes} min ahead, because the clocks were wrong. Take --at from \`bluemarble backup --list\``;
+  }
+}
+
+/** Not every node of a copy can notice that it is one. Another ID keeps them all out, also from later timelines. */
+function withFence(now: Topology, { shelf, backupId, guard }: Target): Topology {
+  const { timeline } = now;
+  // A node that was down may only have missed a new timeline.
+  if (!backupId || !timeline || now.backupId !== backupId || timelineOf(now) !== shelf.timeline) return now;
+  return { ...now, backupId: copiedId(backupId, guard.name), timeline: { ...timeline, isFenced: true } };
 }

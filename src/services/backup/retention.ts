@@ -3,7 +3,8 @@
 // The leader of the group `world` sweeps for all nodes, also for those that have left. Each step is safe to repeat.
 // 1. The newest whole moment stays, however old it is. A world without one removes nothing.
 // 2. Another timeline loses only moments that its own retention has given up too, and only once it has fallen silent.
-import { momentAt, timeOfMoment } from '../../base/moment.ts';
+// 3. Play for half the retention stays, whatever the clock says. So neither a jump nor a long downtime empties a bucket.
+import { MOMENT_EVERY_MS, momentAt, timeOfMoment } from '../../base/moment.ts';
 import type { Bucket } from '../../runtime/ports.ts';
 import { BackupError, ignoreDamage, valueOf } from './backup-error.ts';
 import { type Catalog, readCatalogs } from './catalog.ts';
@@ -20,7 +21,7 @@ import {
   timelineFolders,
 } from './format.ts';
 import { LogReader } from './log-reader.ts';
-import { keptOf, readBundle } from './node-index.ts';
+import { isSameStretch, keptOf, readBundle } from './node-index.ts';
 
 /** A folder does one call at a time, so a longer one would hold up this node's bundles. */
 const REMOVED_AT_ONCE = 200;
@@ -41,19 +42,43 @@ export async function sweep(bucket: Bucket, { timeline, keepMs, nowMs, retired }
   const own = catalogs.find(({ id }) => id === timeline);
   const newest = own?.spans.at(-1)?.to;
   if (own === undefined || newest === undefined) return;
-  const fromOf = (catalog: Catalog): number =>
-    Math.min(newest, momentAt(nowMs - Math.max(keepMs, catalog === own ? 0 : catalog.keepMs)));
+  const related = catalogs.filter(({ world }) => world === own.world);
+  const starts = new Map<Catalog, number>();
+  for (const catalog of related) {
+    const keptMs = Math.max(keepMs, catalog === own ? 0 : catalog.keepMs);
+    starts.set(catalog, Math.min(newest, momentAt(nowMs - keptMs), await startOfPlay(related, keptMs / 2)));
+  }
+  const fromOf = (catalog: Catalog): number => starts.get(catalog) ?? 0;
   await trim(own, fromOf(own), retired);
   const isOver = (catalog: Catalog): boolean => endOf(catalog) < fromOf(catalog);
   // A restore learns of erasures from the ends of all timelines. So an end stays while any older moment does.
-  const oldest = Math.min(...catalogs.flatMap((each) => (isOver(each) ? [] : (each.spans[0]?.from ?? []))));
-  for (const other of catalogs) {
-    if (other === own || other.world !== own.world) continue;
+  const oldest = Math.min(...related.flatMap((each) => (isOver(each) ? [] : (each.spans[0]?.from ?? []))));
+  for (const other of related) {
+    if (other === own) continue;
     if (nowMs - timeOfMoment(endOf(other)) < Math.min(SILENT_MS, keepMs)) continue;
     const last = other.spans.at(-1)?.to;
     if (isOver(other) && endOf(other) < oldest) await removeTimeline(other);
     else if (last !== undefined && other.faults.length === 0) await trim(other, Math.min(last, fromOf(other)), []);
   }
+}
+
+/**
+ * Returns a moment since which the world has run for `playedMs`, or 0 if the bucket has none. It counts the bundles of
+ * the group `world`, because they follow a timer that no clock can set.
+ */
+async function startOfPlay(catalogs: readonly Catalog[], playedMs: number): Promise<number> {
+  const stretches = catalogs.flatMap(({ logs }) => [...logs.values()].flat().filter(({ layouts }) => layouts[0]));
+  let bundles = Math.ceil(playedMs / MOMENT_EVERY_MS);
+  for (const stretch of stretches.toSorted((a, b) => b.last.moment - a.last.moment)) {
+    const { shelf, firstBundle, lastBundle, after } = stretch;
+    const wanted = lastBundle - bundles;
+    bundles -= lastBundle + 1 - firstBundle;
+    if (wanted < firstBundle) continue;
+    const bundle = await readBundle(shelf, wanted).catch(ignoreDamage);
+    const run = bundle?.runs.find((each) => isSameStretch(stretch, each));
+    return run?.chunks[0]?.after.moment ?? run?.base?.moment ?? after.moment;
+  }
+  return 0;
 }
 
 /** Returns the last moment at which any node wrote to the timeline. */

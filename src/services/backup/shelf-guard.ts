@@ -6,13 +6,14 @@
 import { MOMENT_EVERY_MS } from '../../base/moment.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { boolean, type Infer, integer, list, object, text } from '../../wire/schema.ts';
-import { ignoreDamage, valueOf } from './backup-error.ts';
-import { FENCED } from './backup-id.ts';
+import { BackupError, ignoreDamage } from './backup-error.ts';
 import { findEither, indexKey, nodeIndex, type Shelf } from './format.ts';
 import { endOfShelf } from './node-index.ts';
 
 /** A running original stores another bundle within this time. */
 const WATCH_MS = MOMENT_EVERY_MS;
+const OVERTAKEN =
+  "This node's disk was copied or rolled back. It ships again once most members of `world` vouch for it.";
 
 /** Each writer has stored only bundles before `next`. `hasIndex` means that the bucket has confirmed an index. */
 export const receipt = object({
@@ -38,13 +39,14 @@ export interface ShelfGuardOptions {
 
 export class ShelfGuard {
   readonly name: string;
-  /** Another node has written to the shelf. All later checks fail. */
-  isFenced = false;
+  /** The shelf has more than this disk knows of. All checks fail until `takeShelf`. */
+  isOvertaken = false;
   readonly #o: ShelfGuardOptions;
   /** It's `undefined` until the first check has passed. */
   #receipt: Receipt | undefined;
   #trustedFromMs = Infinity;
   #isTrusted = false;
+  #isFileOutdated = false;
 
   constructor(options: ShelfGuardOptions) {
     this.#o = options;
@@ -53,15 +55,15 @@ export class ShelfGuard {
 
   /** After a restart, two checks must pass. A copy that is only a second old fails just the later one. */
   get isTrusted(): boolean {
-    return this.#isTrusted && !this.isFenced;
+    return this.#isTrusted && !this.isOvertaken;
   }
 
   /** Throws `BackupError` if the bucket fails, or if the shelf has anything that this node hasn't written. */
   async check(): Promise<void> {
-    if (this.isFenced) this.#refuse();
+    if (this.isOvertaken) this.#refuse();
     const { shelf, clock, file } = this.#o;
     const beganMs = clock.monotonicMs();
-    const known = this.#receipt ?? (await file?.read());
+    const known = this.#receipt ?? (this.#isFileOutdated ? undefined : await file?.read());
     const own = known?.timeline === shelf.timeline ? known : undefined;
     if (known !== undefined && own === undefined) {
       // A copy must not get around the check by an accepted loss, which begins a timeline.
@@ -81,6 +83,11 @@ export class ShelfGuard {
     this.#isTrusted = beganMs >= this.#trustedFromMs;
   }
 
+  /** The node belongs to the real world after all. It continues the shelf, as it would with an emptied disk. */
+  takeShelf(): void {
+    [this.isOvertaken, this.#isTrusted, this.#isFileOutdated, this.#receipt] = [false, false, true, undefined];
+  }
+
   /** Notes that this process may store the bundles before `next`, and an index of them. */
   async announce(next: number, hasIndex: boolean): Promise<void> {
     const { name } = this;
@@ -93,8 +100,8 @@ export class ShelfGuard {
   }
 
   #refuse(): never {
-    this.isFenced = true;
-    return valueOf<never>({ kind: 'unavailable', why: FENCED });
+    this.isOvertaken = true;
+    throw new BackupError('away', OVERTAKEN);
   }
 }
 

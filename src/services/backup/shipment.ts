@@ -80,7 +80,7 @@ export class Shipment {
   /** A node that stops has no time for the guard's second check, and says so with `isLast`. */
   tick(tails: Iterable<LogTail>, isLast: boolean = false): void {
     const { limits, facts, guard } = this.#o;
-    if (guard.isFenced) return this.#forget();
+    if (guard.isOvertaken) return this.#forget();
     // Retention may remove the base of an older backlog.
     if (this.backlogBytes > limits.backlogBytesMax || this.#lagMs > facts().keepMs / 2) {
       this.#forget();
@@ -175,7 +175,7 @@ export class Shipment {
 
   #uploadBases(): void {
     const bases = this.#writing?.bases;
-    if (bases !== undefined && !this.#o.guard.isFenced) this.#baseJob.run(() => bases.work());
+    if (bases !== undefined && !this.#o.guard.isOvertaken) this.#baseJob.run(() => bases.work());
   }
 
   #needingBases(now: Progress): readonly OpenStretch[] {

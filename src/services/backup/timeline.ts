@@ -10,6 +10,11 @@ export function timelineOf({ backup, timeline, rewind }: Topology): string | und
   return backup !== undefined && timeline?.rewind === (rewind?.id ?? null) ? timeline.id : undefined;
 }
 
+/** Returns whether another world has taken this one's place. It then serves nobody, until its backup moves or stops. */
+export function isFenced(topology: Topology): boolean {
+  return topology.timeline?.isFenced === true && timelineOf(topology) !== undefined;
+}
+
 /** Gives the topology a timeline that begins after `moment`, if it needs one. */
 export function withTimeline(topology: Topology, moment: number, entropy: Entropy): Topology {
   if (topology.backup === undefined || timelineOf(topology) !== undefined) return topology;
@@ -17,8 +22,9 @@ export function withTimeline(topology: Topology, moment: number, entropy: Entrop
   return { ...topology, timeline: { id, rewind: topology.rewind?.id ?? null } };
 }
 
-export function randomName(entropy: Entropy): string {
-  return Array.from(entropy.bytes(4), (byte) => byte.toString(16).padStart(2, '0')).join('');
+/** Returns two hexadecimal digits for each byte. */
+export function randomName(entropy: Entropy, bytes: number = 4): string {
+  return Array.from(entropy.bytes(bytes), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 /** A restored world's logs also have older markers, but those moments belong to the former timeline. */

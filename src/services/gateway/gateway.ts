@@ -33,7 +33,7 @@ export interface GatewayOptions extends GatewayParts {
   readonly visits?: Visits | undefined;
   /** Tells relays whose pushes this gateway wants. */
   readonly subscriptions?: Subscriptions | undefined;
-  /** Whether the topology says that this node is leaving the world. */
+  /** Returns whether players must leave, because this node is leaving the world, or the world is fenced. */
   readonly isDraining?: () => boolean;
 }
 

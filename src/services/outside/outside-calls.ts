@@ -55,8 +55,15 @@ const AGAIN_MS = 250;
 const HOLDINGS = 'holdings.of';
 /** Which gateways answer themselves. */
 export const WHEREABOUTS = 'position.of';
-/** Stands for a call in a refusal. It has no row in the table of roles, so only operators may make it. */
+/** These stand for calls in refusals. They have no row in the table of roles, so only operators may make them. */
 const WIDE_SEARCH = 'a search of a whole table, a stock table or hidden columns';
+const HIDDEN_VALUES = 'a correction that compares or previews hidden columns';
+/** A shop repeats its order, which may then reach the world that players use. */
+const FENCED_WORLD: StaffAnswer = {
+  kind: 'unavailable',
+  retryAfterMs: FULL_RETRY_MS,
+  detail: "another world has taken this one's place: see `bluemarble status`",
+};
 const WAITING = 'staff.waiting';
 const DECLINE = 'staff.decline';
 const ERASURE = 'erasures.mine';
@@ -79,6 +86,7 @@ export interface OutsideCallsOptions {
   readonly shards?: KnownShards | undefined;
   /** Returns the open shards, if they are homes. */
   readonly homes?: () => readonly number[];
+  readonly isFenced?: () => boolean;
   readonly profiles?: Pick<GatewayParts['profiles'], 'of'>;
   /** Calls that logs answer by themselves. */
   readonly rows?: RowCalls;
@@ -126,6 +134,7 @@ export class OutsideCalls {
   async #answer(asked: OutsideCall): Promise<StaffAnswer> {
     const { clock, secrets, issued } = this.#o;
     if (isTooDeep(asked.args)) return refused('bad-arguments', `args must have at most ${JSON_DEPTH_MAX} levels`);
+    if (this.#o.isFenced?.() === true && this.#isCommand(asked)) return FENCED_WORLD;
     const own = readCallerKey(secrets, asked.key);
     const salts = this.#o.salts?.();
     if (own !== undefined && salts?.areNumbersKnown === true && !this.#proven.has(secrets, own))
@@ -142,6 +151,10 @@ export class OutsideCalls {
     if (key.calls !== undefined) return this.#askedByService(key, asked);
     if (asked.call === NOTE_KEY && issued !== undefined) return issued.note(asked.args);
     return this.#askedByStaff(asked, { by: asked.by || key.name, scope: key.name, keyNumber: 0 });
+  }
+
+  #isCommand({ call, confirms, region }: OutsideCall): boolean {
+    return confirms !== undefined || (this.#o.calls.find(call) ?? this.#o.rows?.find(call, region))?.mode === 'command';
   }
 
   /** The key of a person or a program. The log of staff calls decides what it opens. */
@@ -183,6 +196,8 @@ export class OutsideCalls {
         (await this.#unnoted(call.name === FIND_PERSONAL ? players : [], asked, by)) ??
         this.#read(call, prepared, asked.args)
       );
+    const tooLow = this.#o.rows?.revealsHidden(call, asked) && (await this.#barredFrom(HIDDEN_VALUES, caller, asked));
+    if (tooLow) return tooLow;
     if (asked.isPreview === true) return (await this.#barred(caller, asked, call)) ?? this.#preview(call, log, args);
     const fault = faultIn(call, asked) ?? this.#faultInKey(call, asked) ?? (await this.#erased(call, players));
     if (fault !== undefined) return fault;
@@ -207,7 +222,7 @@ export class OutsideCalls {
 
   /** A lead sees rows only after the log has noted whom they are about. */
   async #search(rows: RowCalls, asked: OutsideCall, caller: StaffCaller): Promise<StaffAnswer> {
-    const barred = await this.#barred(caller, { key: asked.key, id: asked.id, args: null, call: FIND_ROWS });
+    const barred = await this.#barredFrom(FIND_ROWS, caller, asked);
     if (barred !== undefined) return barred;
     let search: RowSearch;
     try {
@@ -217,9 +232,7 @@ export class OutsideCalls {
       return refused('bad-arguments', cause.message);
     }
     const isWide = rows.isWide(search);
-    const tooLow = isWide
-      ? await this.#barred(caller, { key: asked.key, id: asked.id, args: null, call: WIDE_SEARCH })
-      : undefined;
+    const tooLow = isWide ? await this.#barredFrom(WIDE_SEARCH, caller, asked) : undefined;
     if (tooLow !== undefined) return tooLow;
     const max = isWide ? search.max : Math.min(search.max ?? PLAYERS_MAX, PLAYERS_MAX);
     const found = await rows.search({ ...search, max }, asked.region, (...sent) => this.#send(...sent));
@@ -234,7 +247,7 @@ export class OutsideCalls {
     if (refusal === undefined) return explained(await this.#staff.confirm(staffCall, caller), caller.by);
     if (refusal.kind !== 'rejected') return refusal;
     // Only people who may approve a plan learn why this one can't be approved.
-    return (await this.#barred(caller, { call: APPROVE, args: null, key: asked.key, id: asked.id })) ?? refusal;
+    return (await this.#barredFrom(APPROVE, caller, asked)) ?? refusal;
   }
 
   /** A studio's own feature may have the name of a stock one, and other rules. */
@@ -277,6 +290,11 @@ export class OutsideCalls {
       isForPeople,
     });
     return allowed.kind === 'done' ? undefined : explained(allowed, by, asked.call);
+  }
+
+  /** Checks the caller's role for another call than the one that they have made. */
+  #barredFrom(call: string, caller: StaffCaller, { key, id }: OutsideCall): Promise<StaffAnswer | undefined> {
+    return this.#barred(caller, { call, args: null, key, id });
   }
 
   async #read(call: GroupCall, { log, args }: Prepared, given: unknown): Promise<StaffAnswer> {

@@ -9,6 +9,7 @@ import { STORE } from '../../wire/calls/levels.ts';
 import { areEdits, EDIT_ROWS, editRows, FIND_PERSONAL, findPersonal, STORE_AS_LOG } from '../../wire/personal.ts';
 import { FIND_PLAYED, findPlayed } from '../../wire/accounts/played.ts';
 import { DROP_EVENTS, dropEvents, RETRY_EVENTS, retryEvents } from '../../wire/events/skipped-events.ts';
+import type { OutsideCall } from '../../wire/staff/outside-call.ts';
 import { isOwnFeature, studioFeatures } from '../../world/stock-mark.ts';
 import type { Correctable, Correction } from '../../world/corrections.ts';
 import type { Feature } from '../../world/feature.ts';
@@ -20,6 +21,7 @@ import {
   CORRECT,
   FIND_ROWS,
   findRows,
+  isSameValue,
   type LogRows,
   RESTORE,
   type RestoredRow,
@@ -28,14 +30,16 @@ import {
   type RowsRestore,
 } from '../../wire/staff/row-search.ts';
 import { searchTable } from './table-search.ts';
-import { lacksPlayers, readableBy } from '../../wire/personal-marks.ts';
-import { NOBODY } from '../../world/rows/row-filter.ts';
+import { hidesValues, lacksPlayers, playersNamedIn, readableBy } from '../../wire/personal-marks.ts';
+import { NOBODY, visibleRow } from '../../world/rows/row-filter.ts';
 
 export interface RowCallsOptions {
   readonly topology: Pick<Topology, 'groups' | 'regions'>;
   readonly features: () => readonly Feature[];
   readonly clock: Clock;
 }
+
+type TablePlan = Parameters<typeof visibleRow>[0];
 
 const common = { feature: { name: '$rows', promise: 'linearizable' }, by: 'operator', ack: 'quorum' } as const;
 const CALLS: ReadonlyMap<string, Omit<GroupCall, 'group'>> = new Map([
@@ -109,13 +113,28 @@ export class RowCalls {
 
   /** Returns whether a corrected row may name players whom its call leaves out. One could be the caller's own. */
   omitsPlayers({ name, feature }: GroupCall, args: unknown): boolean {
-    const omits = (of: string, was: unknown): boolean => {
-      const plan = (this.#featureOf(of) as Partial<Correctable> | undefined)?.plans?.get(of.split('.')[1] ?? '');
-      return lacksPlayers({ kind: 'fields', of: plan?.personal ?? {} }, was);
-    };
+    const omits = (of: string, was: unknown): boolean =>
+      lacksPlayers({ kind: 'fields', of: this.#planOf(of)?.personal ?? {} }, was);
     if (name === EDIT_ROWS) return areEdits(args) && args.some(({ of, was }) => omits(of, was));
     const given = args as RowCorrection;
     return name.endsWith(`.${CORRECT}`) && omits(`${feature.name}.${given.table}`, given.was);
+  }
+
+  /** Returns whether a correction's answer would tell of hidden values. A wrong guess in `was` gets another answer. */
+  revealsHidden({ name, feature }: GroupCall, { args, isPreview }: Pick<OutsideCall, 'args' | 'isPreview'>): boolean {
+    if (name === EDIT_ROWS) return areEdits(args) && args.some(({ of, was }) => !isExported(this.#planOf(of), was));
+    if (!name.endsWith(`.${CORRECT}`)) return false;
+    const { table, was } = args as RowCorrection;
+    const plan = this.#planOf(`${feature.name}.${table}`);
+    if (plan === undefined) return false;
+    // A preview shows the whole row.
+    return isPreview === true
+      ? Object.values(plan.personal ?? {}).some(hidesValues)
+      : !isSameValue(visibleRow(plan, was), was);
+  }
+
+  #planOf(of: string): TablePlan | undefined {
+    return (this.#featureOf(of) as Partial<Correctable> | undefined)?.plans?.get(of.split('.')[1] ?? '');
   }
 
   /** Whom corrected rows are about; `undefined` for all other calls. */
@@ -151,6 +170,12 @@ export function withoutHiddenColumns({ name, feature }: GroupCall, args: unknown
   });
   if (!name.endsWith(RESTORE)) return { table: given.table, ...shown(given as RowCorrection) };
   return { ...given, rows: (given as RowsRestore).rows.map(shown) };
+}
+
+/** `$edit-rows` takes rows from a player's export, which has that player's own withheld values. */
+function isExported(plan: TablePlan | undefined, was: RowCorrection['was']): boolean {
+  const marks = plan?.personal ?? {};
+  return [NOBODY, ...playersNamedIn(marks, was)].some((player) => isSameValue(readableBy(marks, was, player), was));
 }
 
 function changesRows(call: string): boolean {

@@ -5,16 +5,15 @@
 import { invariant } from '../../base/errors.ts';
 import type { Entry } from '../../protocols/state-machine.ts';
 import { erasures, erasuresStanding, REPEATED_MAX, WAIT_DAYS_MAX } from '../../system/erasures.ts';
-import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
 import { STORE } from '../../wire/calls/levels.ts';
-import { encodeWith } from '../../wire/schema.ts';
+import type { Feature } from '../../world/feature.ts';
 import { askService } from '../calls/ask-service.ts';
 import type { AskingRoute } from '../calls/group-calls.ts';
 import { logsOf } from '../changes/unfinished-changes.ts';
 import { STORE_NAME } from '../topology/store-plan.ts';
 import { homeIn } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
-import type { PastLog } from './past-log.ts';
+import { AddedEntries, type PastLog, rowsIn } from './past-log.ts';
 
 const DAY_MS = 86_400_000;
 /** `bluemarble erasures` shows this as the author. */
@@ -34,10 +33,8 @@ interface ErasureRow {
   readonly dueAtMs: number;
 }
 
-export function erasureRowsIn({ machine }: PastLog): readonly ErasureRow[] {
-  const part = machine.parts().find(({ feature }) => feature.name === erasures.name);
-  const table = part?.feature.tables?.(part.state).find(({ name }) => name.split('.').at(-1) === 'erasures');
-  return (table?.newest(table.size) ?? []) as readonly unknown[] as readonly ErasureRow[];
+export function erasureRowsIn(log: PastLog): readonly ErasureRow[] {
+  return [...rowsIn<ErasureRow>(log, `${erasures.name}.erasures`)];
 }
 
 export function erasuresIn(log: PastLog): KnownErasures {
@@ -59,17 +56,14 @@ export interface RepeatedErasures {
 
 /** Applies entries to `cut` that bring its erasures to `latest`. A waiting erasure may become due up to a day later. */
 export function repeatErasures(cut: PastLog, latest: KnownErasures, nowMs: number): RepeatedErasures {
-  const { machine, end } = cut;
+  const { end } = cut;
   const before = erasuresIn(cut);
   const laterMs = Math.max(nowMs, end.timeMs);
-  const entries: Entry[] = [];
+  const added = new AddedEntries(cut);
   const append = (call: string, args: object, timeMs: number): void => {
-    const [index, term, command] = [end.index + entries.length + 1, end.term, commandOf(call, args)];
-    const reply = decodeReply(machine.machine.apply({ index, term, timeMs, command }).reply);
+    const refusal = added.add(erasures as Feature, call, args, timeMs);
     // One call covers all characters of an account, so the calls for the others are refused.
-    const isTaken = reply.kind !== 'rejected' || ['no-erasure', 'already-erased'].includes(reply.reason);
-    invariant(isTaken, `the log of accounts takes erasures.${call}`);
-    entries.push({ index, term, timeMs, kind: 'command', data: command });
+    invariant([undefined, 'no-erasure', 'already-erased'].includes(refusal), `the log takes erasures.${call}`);
   };
   // A cancellation keeps the cut's time. Otherwise, the erasure could become due first.
   for (const [player, dueAtMs] of before.waiting)
@@ -84,13 +78,7 @@ export function repeatErasures(cut: PastLog, latest: KnownErasures, nowMs: numbe
   }
   const { begun, waiting } = erasuresIn(cut);
   const due = begun.size + [...waiting.values()].filter((dueAtMs) => dueAtMs <= laterMs).length;
-  return { entries, due, added: due - before.begun.size };
-}
-
-function commandOf(call: string, args: object): Uint8Array {
-  const schema = erasures.commands[call]?.args;
-  invariant(schema !== undefined, `erasures have the command ${call}`);
-  return encodeCommand({ ...OF_A_SERVICE, call: `${erasures.name}.${call}`, args: encodeWith(schema, args) });
+  return { entries: added.entries, due, added: due - before.begun.size };
 }
 
 /** Names the logs that haven't applied the world's first `count` erasures, as far as this node can learn. */

@@ -2,8 +2,12 @@
 //
 // Restores, trials of changes and the commands that read the past call it.
 import { invariant } from '../../base/errors.ts';
+import type { Entry } from '../../protocols/state-machine.ts';
 import { stateWithoutHead } from '../../runtime/copy-journal.ts';
 import { endOfState, type LogPlace, type StoredState } from '../../runtime/stored-log.ts';
+import { decodeReply, encodeCommand, OF_A_SERVICE } from '../../wire/calls/command.ts';
+import { encodeWith } from '../../wire/schema.ts';
+import type { Feature } from '../../world/feature.ts';
 import { createVersionedMachine, type VersionedMachine } from '../../world/group-machine.ts';
 import { type LogPlan, logsOf } from '../changes/unfinished-changes.ts';
 import { logRules, type WorldCode } from '../topology/log-rules.ts';
@@ -42,6 +46,38 @@ export function openPastLog(
   replay(machine, { stored, isRegion: 'copies' in plan });
   const { index, term, timeMs } = endOfState(stored);
   return { plan, machine, end: { index, term, timeMs } };
+}
+
+/** Returns the rows of a table, which is named as `feature.table`. A log without that table has none. */
+export function rowsIn<Row>({ machine }: PastLog, table: string): Iterable<Row> {
+  const tables = machine.parts().flatMap(({ feature, state }) => feature.tables?.(state) ?? []);
+  return (tables.find(({ name }) => name === table) ?? []) as Iterable<Row>;
+}
+
+/** Applies a restore's own commands to a past log, and collects their entries. */
+export class AddedEntries {
+  readonly entries: Entry[] = [];
+  readonly #log: PastLog;
+
+  constructor(log: PastLog) {
+    this.#log = log;
+  }
+
+  /** Returns the reason if the log refuses the call. */
+  add(
+    { name, commands }: Pick<Feature, 'name' | 'commands'>,
+    call: string,
+    args: object,
+    timeMs: number,
+  ): string | undefined {
+    const [{ machine, end }, schema] = [this.#log, commands[call]?.args];
+    invariant(schema !== undefined, `${name} has the command ${call}`);
+    const command = encodeCommand({ ...OF_A_SERVICE, call: `${name}.${call}`, args: encodeWith(schema, args) });
+    const place = { index: end.index + this.entries.length + 1, term: end.term, timeMs };
+    this.entries.push({ ...place, kind: 'command', data: command });
+    const reply = decodeReply(machine.machine.apply({ ...place, command }).reply);
+    return reply.kind === 'rejected' ? reply.reason : undefined;
+  }
 }
 
 export interface LogToReplay {

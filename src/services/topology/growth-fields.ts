@@ -50,7 +50,11 @@ const OF_WORLD: Schemas = {
   besideData: list(text(1, 32), 65_535),
   salts: object({ tokens: text(1, 64), staff: text(0, 64), areNumbersKnown: boolean() }),
   backup: backupPlan,
-  timeline: object({ id: text(1, 64, /^\d+-[\da-f]+$/, 'the name of a timeline'), rewind: nullable(text(1, 64)) }),
+  timeline: object({
+    id: text(1, 64, /^\d+-[\da-f]+$/, 'the name of a timeline'),
+    rewind: nullable(text(1, 64)),
+    isFenced: nullable(boolean()),
+  }),
   network: networkSchema,
   backupId: text(1, 64),
   store: nodes,

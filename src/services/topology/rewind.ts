@@ -16,6 +16,8 @@ export interface Rewind {
   readonly keepsKeys: boolean;
   /** The last restore from a continuous backup. Later rewinds keep it. */
   readonly branch?: Branch;
+  /** This time lies between the world's first restore and its backup's last entry. Later rewinds keep it. */
+  readonly restoredMs?: number;
 }
 
 /** A restore from a continuous backup starts a branch of the world. Nodes of different branches never link. */
@@ -42,6 +44,9 @@ export interface KeptSessions {
   readonly toMs: number;
 }
 
+/** Clocks differ, so a backup's last entry may seem this much later than the backup. */
+const SKEW_MS_MAX = 5_000;
+
 const id = text(1, 64);
 const time = integer(0, Number.MAX_SAFE_INTEGER);
 
@@ -51,19 +56,20 @@ const withBranch = object({
   atMs: time,
   kept: nullable(object({ signedFor: nullable(id), fromMs: time, toMs: time })),
   keepsKeys: boolean(),
+  restoredMs: nullable(time),
   branch: nullable(object({ id: text(1, 16, /^[0-9a-z]+$/), isSealed: boolean(), at: nullable(text(1, 256)) })),
 });
 
-/** It leaves out a missing branch, because releases before 0.3.0 can't read that field. */
+/** It leaves out a missing `branch` or `restoredMs`, because releases before 0.3.0 can't read these fields. */
 export const rewind: Schema<Rewind> = {
   ...withBranch,
   parse: (input, path) => withoutNull(withBranch.parse(input, path)),
-  encode: (writer, value) => withBranch.encode(writer, { branch: null, ...value }),
+  encode: (writer, value) => withBranch.encode(writer, { branch: null, restoredMs: null, ...value }),
   decode: (reader) => withoutNull(withBranch.decode(reader)),
 };
 
-function withoutNull({ branch, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
-  return { ...rest, ...(branch && { branch }) };
+function withoutNull({ branch, restoredMs, ...rest }: ReturnType<typeof withBranch.parse>): Rewind {
+  return { ...rest, ...(branch && { branch }), ...(restoredMs !== null && { restoredMs }) };
 }
 
 /** Returns whether the world is a copy of another one's past. */
@@ -77,14 +83,15 @@ export function rewindToMoment({ toMs, nowMs, at, ...rest }: MomentRestore, befo
   return { ...rewindToBackup(toMs, nowMs, before), id: `moment-${branch.id}`, branch };
 }
 
-function branchOf(before: Rewind | undefined): Pick<Rewind, 'branch'> {
-  return before?.branch === undefined ? {} : { branch: before.branch };
+function inheritedFrom({ branch, restoredMs }: Partial<Rewind> = {}): Pick<Rewind, 'branch' | 'restoredMs'> {
+  return { ...(branch && { branch }), ...(restoredMs !== undefined && { restoredMs }) };
 }
 
 /** `before` is the rewind that the backup itself has. */
 export function rewindToBackup(takenAtMs: number, nowMs: number, before?: Rewind): Rewind {
   const kept = { signedFor: before?.id ?? null, fromMs: firstSessionMs(before), toMs: takenAtMs };
-  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...branchOf(before) };
+  const lasting = { restoredMs: takenAtMs + SKEW_MS_MAX, ...inheritedFrom(before) };
+  return { cause: 'backup', id: `backup-${takenAtMs}`, atMs: nowMs, kept, keepsKeys: false, ...lasting };
 }
 
 /** An earlier restore of the same backup has signed alike, so only the time tells its tokens apart. */
@@ -95,7 +102,7 @@ export function firstSessionMs(rewind: Rewind | undefined): number {
 /** It's later than `before`, whatever the clock says. */
 export function rewindByLoss(before: Rewind | undefined, nowMs: number): Rewind {
   const atMs = Math.max(nowMs, (before?.atMs ?? 0) + 1);
-  return { cause: 'loss', id: `loss-${atMs}`, atMs, kept: null, keepsKeys: false, ...branchOf(before) };
+  return { cause: 'loss', id: `loss-${atMs}`, atMs, kept: null, keepsKeys: false, ...inheritedFrom(before) };
 }
 
 interface Rewound {

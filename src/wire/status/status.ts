@@ -314,6 +314,8 @@ export interface NodeStatus {
   readonly auditLogBytes?: number | undefined;
   /** The free space on the node's disk. It's absent if the disk doesn't report it. */
   readonly diskFreeBytes?: number | undefined;
+  /** The time of the oldest file that a repair, a move or a restore has set aside, in Unix ms. */
+  readonly oldestAsideMs?: number | undefined;
   /** The longest delay of the event loop in the last ten seconds. */
   readonly loopLateMsMax: number;
   /** The other nodes that this node is connected to. */

@@ -15,10 +15,19 @@ const claim = { id: 'first', world: 'test', probe: 'a' };
 
 test('each restored world takes the bucket over, and no earlier one gets it back', async () => {
   const [bucket, clock] = [new MemoryBucket(), new VirtualClock()];
-  const worldWith = (id: string | undefined) => ownerCheck(bucket, clock, () => id);
+  const superseded: unknown[] = [];
+  const worldWith = (id: string | undefined) =>
+    ownerCheck(
+      bucket,
+      clock,
+      () => id,
+      () => superseded.push(id),
+    );
   await claimBucket(bucket, claim, false);
   await bucket.put(`${KEYS}1`, new Uint8Array(1));
   await assert.rejects(worldWith(copiedId('first', 'a'))(true), /belongs to another world/);
+  await assert.rejects(worldWith('stranger')(true), /belongs to another world/);
+  assert.deepEqual(superseded, [copiedId('first', 'a')]);
   let old = worldWith('first');
   for (const name of ['a', 'b']) {
     const restored = worldWith(await successorId(bucket, 'first', name));

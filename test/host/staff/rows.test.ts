@@ -164,10 +164,33 @@ test('searches and corrections keep to what staff may see and do', async (t) => 
     const correct = (more: object) =>
       world.ask('fair.$correct', { ...edit, table: 'bids', was: { ...edit.was, ...more } }, lead);
     assert.equal((await correct({})).kind, 'waiting');
-    assert.match(JSON.stringify(await correct({ bidder: ann.player })), /a player of mara/);
-    assert.partialDeepStrictEqual(await correct({ bidder: 7 }), { reason: 'changed-since' });
+    for (const bidder of [ann.player, 7]) assert.match(JSON.stringify(await correct({ bidder })), /hidden columns/);
     const edits = [{ ...edit, of: 'fair.bids', key: 1 }];
     assert.equal((await world.ask('$edit-rows', edits, { ...lead, region: 'economy' })).kind, 'waiting');
+  });
+
+  await t.test('a lead learns no hidden value from a guess or a preview', async () => {
+    const row = { player: 2, season: 1, points: 1 };
+    await world.valueOf('farm.write', steps(['scores', 'put', { ...row, note: 'cheats' }]));
+    const refused = { reason: 'not-allowed' };
+    const shown = { table: 'scores', was: row, set: { points: 2 } };
+    assert.partialDeepStrictEqual(await world.ask('farm.$correct', shown, { ...lead, isPreview: true }), refused);
+    for (const note of ['cheats', 'honest']) {
+      const [guess, more] = [
+        { was: { ...row, note }, set: { points: 2 } },
+        { ...lead, region: 'economy' },
+      ];
+      assert.partialDeepStrictEqual(await world.ask('farm.$correct', { ...guess, table: 'scores' }, more), refused);
+      assert.partialDeepStrictEqual(
+        await world.ask('$edit-rows', [{ ...guess, of: 'farm.scores', key: 2 }], more),
+        refused,
+      );
+    }
+    assert.equal((await world.ask('farm.$correct', shown, lead)).kind, 'done');
+    assert.equal((await set('farm.scores', ['note=cheats'], ['points=3'], { hidden: true })).code, 0);
+    await world.valueOf('farm.write', steps(['scores', 'put', { ...row, player: ann.player }]));
+    const own = await world.ask('farm.$correct', { ...shown, was: { ...row, player: ann.player } }, lead);
+    assert.match(JSON.stringify(own), /a player of mara/);
   });
 
   await t.test('a lead makes only narrow searches, and no restore', async () => {

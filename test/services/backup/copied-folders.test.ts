@@ -82,3 +82,20 @@ test('a node with an emptied disk is no copy', async () => {
   await nodes.pass(3);
   await nodes.check(nodes.moment);
 });
+
+test('one rolled-back disk ships again once most members vouch for the world', async () => {
+  const nodes = await running();
+  const old = nodes.receipts.get(1) ?? assert.fail();
+  await nodes.pass(3);
+  nodes.nodes.delete(3);
+  nodes.receipts.set(1, old);
+  nodes.start(1);
+  await nodes.pass(4);
+  assert.equal(nodes.topology.backupId, 'first');
+  assert.match(nodes.troubles.list()[0]?.text ?? '', /rolled back/);
+  nodes.start(3);
+  await nodes.pass(8);
+  await nodes.checkSpans(1);
+  await nodes.check(nodes.moment);
+  assert.deepEqual(nodes.troubles.list(), []);
+});

@@ -74,6 +74,9 @@ export class ShippingNodes {
   receipts = new Map<number, Receipt>();
   /** The markers are this many seconds ahead of the clock. */
   ahead = 0;
+  /** The wall clock has jumped this far. */
+  jumpedMs = 0;
+  readonly #served = new Map<number, (body: Uint8Array) => Promise<Uint8Array>>();
   readonly troubles = new Troubles(this.clock);
   readonly economy = new TestLog();
   readonly world = new TestLog();
@@ -91,7 +94,7 @@ export class ShippingNodes {
     const groups = seed.groups.filter(({ number }) => number === ECONOMY || number === WORLD);
     this.topology = {
       ...seed,
-      groups,
+      groups: groups.map((group) => ({ ...group, members: NODES.map(nodeId) })),
       regions: [],
       store: NODES.map(nodeId),
       backup: { to: '/bucket', keepMs },
@@ -102,7 +105,7 @@ export class ShippingNodes {
   }
 
   get moment(): number {
-    return momentAt(this.clock.wallMs());
+    return momentAt(this.clock.wallMs() + this.jumpedMs);
   }
 
   adopt(topology: Topology): void {
@@ -129,12 +132,12 @@ export class ShippingNodes {
 
   /** Starts a node from a checkpoint of its last entries. Its former process ends without a word. */
   start(node: number): void {
-    const { bucket, clock } = this;
+    const { bucket, clock, world } = this;
     const backup: NodeBackup = new NodeBackup({
       self: nodeId(node),
       clock: {
         monotonicMs: () => clock.monotonicMs(),
-        wallMs: () => clock.wallMs(),
+        wallMs: () => clock.wallMs() + this.jumpedMs,
         defer: (run) => clock.defer(run),
         wakeAt: (atMs, wake) => clock.wakeAt(atMs, () => this.nodes.get(node) === backup && wake()),
       },
@@ -143,8 +146,17 @@ export class ShippingNodes {
         read: async () => this.receipts.get(node),
         write: async (receipt) => void this.receipts.set(node, receipt),
       },
+      requests: {
+        serve: (_topic, serve) => void this.#served.set(node, serve),
+        ask: async (to, _topic, body) => (this.nodes.has(to) ? this.#served.get(to)?.(body) : undefined),
+      },
       logger: { log() {} },
-      moment: { now: 0, reach() {} },
+      moment: {
+        get now() {
+          return world.mark.moment ?? 0;
+        },
+        reach() {},
+      },
       troubles: node === 1 ? this.troubles : new Troubles(clock),
       limits: this.#limits,
       hasStore: true,

@@ -225,7 +225,7 @@ test('a full bucket loses its old objects, but never its newest moment', async (
   await nodes.checkSpans(1);
   await nodes.check(moment);
   nodes.put = (key, bytes) => nodes.bucket.put(key, bytes);
-  await nodes.pass(15);
+  await nodes.pass(30);
   await assertCurrent(nodes, 1);
   assert.deepEqual(nodes.troubles.list(), []);
 });
@@ -296,4 +296,17 @@ test('every kept moment is right after crashes, elections, failed uploads and sw
     await nodes.pass(5);
     await nodes.check(nodes.moment);
   }
+});
+
+test('a clock that jumps past the retention leaves half of the history, and a wrong time is reported', async () => {
+  const nodes = await running({ keepMs: 240_000 }, 100);
+  const { moment } = nodes;
+  nodes.jumpedMs = 86_400_000;
+  await nodes.pass(35);
+  await nodes.check(moment - 40);
+  await nodes.pass(60);
+  await assert.rejects(nodes.check(moment), /outside the retention/);
+  nodes.jumpedMs = 0;
+  await nodes.pass(1);
+  assert.match(nodes.troubles.list()[0]?.text ?? '', /times are 14\d\d min ahead/);
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { timeOfMoment } from '../../../src/base/moment.ts';
+import { routesOf } from '../../../src/host/ask-node.ts';
 import { findCut, listBackup } from '../../../src/services/backup/reader.ts';
 import { withBackup } from '../../../src/services/topology/backup-plan.ts';
 import { MemoryBucket } from '../../../src/sim/machine/bucket.ts';
@@ -44,4 +45,28 @@ test('a running world starts its backup without an election, and an orderly stop
     [1],
   );
   assert.deepEqual(world.failures, []);
+});
+
+test('a world that a restore has superseded serves nobody, until its operator stops its backup', async () => {
+  const [bucket, supersede] = [new MemoryBucket(), new Array<() => void>()];
+  const world = new SeedWorld({}, [], undefined, () => ({
+    openBucket(_address, superseded) {
+      supersede.push(superseded);
+      return bucket;
+    },
+  }));
+  await world.ready();
+  const node = world.node(REGION);
+  const backup = { to: '/b', keepMs: 60_000 };
+  await Promise.all([node.changeTopology((now) => ({ ...now, backup, backupId: 'a' })), world.clock.live(2_500)]);
+  await world.player('ann');
+  supersede[0]?.();
+  await world.clock.live(4_100);
+  assert.equal(node.status().gateway?.connections, 0);
+  assert.match(JSON.stringify(node.status().troubles), /lets nobody play/);
+  assert.equal(routesOf(node).ready(), false);
+  assert.equal((await node.call?.({ call: 'holdings.open', args: {}, key: '', id: '1' }))?.kind, 'unavailable');
+  await Promise.all([node.changeTopology((now) => withBackup(now, undefined)), world.clock.live(100)]);
+  await world.player('bob');
+  assert.deepEqual([node.status().gateway?.connections, world.failures], [1, []]);
 });

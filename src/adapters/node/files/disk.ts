@@ -13,6 +13,7 @@ import type { Disk, DiskFile, DiskRoom, ReadDisk } from '../../../runtime/ports.
 import { DRAFT, publishFile, syncFolder } from './publish.ts';
 import { statfsSync } from 'node:fs';
 import { auditLogBytes } from '../audit/audit-log-file.ts';
+import { oldestAsideMs } from './set-aside.ts';
 
 /** How a process exits whose disk failed. */
 export const DISK_FAILURE_EXIT = 70;
@@ -239,7 +240,7 @@ function endProcess(sentence: string): never {
 export function diskRoom(folder: string): DiskRoom | undefined {
   try {
     const { bavail, bsize } = statfsSync(folder);
-    return { auditLogBytes: auditLogBytes(folder), freeBytes: bavail * bsize };
+    return { auditLogBytes: auditLogBytes(folder), freeBytes: bavail * bsize, oldestAsideMs: oldestAsideMs(folder) };
   } catch {
     // What is wrong with the disk, its journal says.
     return undefined;

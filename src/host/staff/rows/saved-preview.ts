@@ -13,6 +13,7 @@ import {
 } from '../../../adapters/node/files/process-files.ts';
 import { digest, systemEntropy } from '../../../adapters/node/keys/secrets.ts';
 import { StartError } from '../../../adapters/node/start-error.ts';
+import { randomName } from '../../../services/backup/timeline.ts';
 import type { RowValues } from '../../../wire/personal.ts';
 import type { CommandPorts } from '../../ask.ts';
 import { repeat } from '../../waits.ts';
@@ -55,7 +56,7 @@ export class SavedPreview {
 
   /** Returns the preview's ID. */
   static save(worldFolder: string, scope: RestoreScope, rows: readonly Difference[]): string {
-    const id = newId(4);
+    const id = randomName(systemEntropy);
     const changes = Object.fromEntries(rows.map((row) => [short(row.name), changeDigest(row)]));
     makeWithParents(`${worldFolder}/${PREVIEWS}/${id}`);
     publishJson(`${worldFolder}/${PREVIEWS}/${id}`, PREVIEW_FILE, { ...scope, changes });
@@ -92,7 +93,7 @@ export class SavedPreview {
 
   /** Notes that these rows may change. Its result then notes those that have. */
   begin(rows: readonly Difference[]): (done: readonly Difference[]) => void {
-    const file = `call-${newId(8)}.json`;
+    const file = `call-${randomName(systemEntropy, 8)}.json`;
     publishJson(this.#folder, file, { state: 'sent', rows: rows.map(({ name }) => short(name)) });
     return (done) => {
       const names = done.map(({ name }) => short(name));
@@ -125,10 +126,6 @@ export function sweepPreviews(worldFolder: string, { clock, terminal }: CommandP
       terminal.note(`Old previews can't be removed, and may have players' data. Delete ${all}. (${String(cause)})\n`);
     }
   });
-}
-
-function newId(bytes: number): string {
-  return Array.from(systemEntropy.bytes(bytes), (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 function changeDigest({ edit }: Difference): string {

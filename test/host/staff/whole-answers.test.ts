@@ -1,0 +1,100 @@
+// `export`, `audit` and `erasures` give the true answer, or say what is missing.
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import test from 'node:test';
+import { feature, holdings, world as studioWorld } from 'bluemarble';
+import { openArchive } from '../../../src/adapters/archive/open.ts';
+import { diskRoom } from '../../../src/adapters/node/files/disk.ts';
+import { done } from '../../../src/base/errors.ts';
+import { showAudit } from '../../../src/host/staff/audit.ts';
+import { exportPlayer } from '../../../src/host/staff/export-player.ts';
+import { investigate } from '../../../src/host/staff/undo/investigation.ts';
+import { rewindToBackup } from '../../../src/services/topology/rewind.ts';
+import { FIND_PERSONAL } from '../../../src/wire/personal.ts';
+import type { Loose } from '../../support/linked-homes.ts';
+import { REGION } from '../../support/seed-world.ts';
+import { StaffedWorld } from '../../support/staffed-world.ts';
+
+const inn = feature('linearizable', { holdings }).joined(({ holdings: held, player }) => void held.earn(player, 7));
+
+test('staff read what a world has about a player', async (t) => {
+  const world = await StaffedWorld.open(t, studioWorld({ inn }));
+  const { folder, seed } = world;
+  const { link, session } = await seed.player('ann');
+  await seed.clock.live(1_000);
+  await link.call('holdings.open', null, `${session}.1`);
+  const file = JSON.parse(readFileSync(`${folder}/world.json`, 'utf8'));
+  const describe = (more: object) =>
+    writeFileSync(`${folder}/world.json`, JSON.stringify({ ...file, topology: { ...file.topology, ...more } }));
+  const exported = () => world.run((...rest) => exportPlayer({ player: '#1', why: 'asked' }, ...rest));
+
+  await t.test('starting goods come from `holdings.open`, and only the welcome gift from `joined`', async () => {
+    const { history } = JSON.parse((await exported()).out);
+    const movesOf = (name: string) => history.flatMap(({ call, moves }: Loose) => (call === name ? moves : []));
+    assert.deepEqual(
+      movesOf('inn.$joined').map(({ gold }: Loose) => gold),
+      [7],
+    );
+    assert.notDeepEqual(movesOf('holdings.open'), []);
+  });
+
+  await t.test('an export waits for a thing that crosses between zones', async () => {
+    const [region] = file.topology.regions;
+    describe({ regions: [region, { ...region, number: 200, name: 'zone', zoneOf: region.number }] });
+    const node = seed.node(REGION);
+    let looksLeft = 1;
+    const page = (keys: number[], more: object) => {
+      const rows = keys.map((key) => ({ of: 'camp.tents', key, row: {} }));
+      return done({ rows, next: null, traffic: { sent: {}, taken: {}, isUnpacking: false, ...more } });
+    };
+    const call: typeof node.call = async (asked) => {
+      if (asked.call === FIND_PERSONAL && asked.region === region.name) return page([1], { sent: { 200: 5 } });
+      if (asked.region !== 'zone') return node.call?.(asked) ?? assert.fail();
+      return looksLeft-- > 0 ? page([], {}) : page([2], { taken: { [region.number]: 5 } });
+    };
+    seed.nodes.set(REGION, { ...node, call });
+    const { rows } = JSON.parse((await exported()).out);
+    assert.deepEqual(
+      rows.flatMap(({ of, key }: Loose) => (of === 'camp.tents' ? key : [])),
+      [1, 2],
+    );
+    looksLeft = Infinity;
+    assert.match((await exported()).err, /on their way to zone, so this export is not complete/);
+  });
+
+  await t.test('`audit` and `undo` take nothing from an archive with entries that a restore has lost', async () => {
+    const address = 'sqlite:archive.db';
+    describe({ engines: { archive: address }, rewind: rewindToBackup(1, 10) });
+    const archive = await openArchive(address, { folder, world: 'seed' });
+    const moves = [{ from: 0, to: 1, isLocked: false, gold: 999 }];
+    const lines = [{ order: 500, atMs: 5, call: 'lost.call', player: 1, commandId: '', moves }];
+    await archive.take({ log: 'economy', after: 0, upTo: 500, atMs: 5, lines });
+    await archive.close();
+    const { out, err } = await world.run((...rest) => showAudit({ kind: 'player', of: '1' }, ...rest));
+    assert.deepEqual([out.includes('lost.call'), out.includes('inn.$joined')], [false, true]);
+    assert.match(err, /archive --rebuild/);
+    const cause = { call: 'lost.call', from: '2000-01-01T00:00Z', rightful: 0, once: false };
+    await assert.rejects(
+      world.run((...rest) => investigate(cause, ...rest)),
+      /archive --rebuild/,
+    );
+  });
+
+  await t.test('a node reports the age of data that was set aside, which no erasure reaches', () => {
+    for (const name of [
+      'eu/regions/eu.aside-1/a',
+      'eu/store.aside-2/a',
+      'eu/regions/eu/lost-1-2-1-3.bin',
+      'x.retired-3/a',
+    ]) {
+      const path = `${folder}/${name}`;
+      assert.equal(diskRoom(`${folder}/eu`)?.oldestAsideMs, undefined);
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, '');
+      utimesSync(path, 7, 7);
+      assert.equal(diskRoom(`${folder}/eu`)?.oldestAsideMs, 7_000, name);
+      rmSync(path);
+    }
+  });
+});
