@@ -5,6 +5,7 @@
 // B2. A command keeps its number as long as its session lives, and no number is used for two commands.
 // B3. `unavailable` is only said of a call that can't have happened: it never left, or each of its
 //     attempts was answered by `unavailable`. Everything else that stays undecided is `uncertain`.
+// B4. After a break, calls for the player's region wait until the player has entered again. Other calls pass them.
 import { backoffMs } from './dialer.ts';
 import { Outbox } from './outbox.ts';
 import type { Outcome } from '../base/errors.ts';
@@ -27,6 +28,7 @@ const SESSION_OVER: GroupRefusal = 'session-expired';
 const UNDECIDED: readonly string[] = ['too-many-outstanding', 'too-many-sessions'] satisfies readonly GroupRefusal[];
 /** Refusals of a gateway, which doesn't know what became of an earlier attempt: the world may have changed since. */
 const UNSEEN: readonly string[] = ['unknown-call', 'not-allowed', 'bad-arguments'] satisfies readonly CommonRefusal[];
+const ENTRIES: readonly string[] = ['position.enter', 'position.appear'];
 /** How far numbers may run ahead of the oldest unanswered one: what a group remembers is bounded. */
 const NUMBERS_AHEAD_MAX = 256;
 
@@ -105,7 +107,7 @@ export class CallBook {
   readonly #nextFrame: () => number;
   readonly #random: () => number;
   // Answers mostly come in the order of their calls, so a call is found at the start of these short lists.
-  /** Sent at least once, oldest first. */
+  /** These calls have had their turn, oldest first. */
   readonly #active: Call[] = [];
   readonly #waiting: Call[] = [];
   /** The active commands that have a number, lowest first. */
@@ -121,6 +123,8 @@ export class CallBook {
   /** Where regional calls go that name no region themselves; else to `home`, the gateway's region. */
   standsIn: string | undefined;
   home: string | undefined;
+  /** While it's set, a rule wouldn't find the player in `standsIn`. */
+  awaitsEntry = false;
 
   constructor(limits: BookLimits, nextFrame: () => number, random: () => number) {
     this.#limits = limits;
@@ -165,12 +169,11 @@ export class CallBook {
   /** The frames that may go out now, as text; from here on their answers are awaited. */
   take(nowMs: number): readonly string[] {
     if (this.#mayRepeat) this.#repeatWhatIsDue(nowMs);
-    while (this.#hasRoom()) {
-      const call = this.#waiting[0];
-      if (call === undefined) break;
+    for (let call = this.#nextInTurn(); call !== undefined; call = this.#nextInTurn()) {
       remove(this.#waiting, call);
       this.#active.push(call);
-      this.#attempt(call, nowMs);
+      if (this.awaitsEntry && this.#isHeld(call)) this.#mayRepeat = true;
+      else this.#attempt(call, nowMs);
     }
     return this.#frames.take();
   }
@@ -245,7 +248,7 @@ export class CallBook {
     let wake = (this.#oldest?.madeAtMs ?? Infinity) + this.#limits.deadlineMs;
     if (!ready || !this.#mayRepeat) return wake;
     for (const call of this.#active) {
-      if (call.frame === 0) wake = Math.min(wake, call.retryAtMs);
+      if (call.frame === 0 && !this.#isHeld(call)) wake = Math.min(wake, call.retryAtMs);
     }
     return wake;
   }
@@ -260,6 +263,20 @@ export class CallBook {
       if (this.#inFlight[at]?.frame === frame) return this.#inFlight[at];
     }
     return undefined;
+  }
+
+  /** Held calls may fill all the room. The entry that they wait for then borrows the place of one. */
+  #nextInTurn(): Call | undefined {
+    if (this.#waiting.length === 0 || this.#hasRoom()) return this.#waiting[0];
+    const mayBorrow =
+      this.awaitsEntry &&
+      Math.max(this.#active.length - 1, this.#inFlight.length) < this.#limits.outstandingMax &&
+      this.#active.some((call) => this.#isHeld(call));
+    return mayBorrow ? this.#waiting.find(({ request }) => ENTRIES.includes(request.call)) : undefined;
+  }
+
+  #isHeld({ request, region = this.standsIn }: Call): boolean {
+    return this.awaitsEntry && request.promise === 'regional' && region === this.standsIn;
   }
 
   #hasRoom(): boolean {
@@ -277,7 +294,7 @@ export class CallBook {
     this.#mayRepeat = false;
     for (const call of this.#active) {
       if (call.frame !== 0) continue;
-      if (call.retryAtMs <= nowMs) this.#attempt(call, nowMs);
+      if (call.retryAtMs <= nowMs && !this.#isHeld(call)) this.#attempt(call, nowMs);
       else this.#mayRepeat = true;
     }
   }

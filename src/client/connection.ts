@@ -266,6 +266,7 @@ export class Connection {
       }
       settle(outcome, request === this.#enterRequests);
       if (entered !== undefined) this.#tellMotion({ kind: 'entered', entered });
+      this.#releaseRegional();
     });
   }
 
@@ -359,9 +360,14 @@ export class Connection {
         return queueMicrotask(() => this.#listeners.push(effect.push, effect.value));
       case 'state':
         if (effect.state === 'ready') this.#linked();
-        else this.#lane.interrupted();
+        else this.#unlinked();
         return queueMicrotask(() => this.#listeners.state(effect.state));
     }
+  }
+
+  #unlinked(): void {
+    this.#lane.interrupted();
+    if (this.#lane.reentry !== undefined) this.session.holdRegional();
   }
 
   #linked(): void {
@@ -374,6 +380,12 @@ export class Connection {
     this.#player = this.session.player;
     if (this.#wantsThings) this.#askForThings();
     this.#enterAgain();
+    this.#releaseRegional();
+  }
+
+  /** A failed entry ends the wait too, because a player may stand in a line for minutes. */
+  #releaseRegional(): void {
+    if (this.#entering === 0 && this.session.state === 'ready') this.#run(this.session.releaseRegional(this.#nowMs));
   }
 
   #open(link: number, url: string): void {

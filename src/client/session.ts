@@ -175,6 +175,17 @@ export class ClientSession {
     this.#book.standsIn = region;
   }
 
+  /** Holds back the calls for the player's region until `releaseRegional`. */
+  holdRegional(): void {
+    this.#book.awaitsEntry = true;
+  }
+
+  releaseRegional(nowMs: number): readonly SessionEffect[] {
+    if (!this.#book.awaitsEntry) return [];
+    this.#book.awaitsEntry = false;
+    return this.#advance(nowMs);
+  }
+
   opened(link: number, nowMs: number): readonly SessionEffect[] {
     if (this.#link?.number === link) {
       this.#link.stage = 'open';

@@ -204,6 +204,8 @@ namespace BlueMarble
             _stay.Pump(nowMs);
             if (_askAtMs <= nowMs && !_isAskingForThings) AskForThings();
             if (_lane.Reentry != null && _entering == 0 && _enterAtMs <= nowMs) EnterAgain(_lane.Reentry.Value);
+            // A failed entry ends the wait too, because a player may stand in a line for minutes.
+            if (_entering == 0) _session.ReleaseRegional();
             SendUpdate(nowMs);
         }
 
@@ -232,6 +234,7 @@ namespace BlueMarble
         private void StateChanged(ClientState state)
         {
             _lane.Interrupted();
+            if (_lane.Reentry != null) _session.HoldRegional();
             if (state != ClientState.Ready) return;
             // Another player doesn't appear where the former one stood.
             if (_player != _session.LoggedIn.Player)

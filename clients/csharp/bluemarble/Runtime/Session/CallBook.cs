@@ -4,6 +4,7 @@
 // B1. A call leaves the book exactly once, with its outcome.
 // B2. A command keeps its number as long as its session lives, and no number is used for two commands.
 // B3. Only a call that can't have happened ends as unavailable. Everything else that stays undecided is uncertain.
+// B4. After a break, calls for the player's region wait until the player has entered again. Other calls pass them.
 using System;
 using System.Collections.Generic;
 
@@ -24,7 +25,7 @@ namespace BlueMarble
         private readonly Func<long> _nextFrame;
         private readonly Func<double> _jitter;
         private readonly Action<Action<Outcome>, Outcome> _settle;
-        // Sent at least once, oldest first.
+        // These calls have had their turn, oldest first.
         private readonly List<Request> _active = new List<Request>();
         private readonly LinkedList<Request> _waiting = new LinkedList<Request>();
         // Oldest first. A call that was settled meanwhile stays until its answer comes.
@@ -43,6 +44,9 @@ namespace BlueMarble
         public string StandsIn { get; set; }
 
         public string Home { get; set; }
+
+        /// <summary>While it's set, a rule wouldn't find the player in `StandsIn`.</summary>
+        public bool AwaitsEntry { get; set; }
 
         public long NextNumber { get; private set; } = 1;
 
@@ -63,15 +67,14 @@ namespace BlueMarble
         {
             foreach (Request call in _active)
             {
-                if (call.Frame == 0 && call.RetryAtMs <= nowMs) Attempt(call, link, nowMs);
+                if (call.Frame == 0 && call.RetryAtMs <= nowMs && !IsHeld(call)) Attempt(call, link, nowMs);
             }
-            while (_waiting.Count > 0 && HasRoom)
+            for (Request call = NextInTurn(); call != null; call = NextInTurn())
             {
-                Request call = _waiting.First.Value;
-                _waiting.RemoveFirst();
+                _waiting.Remove(call.Waiting);
                 call.Waiting = null;
                 _active.Add(call);
-                Attempt(call, link, nowMs);
+                if (!IsHeld(call)) Attempt(call, link, nowMs);
             }
         }
 
@@ -151,6 +154,20 @@ namespace BlueMarble
             while (_active.Count > 0) GiveUp(_active[0], unsent);
             while (_waiting.Count > 0) GiveUp(_waiting.First.Value, unsent);
         }
+
+        // Held calls may fill all the room. The entry that they wait for then borrows the place of one.
+        private Request NextInTurn()
+        {
+            if (_waiting.Count == 0 || HasRoom) return _waiting.First?.Value;
+            if (!AwaitsEntry || Math.Max(_active.Count - 1, _inFlight.Count) >= OutstandingMax || !_active.Exists(IsHeld)) return null;
+            foreach (Request call in _waiting)
+            {
+                if (call.IsEntry) return call;
+            }
+            return null;
+        }
+
+        private bool IsHeld(Request call) => AwaitsEntry && call.Facts.IsRegional && (call.Region ?? StandsIn) == StandsIn;
 
         private Request InFlight(long frame) => _inFlight.Find(call => call.Frame == frame);
 

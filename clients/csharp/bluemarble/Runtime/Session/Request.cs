@@ -75,6 +75,8 @@ namespace BlueMarble
 
         public bool IsInDoubt => MayHaveHappened || (Frame != 0 && Facts.MayChange);
 
+        public bool IsEntry => _name == "position.enter" || _name == "position.appear";
+
         /// <summary>A copy, so that a repeat has the same arguments whatever the game does to them.</summary>
         public static JsonValue Checked(JsonValue args)
         {

@@ -133,6 +133,16 @@ namespace BlueMarble
             _link.Socket.Send(SocketMessageKind.Binary, update, update.Length);
         }
 
+        /// <summary>Holds back the calls for the player's region until `ReleaseRegional`.</summary>
+        public void HoldRegional() => _book.AwaitsEntry = true;
+
+        public void ReleaseRegional()
+        {
+            if (!_book.AwaitsEntry) return;
+            _book.AwaitsEntry = false;
+            Advance();
+        }
+
         /// <summary>`EndPump` must follow, once the game's listeners have run.</summary>
         public void Pump()
         {
