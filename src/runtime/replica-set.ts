@@ -295,7 +295,6 @@ export class ReplicaSet implements Group, RuledLog {
 
   /** Who was appointed; what a later promise or appointment has overtaken is ignored. */
   appoint(appointment: Appointment): void {
-    // A primary sends the pushes of all that it applies, and the former one has sent these.
     if (appointment.primary === this.#options.self) this.#finishBurst();
     // An epoch opens with a marker, so that no cut has the epoch without its appointment.
     const moment = this.#options.moment?.now ?? 0;
@@ -460,7 +459,10 @@ export class ReplicaSet implements Group, RuledLog {
     const hasApplied = this.#state.apply((entry, notices, reply) => {
       this.#tap(entry, reply);
       if (reply !== undefined) this.#proposals.applied(entry.index, reply);
-      if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;
+      if (!this.#copy.isPrimary) return;
+      // A former primary may have sent the pushes of its own entries.
+      const unsent = entry.term === ledEpoch ? notices : notices.filter(isForNode);
+      if (!this.#notices.hold(entry.index, unsent)) this.#shownIn = 0;
     }, ledEpoch);
     if (hasApplied) this.#copy.noteApplied(this.#state.applied);
     return hasApplied;
@@ -595,4 +597,9 @@ export class ReplicaSet implements Group, RuledLog {
   #wait(call: WaitingCall): void {
     this.#rulesBarrier.wait(call, this.changeRules());
   }
+}
+
+/** A notice without a player or a region tells the node itself of the state, such as the rows to show. */
+function isForNode({ player, region }: Notice): boolean {
+  return player === 0 && region === undefined;
 }

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { nodeId } from '../../src/base/id.ts';
 import { BURST_ENTRIES_MAX, BURST_MS, BUSY_TICKS } from '../../src/runtime/apply-bursts.ts';
 import type { GroupAnswer } from '../../src/wire/peers/peer.ts';
-import { Copies, sumIn } from '../support/copies.ts';
+import { Copies, sumIn, summing } from '../support/copies.ts';
 
 const PRIMARY = nodeId(6);
 const REPLICA = nodeId(7);
@@ -71,6 +71,30 @@ test('a promoted replica repeats no push of the entries that it had put off', ()
   copies.clock.advance(BURST_MS);
   assert.deepEqual(copies.reported, pushed);
   copies.healthy();
+});
+
+test('a copy that is promoted while it replays its log repeats no push, and tells its node of each change', () => {
+  const copies = new Copies({}, () => {
+    const machine = summing();
+    const apply: typeof machine.apply = (entry) => {
+      const { reply, notices } = machine.apply(entry);
+      return { reply, notices: [...notices, { player: 0, push: '$shown', value: 'shown' }] };
+    };
+    return { ...machine, apply };
+  });
+  copies.propose(PRIMARY, 1, 'all');
+  copies.clock.advance(BURST_MS);
+  const start = copies.set(PRIMARY).applied;
+  copies.kill(PRIMARY);
+  copies.set(REPLICA).promise(2, () => {});
+  copies.clock.advance(BURST_MS);
+  copies.kill(REPLICA);
+  copies.restart(REPLICA).lease(2, Infinity);
+  for (const { set } of copies.running.values()) set.appoint({ epoch: 2, primary: REPLICA, start });
+  copies.clock.advance(500);
+  copies.propose(REPLICA, 1);
+  copies.clock.advance(500);
+  assert.deepEqual(copies.reported, [1, 'shown', 'shown', 2, 'shown']);
 });
 
 test('a busy replica is compared at the position of its primary', () => {
