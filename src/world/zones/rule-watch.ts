@@ -39,6 +39,8 @@ export interface Needs {
 export interface MovableCall {
   readonly mode: 'command' | 'query';
   readonly caller?: number;
+  /** A player's query waits for timers, as commands do. A node can't wait for its own queries. */
+  readonly heedsTimers?: boolean;
 }
 
 export function isLacking({ lacksPlayers, pointer, placeAt, knownAt, awaits }: Needs): boolean {
@@ -60,7 +62,7 @@ export class RuleWatch implements ZoneGuard {
   /** Whether the key of the unknown row may come from a player's row. */
   #hasReadPlayer = false;
   #isInsisting = false;
-  /** Only a rule within `behindTimers` waits for timers. */
+  /** It's set within `behindTimers`. A time limit can cut a query off, so queries must not set it. */
   #heedsTimers = false;
   /** A timer has this place among those that wait. Other rules have none. */
   #timer: number | undefined;
@@ -111,7 +113,8 @@ export class RuleWatch implements ZoneGuard {
   }
 
   hasHolds(): boolean {
-    return this.#heedsTimers && this.#zone !== undefined && hasWaitingTimers(this.#zone);
+    const heedsTimers = this.#heedsTimers || this.#call?.heedsTimers === true;
+    return heedsTimers && this.#zone !== undefined && hasWaitingTimers(this.#zone);
   }
 
   isGathering(): boolean {

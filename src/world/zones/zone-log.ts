@@ -156,12 +156,13 @@ export class ZoneLog implements ZoneHooks {
     if (this.zone.has(late.player)) answerLate(this.zone, late);
   }
 
-  read({ call, args }: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array {
+  read(query: QueryEnvelope, read: () => Uint8Array, index: number): Uint8Array {
+    const { call, args } = query;
     const absent = call === FIND_PERSONAL ? absentPlayer(this.zone, args) : undefined;
     if (absent !== undefined) return replyFor(undefined, index, String(absent));
     const part = this.zone.parts.query(call)?.part;
     if (call !== PREVIEW && (part === undefined || !this.zone.zoned.includes(part))) return read();
-    return runQuery(this.zone, this.#watch, read, index);
+    return runQuery(this.zone, this.#watch, { query, read }, index);
   }
 
   /** Returns the reply to edits of a row that has left, which says where to send them. */

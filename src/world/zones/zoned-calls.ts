@@ -7,7 +7,8 @@
 // Invariant: a log sends a player's command after a thing that has left at most `BOUNCES_MAX` times. Then it refuses for good.
 import { rejected } from '../../base/errors.ts';
 import { outputMark, undoOutput } from '../../base/rule-output.ts';
-import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS } from '../../wire/calls/command.ts';
+import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS, type QueryEnvelope } from '../../wire/calls/command.ts';
+import { callerOf } from '../../wire/calls/query-caller.ts';
 import type { Schema } from '../../wire/schema.ts';
 import { ACROSS_ZONES, ELSEWHERE, UNDER_WAY } from '../../wire/zones/zones.ts';
 import { refusal } from '../replies.ts';
@@ -17,6 +18,7 @@ import { claim, noteUse } from './player-moves.ts';
 import { doubt, isConfirmed } from './pointers.ts';
 import { isLacking, type Needs, type RuleWatch } from './rule-watch.ts';
 import type { Zone } from './zone.ts';
+import { hasWaitingTimers } from './waiting-rules.ts';
 
 /** A creature that runs along an edge can make a command miss it a few times. */
 export const BOUNCES_MAX = 16;
@@ -31,6 +33,11 @@ export interface ZonedCommand {
   readonly value: Schema<unknown>;
   /** Runs it as a log without zones would. */
   run(): Uint8Array;
+}
+
+interface ZonedQuery {
+  readonly query: QueryEnvelope;
+  readonly read: () => Uint8Array;
 }
 
 /** `undefined` stands for `UNDER_WAY`, and a number for `ELSEWHERE`. */
@@ -138,11 +145,12 @@ function confirmedLog(zone: Zone, { pointer, placeAt }: Needs): Way {
  * the players instead, and the gateway gathers them here. A query that has found a thing here sees the rows that left
  * as gone.
  */
-export function runQuery(zone: Zone, watch: RuleWatch, read: () => Uint8Array, order: number): Uint8Array {
-  watch.begin(zone, { mode: 'query' });
+export function runQuery(zone: Zone, watch: RuleWatch, { query, read }: ZonedQuery, order: number): Uint8Array {
+  watch.begin(zone, { mode: 'query', heedsTimers: hasWaitingTimers(zone) && callerOf(query).player > 0 });
   const reply = read();
   const needs = watch.end();
   const { players, hasFound } = needs;
+  if (needs.awaits !== undefined) return replyFor(undefined, order);
   if (needs.knownAt !== undefined) return replyFor(needs.knownAt, order);
   if (!hasFound && (needs.pointer !== undefined || needs.placeAt !== undefined))
     return replyForThing(confirmedLog(zone, needs), needs, order);

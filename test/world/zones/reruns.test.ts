@@ -40,6 +40,7 @@ const field = feature('regional', {
     howl: takes({}, ({ wolves, now }) => wolves.insert({ place: placeIn(0), bitesAt: now }).id),
     borrow: takes({}, ({ ask }) => ask(bank, 'lend', {})),
   })
+  .queries({ isOpen: takes({ id: t.int }, ({ lots }, { id }) => lots.get(id) !== undefined) })
   .on(bank, 'taxed', ({ lots, purses, random }, { id }) => {
     draw(random);
     if (lots.get(id)) purses.add(6 as never, { gold: 1 });
@@ -186,6 +187,20 @@ test('calls that reach the row of a waiting timer wait too, however long it take
   settle(100);
   settle(100);
   assert.deepEqual([call('bid', lot), call('browse')], ['ended', 1]);
+});
+
+test("a player's query doesn't show a row as it was before its waiting timer", () => {
+  const { all, east, open, paid } = divided();
+  const lots = [open(1_000), open(600_000)];
+  const answers = () =>
+    lots
+      .map((lot) => east.query('field.isOpen', lot, 1))
+      .map((said) => (said.kind === 'done' ? said.value : said.reason));
+  all.nowMs += 1_050;
+  east.tick();
+  assert.deepEqual(answers(), [UNDER_WAY, true]);
+  assert.equal(paid(), 1);
+  assert.deepEqual(answers(), [false, true]);
 });
 
 test('a call finds the gold that a waiting timer pays', () => {
