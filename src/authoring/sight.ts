@@ -69,6 +69,8 @@ export interface Seen {
     readonly near: readonly NearPlayer[];
     readonly metres: number;
     readonly located?: readonly NearPlayer[] | undefined;
+    /** A rule of `.met` finds this one of `near` at the row, wherever they have gone since. */
+    readonly comer?: NearPlayer | undefined;
   };
 }
 

@@ -56,7 +56,8 @@ function turnCommand(o: Described, shape: Shape<Turns, null, string>): Command<F
       const work = rule.metres === undefined ? state.turns : UNTIMED;
       const located = named?.flatMap((each) => people[each] ?? []);
       const checked = withLocatesChecked(state, withPlayer(o, rule, near[0]), located, context.nowMs);
-      const looking = { ...context, look: { near, located, metres: rule.sees } };
+      const comer = rule.metres === undefined ? undefined : near[0];
+      const looking = { ...context, look: { near, located, comer, metres: rule.sees } };
       if (!seeTo(state, looking, { due, rule: checked, work }) && work === UNTIMED) (waiting ??= new Set()).add(given);
     }
     if (waiting === undefined) return done(null);

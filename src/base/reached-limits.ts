@@ -33,6 +33,7 @@ export type Limit =
   | 'rate-limits'
   | 'split-cells'
   | 'removed-maps'
+  | 'leftover-rows'
   | 'line-places'
   | 'zone-erasures'
   | 'slot-repairs'

@@ -52,6 +52,8 @@ const SENTENCES: Readonly<Record<Limit, string>> = {
   'rate-limits':
     'A gateway tracked 100,000 rate limits, so the oldest ended early. Look for a flood of log-ins, or add gateways',
   'split-cells': 'A split chose over 256 cells, and moves only 256. Split the region again for the rest',
+  'leftover-rows':
+    'Rows were written to an instance after it had closed, and a new instance has now cleared them. Check maps.isFree before you store an old place',
   'removed-maps':
     "Over 256 maps were removed, so a new map may take the oldest one's place. Delete stored places on removed maps",
   'line-places':

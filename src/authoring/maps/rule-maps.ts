@@ -2,6 +2,7 @@
 import { supports } from '../../base/api-level.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { Place } from '../../wire/calls/calls.ts';
+import type { NearPlayer } from '../../wire/space/turns.ts';
 import { placeAt, type Spot, spot } from '../../wire/spot.ts';
 import { reach } from '../../world/findings/rule-reach.ts';
 import { OBJECT_IDS, PLAYER_SPEED_MAX } from '../../world/maps/atlas.ts';
@@ -163,9 +164,21 @@ export function onMapOfStay(plots: Plots, entry: Entry): Entry {
     zone?.has(whose) === false ? undefined : placeOnOtherMap(plots, whose, seen);
   const own = at === undefined || !player ? undefined : corrected(player, at);
   const placed = own === undefined ? entry : { ...entry, at: own };
-  if (!look?.located?.some((each) => corrected(each.player, each))) return placed;
-  const located = look.located.map((each) => ({ ...each, ...corrected(each.player, each) }));
-  return { ...placed, look: { ...look, located } };
+  if (look === undefined) return placed;
+  const onOwnMap = (each: NearPlayer): NearPlayer => ({ ...each, ...corrected(each.player, each) });
+  const isNearOutdated = hasAnyLeft(plots, look.near) && isRevised(entry.here);
+  if (!isNearOutdated && !look.located?.some((each) => corrected(each.player, each))) return placed;
+  const near = look.near.map((each) => (isNearOutdated && each !== look.comer ? onOwnMap(each) : each));
+  return { ...placed, look: { ...look, near, located: look.located?.map(onOwnMap) } };
+}
+
+/** It runs for each turn of a creature, so it reads only one row for each player. All of them were seen on one map. */
+function hasAnyLeft({ register, stays }: Plots, near: readonly NearPlayer[]): boolean {
+  const map = near[0] && register.at(near[0])?.id;
+  return near.some(({ player }) => {
+    const row = stays.rows.get(player);
+    return row !== undefined && (row.instance || row.map) !== map;
+  });
 }
 
 /** Returns the place of a player's stay, unless the primary saw them on the same map. */

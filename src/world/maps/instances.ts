@@ -3,6 +3,7 @@
 // An instance is empty while none of its players stands in the region. So a player who is offline doesn't keep it open.
 // In a region with zones, only the log that serves an instance's plot knows whether it's empty, and frees the plot.
 // So a floor with players regularly restarts the other floors' time without players, in all logs.
+import { noteLimit } from '../../base/reached-limits.ts';
 import type { Visitors } from '../region-visits.ts';
 import type { Blueprint } from './atlas.ts';
 import type { Floor, Floors } from './floors.ts';
@@ -20,6 +21,8 @@ const VISITED_MS = 60_000;
 const LATE_MS = 5_000;
 /** One entry handles at most this many rows, stays and plots. The next entry continues. */
 const SLICE_MAX = 1_000;
+/** A new instance clears this many rows from its plot at once. That leaves its rule half of an entry's rows. */
+const LEFTOVER_ROWS_MAX = 50_000;
 
 /** Describes the entry under way. */
 export interface Moment {
@@ -89,7 +92,7 @@ export class Instances {
   /** Call it for each new row of an instance. */
   begin(row: PlotRow, moment: Moment): void {
     // A rule may have put a row here after the last instance had closed.
-    this.#vacate(row, SLICE_MAX, moment);
+    if (this.#vacate(row, moment.isRevised ? LEFTOVER_ROWS_MAX : SLICE_MAX, moment) > 0) noteLimit('leftover-rows');
     this.review(row.id, moment.nowMs);
   }
 

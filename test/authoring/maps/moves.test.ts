@@ -27,6 +27,7 @@ const field = feature('regional', {
       },
       { locates: (_, { friend }) => [friend] },
     ),
+    shout: takes({}, ({ near, maps }) => near(maps.get('town').spawn, 5).map(({ player }) => player), { sees: 5 }),
     where: ({ maps, standsAt }) => standsAt && [maps.at(standsAt).name, maps.at(standsAt).pointOf(standsAt).x],
   })
   .queries({
@@ -65,4 +66,18 @@ test('a rule finds a player on their new map, though the primary saw them in the
   region.ask(BOB, 'field.leave');
   region.apply(region.command(ANN, 'field.join', { friend: BOB }, { others }));
   assert.deepEqual(region.where(ANN), ['town', 0.5]);
+});
+
+test('near leaves out a player whom an earlier entry has taken to another map', () => {
+  const region = new Region();
+  const others = { near: [ANN, BOB].map((player) => ({ player, ...region.place(player, player) })), located: [] };
+  const shout = () =>
+    (
+      region.answer('field.shout', region.apply(region.command(ANN, 'field.shout', {}, { others }))) as {
+        readonly value?: unknown;
+      }
+    ).value;
+  assert.deepEqual(shout(), [ANN, BOB]);
+  region.ask(BOB, 'field.descend', { backAt: null });
+  assert.deepEqual(shout(), [ANN]);
 });
