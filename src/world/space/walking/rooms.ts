@@ -16,6 +16,8 @@ export const UNSAVED_TILES_MAX = 32;
 /** A search refuses a farther claim before it generates any chunk, and gives up after so many tiles. */
 const CLAIM_TILES_MAX = 512;
 const CLAIM_VISITS_MAX = 4_096;
+/** Exploring a larger map would stall the primary, so the search comes first there. */
+const QUICKLY_EXPLORED_TILES_MAX: number = 2 ** 16;
 
 export function hasFixedRooms({ tiles }: OpenMap): boolean {
   return tiles.cover === undefined && !isBlank(tiles.grid);
@@ -33,6 +35,7 @@ export class Rooms {
     if (from === to) return true;
     if (!hasFixedRooms(map)) return hasWay(map, saved, claimed);
     if (!map.tiles.isFree(to, map.closed)) return false;
+    if (map.tiles.grid.tiles.length > QUICKLY_EXPLORED_TILES_MAX && hasWay(map, saved, claimed)) return true;
     const rooms = this.#roomsOf(map);
     const floorsOf = (tile: number): readonly number[] =>
       (map.doors.has(tile) ? beside(map, tile) : [tile]).filter((each) => isFloor(map, each));
@@ -72,12 +75,18 @@ function explore(map: OpenMap, rooms: Int32Array, start: number): number {
   const room = start + 1;
   const open = [start];
   rooms[start] = room;
+  const { width } = map.tiles.grid;
+  const visit = (tile: number): void => {
+    if (rooms[tile] !== 0 || !isFloor(map, tile)) return;
+    rooms[tile] = room;
+    open.push(tile);
+  };
+  // A room can have four million tiles, so this loop makes no lists. It follows rows, which lie together in memory.
   for (let tile = open.pop(); tile !== undefined; tile = open.pop()) {
-    for (const next of beside(map, tile)) {
-      if (rooms[next] !== 0 || !isFloor(map, next)) continue;
-      rooms[next] = room;
-      open.push(next);
-    }
+    if (tile >= width) visit(tile - width);
+    if (tile + width < rooms.length) visit(tile + width);
+    if (tile % width > 0) visit(tile - 1);
+    if (tile % width < width - 1) visit(tile + 1);
   }
   return room;
 }
