@@ -144,7 +144,7 @@ export class GroupRequestServer {
 }
 
 /** A frame that is too long would end this node, and then each other node that the caller asks. */
-function fitting(answer: GroupAnswer): GroupAnswer {
+export function fitting(answer: GroupAnswer): GroupAnswer {
   if (answer.kind !== 'answered' || answer.reply.length <= REPLY_BYTES_MAX) return answer;
   const detail = `the answer has ${answer.reply.length} bytes, and ${REPLY_BYTES_MAX} are the most: return it in pages`;
   const { order } = decodeReply(answer.reply);

@@ -22,6 +22,7 @@ import { limitUntilAnswered } from '../calls/limit-until-answered.ts';
 import { type BatchedSender, notifyPlayers } from '../calls/batched-sender.ts';
 import { type Ask, randomNumber, type Route } from '../calls/route.ts';
 import { CallReports, ReportedStates } from '../call-reports.ts';
+import { fitting } from '../group-request-server.ts';
 import { NewsSender } from '../news-sender.ts';
 import type { NodeSetting } from '../node-role.ts';
 import { Opening } from '../opening.ts';
@@ -185,7 +186,7 @@ export class Store {
 
   #asked(from: NodeId, ask: AskMessage): void {
     const answer = (said: GroupAnswer): void => {
-      this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: said }));
+      this.#sender.send(from, encodePeerMessage({ kind: 'answer', number: ask.number, answer: fitting(said) }));
     };
     this.#answerInTurn(from, ask, answer);
   }
