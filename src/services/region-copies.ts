@@ -69,6 +69,8 @@ export interface CopyTuning {
 export interface CopiedSpace extends SeenSpace, Pick<TaskSpace, 'isLand' | 'thingsNear'> {
   /** Takes out of a region's notices what they say of things that players see; returns the others. */
   ofLog(region: number, notices: readonly Notice[]): readonly Notice[];
+  /** The region's log has applied entries. */
+  applied?(region: number): void;
   /** Returns the players in a region, or `undefined` where another node has it. */
   standing(region: number): Standing | undefined;
 }
@@ -91,7 +93,6 @@ export class RegionCopies {
   readonly #way: ReturnType<typeof toLogs>;
   #stage: 'new' | 'started' | 'stopped' = 'new';
   readonly #tuning: CopyTuning;
-  readonly #clock: Clock;
   readonly #space: CopiedSpace | undefined;
   readonly #turns: Turns | undefined;
   readonly #tasks: RegionTasks | undefined;
@@ -107,7 +108,6 @@ export class RegionCopies {
   constructor(setting: NodeSetting, events: Events, tuning: CopyTuning = {}, space?: CopiedSpace) {
     this.#setting = setting;
     this.#tuning = tuning;
-    this.#clock = setting.ports.clock;
     this.#space = space;
     this.#turns = space && new Turns(setting.ports.clock, space);
     this.#tasks = space && new RegionTasks(setting.ports, space);
@@ -294,12 +294,13 @@ export class RegionCopies {
   }
 
   /** Returns the command as the log gets it. A newcomer asks again until the feature has had `joined`. */
-  #look(region: number, space: SpaceRules, command: Uint8Array): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
+  #look(set: ReplicaSet, space: SpaceRules, command: Uint8Array): ReturnType<NonNullable<ReplicaSetOptions['look']>> {
+    const region = set.number;
     const retryAfterMs = this.#arrivals.get(region)?.delayMs(command);
     if (retryAfterMs !== undefined) return { kind: 'unavailable', retryAfterMs };
     const asked = space.seeing(command);
     if (asked === undefined) return command;
-    const placed = withPlaces(this.#space, region, asked, space.wantedBy(asked, this.#clock.wallMs()));
+    const placed = withPlaces(this.#space, region, asked, space.wantedBy(asked, set.timeMs()));
     return 'inMs' in placed ? { kind: 'unavailable', retryAfterMs: placed.inMs } : encodeCommand(placed);
   }
 
@@ -342,7 +343,7 @@ export class RegionCopies {
       lease: 'granted',
       onNotices: (notices) => this.#asked.notify(this.#space?.ofLog(number, notices) ?? notices),
       shown: () => this.#shownIn(versionedMachine),
-      look: (command) => this.#look(number, versionedMachine.space, command),
+      look: (command) => this.#look(set, versionedMachine.space, command),
       holdQuery: (request) => this.#arrivals.get(number)?.holdQuery(request),
       onInstall: (mark, shared) => held?.keepShared(mark, shared),
       onProgress: () => {
@@ -350,6 +351,7 @@ export class RegionCopies {
         reports.release(set);
         this.#dispatcher.changed(number);
         this.#arrivals.get(number)?.progressed();
+        this.#space?.applied?.(number);
       },
       fail: (cause) => ports.fail(cause),
       tap: ports.tap,

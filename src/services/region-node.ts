@@ -188,6 +188,7 @@ function groundOf({ regions }: Topology, onEarth: IsLand): IsLand {
 /** What copies of regions ask of space. `spaces` are there once the node has started. */
 function spaceOf(spaces: () => Spaces, isLand: CopiedSpace['isLand']): CopiedSpace {
   return {
+    applied: (region) => spaces().applied(region),
     ofLog: (region, notices) => spaces().ofLog(region, notices),
     seenAt: (region, player) => spaces().seenAt(region, player),
     near: (region, place, metres, max) => spaces().near(region, place, metres, max),
@@ -252,6 +253,7 @@ function openSpaces(
     hasSight: () => featuresNow(setting).some(({ sight }) => sight !== undefined),
     sightIn: (log) => copies.sightIn(log),
     hasTakenOver: (log) => copies.sets.get(log)?.hasTakenOver === true,
+    timeIn: (log) => copies.sets.get(log)?.timeMs(),
     failed: failedFeatures(setting),
     hasMaps: () => hasMaps(featuresNow(setting)),
     needsLayers: () => needsLayers(featuresNow(setting)),

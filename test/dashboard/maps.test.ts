@@ -74,7 +74,7 @@ class Watched {
       doorColumns: [],
     };
     const things = new PlacedThings({ things: this.things, avatars: new Map([[ANN, [HERO]]]), here: new Set([ANN]) });
-    const watched = { terrain, players: [{ player: ANN, place }], things, wallMs: 0 };
+    const watched = { terrain, players: [{ player: ANN, place }], things, timeMs: 0 };
     return encodeMapViews(mapViewsOf(watched, parseMapsQuery(path.slice(path.indexOf('?') + 1))));
   }
 }

@@ -3,6 +3,7 @@ import type { Point } from '../../src/base/tile-grid.ts';
 import { CHUNK_TILES, STOPS_STEPS } from '../../src/base/tile-layers.ts';
 import { TileMap } from '../../src/base/tile-map.ts';
 import { chunkUnder, tileInChunk } from '../../src/wire/space/chunks.ts';
+import { WrittenChunks } from '../../src/world/layers/written-chunks.ts';
 import type { ChunkAddress, ChunkChanges, MapLayers, OpenMap } from '../../src/world/maps/terrain.ts';
 import { drawnMap, DrawnTerrain } from './drawn-terrain.ts';
 
@@ -11,6 +12,7 @@ const SIDE = 16_384;
 export class LayeredTerrain extends DrawnTerrain {
   readonly map: OpenMap;
   readonly chunkChanges: ChunkChanges;
+  readonly #walls = new WrittenChunks();
   readonly #heights: Map<number, number>;
   readonly #written: ChunkAddress[] = [];
 
@@ -26,12 +28,14 @@ export class LayeredTerrain extends DrawnTerrain {
         return written.length;
       },
       since: (count) => (written.length - count > 100 ? undefined : written.slice(count)),
+      takeWalls: () => this.#walls.takeWalls(),
     };
   }
 
   /** Any height but 0 stops steps. */
   build({ x, y }: Point, height = 1): void {
     this.#heights.set(y * SIDE + x, height);
+    if (height > 0) this.#walls.noteWall(this.map.id, { x, y });
     this.#written.push({ map: this.map.id, ...chunkUnder({ x, y }) });
   }
 }

@@ -6,7 +6,6 @@
 import { type NodeId, type PlayerId, playerId } from '../../base/id.ts';
 import type { Clock } from '../../runtime/ports.ts';
 import { BATCHES_MAX, type ChunkMessageOf } from '../../wire/space/chunk-messages.ts';
-import type { Bounds } from '../../wire/space/chunks.ts';
 import type { ChunkChanges } from '../../world/maps/terrain.ts';
 import { ChunkWindow } from '../../world/space/chunks/chunk-window.ts';
 import { lengthOf } from '../../world/space/chunks/watched-chunk.ts';
@@ -104,7 +103,7 @@ export class ChunkFeed {
     const { map } = at;
     const point = map.tiles.pointOf(at.place);
     if (known?.epoch === stay.epoch && known.window.map === map) return known.window.follow(point);
-    const window = new ChunkWindow(map, chunks, (tiles: Bounds) => region.stopsChanged(player, tiles));
+    const window = new ChunkWindow(map, chunks);
     window.follow(point);
     known?.window.close();
     this.#viewers.set(player, { player, gateway: stay.gateway, epoch: stay.epoch, window, batch: undefined });

@@ -49,6 +49,8 @@ export class MapSpace {
   /** The players who have got their last news in this period. */
   readonly #told = new Set<PlayerId>();
   #repeatAtMs = 0;
+  /** After a full batch or a new wall, the next save waits for no tick. */
+  #isSaveUrgent = false;
   #cancelSave: (() => void) | undefined;
 
   constructor(options: MapSpaceOptions) {
@@ -91,6 +93,14 @@ export class MapSpace {
       });
     for (const player of this.region.unheard) if (!this.#told.has(player)) this.tell(player, nowMs);
     if (this.isReady) this.chunks.turn(this.#terrain.chunkChanges, nowMs);
+  }
+
+  /** The save follows the entry that built a wall at once, so it's under way before the builder has an answer. */
+  followWalls(): void {
+    const walls = this.isReady ? this.#terrain.chunkChanges?.takeWalls() : undefined;
+    if (walls === undefined || !this.region.followWalls(walls)) return;
+    this.#isSaveUrgent = true;
+    this.#save();
   }
 
   /** Sends the player's news to their gateway. */
@@ -136,9 +146,10 @@ export class MapSpace {
   #save(): void {
     const stays = this.isReady ? this.region.takeSaves() : [];
     if (stays.length === 0) return;
+    this.#isSaveUrgent = stays.length === SAVED_STAYS_MAX;
     this.#o.log.save(stays, (isApplied) => {
       this.region.saved(isApplied);
-      if (isApplied && stays.length === SAVED_STAYS_MAX) this.#save();
+      if (isApplied && this.#isSaveUrgent) this.#save();
     });
   }
 }

@@ -50,7 +50,7 @@ export interface WatchedMaps {
   readonly things: PlacedThings;
   isHidden?(player: PlayerId): boolean;
   /** Things walk by this time, in Unix milliseconds. */
-  readonly wallMs: number;
+  readonly timeMs: number;
   /** Returns false for a place of another zone. */
   serves?(place: Place): boolean;
 }
@@ -65,7 +65,7 @@ export function mapViewsOf(watched: WatchedMaps, { wantsList, requests }: MapsQu
   const playersOn = Map.groupBy(watched.players, ({ place }) => terrain.mapAt(place)?.id);
   const open = [...terrain.all()];
   const asking = requests.filter(({ blocks }) => blocks);
-  const inTurn = asking[Math.floor(watched.wallMs / TURN_MS) % asking.length];
+  const inTurn = asking[Math.floor(watched.timeMs / TURN_MS) % asking.length];
   const scenes = requests.map((request) => {
     const map = request.map === null ? terrain.stayOf(request.player).map : open.find(({ id }) => id === request.map);
     const isSecret =
@@ -138,13 +138,13 @@ function pageOf({ tiles: { grid } }: OpenMap, from: number | null): Pick<SceneMa
   return { page: { tiles: toBase64Url(packTiles(grid.tiles, from)), next } };
 }
 
-function tablesOf(things: readonly Thing[], map: OpenMap, { terrain, wallMs }: WatchedMaps): readonly SceneTable[] {
+function tablesOf(things: readonly Thing[], map: OpenMap, { terrain, timeMs }: WatchedMaps): readonly SceneTable[] {
   return Array.from(
     Map.groupBy(things, ({ of }) => of),
     ([of, rows]) => ({
       of,
       isDoors: terrain.doorColumns.some((door) => door.of === of),
-      things: rows.map((thing) => figureOf(numberOf(thing), placeAt(thing.place, wallMs), map)),
+      things: rows.map((thing) => figureOf(numberOf(thing), placeAt(thing.place, timeMs), map)),
     }),
   );
 }

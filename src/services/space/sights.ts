@@ -66,6 +66,8 @@ export interface SightsOptions {
   readonly membershipOf?: (player: PlayerId) => Membership;
   /** Returns whether a new primary has yet to report entries of the former one. */
   isBehind?(region: number): boolean;
+  /** Returns the time by which a log's things walk. After a wrong clock, it's ahead of the wall clock. */
+  timeIn?(region: number): number | undefined;
   /** Names at least the players for whom `standsIn` has a place. */
   playersIn(region: number): Iterable<PlayerId>;
   /** Where a player of this gateway stands; `undefined` while in no region. */
@@ -191,6 +193,10 @@ export class Sights {
     this.#own.delete(region);
   }
 
+  timeIn(region: number): number {
+    return this.#o.timeIn?.(region) ?? this.#o.clock.wallMs();
+  }
+
   /** See `Things.around`. */
   around(region: number, place: Place): readonly Thing[] {
     return this.#own.get(region)?.things.around(place) ?? [];
@@ -205,13 +211,9 @@ export class Sights {
   lookAt(region: number, player: PlayerId): readonly Uint8Array[] {
     if (this.#o.audienceOf?.(region, player) !== undefined || this.#isOutdated(region)) return [];
     const place = this.#o.standsIn(region, player);
-    const nowMs = this.#o.clock.wallMs();
-    const all =
-      place === undefined
-        ? []
-        : this.around(region, place)
-            .filter(isPublic)
-            .map((thing, at) => ({ number: at + 1, thing }));
+    const nowMs = this.timeIn(region);
+    const things = place === undefined ? [] : this.around(region, place).filter(isPublic);
+    const all = things.map((thing, at) => ({ number: at + 1, thing }));
     const nearest = place === undefined ? [] : nearestFirst(all, place, nowMs);
     const put = firstWithin(nearest, LOOKED_AT_MAX, 'listed-rows', 'the dashboard');
     return encodeThings({ isAll: true, put, gone: [] }, nowMs).slice(0, 1);
@@ -260,17 +262,15 @@ export class Sights {
   #takeRows(region: number): void {
     const own = this.#own.get(region);
     if (own === undefined) return;
-    for (const { of, key, place: at, row, movedTo, shownTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
-      const thing = { of, key: JSON.stringify(key) };
-      const place = typeof at === 'number' ? this.#with(own, { ...thing, row: JSON.stringify(row) }, playerId(at)) : at;
-      if (at === null) this.#forget(own, thing, key);
-      if (place === null) own.things.remove(thingId(thing), movedTo !== undefined);
-      else if (typeof at === 'number') this.#putWith(own, playerId(at), { ...thing, row: JSON.stringify(row) });
-      else
-        own.things.put(
-          { ...thing, place, row: JSON.stringify(row), ...(shownTo && { shownTo }) },
-          this.#o.clock.wallMs(),
-        );
+    const timeMs = this.timeIn(region);
+    for (const { of, key, place, row, movedTo, shownTo } of own.rows.splice(0, ROWS_AT_ONCE)) {
+      const thing = { of, key: JSON.stringify(key), row: JSON.stringify(row) };
+      if (typeof place === 'number') this.#carry(own, playerId(place), thing);
+      else if (place !== null) own.things.put({ ...thing, place, ...(shownTo && { shownTo }) }, timeMs);
+      else {
+        this.#forget(own, thing, key);
+        own.things.remove(thingId(thing), movedTo !== undefined);
+      }
       own.hasAudiences ||= shownTo !== undefined;
     }
     if (own.rows.length > 0) return this.#o.clock.defer(() => this.#takeRows(region));
@@ -289,16 +289,16 @@ export class Sights {
     const audience = place && this.#o.audienceOf?.(own.region, player);
     if (place === undefined || audience === 'unknown') return;
     own.here.add(player);
-    own.things.put({ ...row, place, ...(audience && { shownTo: [player, ...audience] }) }, this.#o.clock.wallMs());
+    own.things.put({ ...row, place, ...(audience && { shownTo: [player, ...audience] }) }, this.timeIn(own.region));
   }
 
-  /** Remembers a player's row; returns where it is by now. */
-  #with(own: OwnRegion, row: Omit<Thing, 'place'>, player: PlayerId): Place | null {
+  /** Remembers a row that moves with its player, and shows it if the player is here. */
+  #carry(own: OwnRegion, player: PlayerId, row: Omit<Thing, 'place'>): void {
     const rows = own.avatars.get(player) ?? [];
     own.avatars.set(player, [...rows.filter(({ of }) => of !== row.of), row]);
-    const place = this.#o.standsIn(own.region, player);
-    if (place !== undefined) own.here.add(player);
-    return place ?? null;
+    if (this.#o.standsIn(own.region, player) === undefined) return own.things.remove(thingId(row));
+    own.here.add(player);
+    this.#putWith(own, player, row);
   }
 
   /** A row that was wherever its player is, if it was one, is so no more. */
@@ -331,10 +331,10 @@ export class Sights {
     if (nowMs - own.expiredAtMs >= ASK_ALL_MS) {
       own.expiredAtMs = nowMs;
       own.things.expire(nowMs);
-      own.things.walk(this.#o.clock.wallMs());
+      own.things.walk(this.timeIn(region));
       this.#follow(region, own);
     }
-    for (const [gateway, cells] of own.things.take(this.#o.clock.wallMs())) own.outbox.add(gateway, cells);
+    for (const [gateway, cells] of own.things.take(this.timeIn(region))) own.outbox.add(gateway, cells);
   }
 
   #showSoon(): () => void {

@@ -165,6 +165,11 @@ export class Space {
     return sight === undefined ? 'unknown' : sight.shownTo;
   }
 
+  /** The log has applied entries. */
+  applied(): void {
+    this.#maps?.followWalls();
+  }
+
   /** Hides and shows players as the log says now. */
   reviewSights(): void {
     const log = this.#options.sight?.();

@@ -85,6 +85,8 @@ export interface SpacesOptions extends Pick<ConnectionsOptions, 'gateways' | 'se
   sightIn?(log: number): LogSight | undefined;
   /** See `ReplicaSet.hasTakenOver`. */
   hasTakenOver?(log: number): boolean;
+  /** See `ReplicaSet.timeMs`. */
+  timeIn?(log: number): number | undefined;
   failed?(fault: Fault): void;
   /** Without it, no space degrades under load. */
   readonly workTimes?: OverloadOptions['workTimes'] | undefined;
@@ -143,6 +145,7 @@ export class Spaces {
       audienceOf: (log, player) => this.#spaces.get(log)?.audienceOf(player),
       membershipOf: (player) => this.#memberships.of(player),
       isBehind: (log) => options.hasTakenOver?.(log) === false,
+      timeIn: (log) => options.timeIn?.(log),
       playersIn: (region) => this.#spaces.get(region)?.placed() ?? [],
       placeOf: (player) => this.presences.placeOf(player),
     });
@@ -178,6 +181,11 @@ export class Spaces {
     this.#served.set(log, served);
     this.#learn(served);
     return rest.filter(({ push }) => push !== OWNERS_PUSH);
+  }
+
+  /** The log has applied entries, which may not be committed yet. */
+  applied(log: number): void {
+    this.#spaces.get(log)?.applied();
   }
 
   /** Returns `undefined` unless this node is the log's primary. `ghosts` counts the players that other logs show it. */
@@ -306,10 +314,10 @@ export class Spaces {
         ? []
         : [{ player, place }];
     });
-    const wallMs = this.#options.clock.wallMs();
+    const timeMs = this.sights.timeIn(number);
     const serves = (place: Place): boolean => this.#territory.logAt(place) === number;
     const isHidden = (player: PlayerId): boolean => space.audienceOf(player) !== undefined;
-    return mapViewsOf({ terrain, serves, isHidden, players, things: this.sights.placedIn(number), wallMs }, question);
+    return mapViewsOf({ terrain, serves, isHidden, players, things: this.sights.placedIn(number), timeMs }, question);
   }
 
   stop(): void {

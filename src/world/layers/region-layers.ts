@@ -110,6 +110,7 @@ export class LaidLayers implements MapLayers, TileCover {
   write(layer: RunningLayer, { x, y }: Point, tile: Tile | undefined): boolean {
     const { shift } = this.#map.blueprint;
     this.#written.note({ map: this.#map.id, x: Math.floor(x / CHUNK_SIDE), y: Math.floor(y / CHUNK_SIDE) });
+    if (layer.form.mayStopSteps(tile)) this.#written.noteWall(this.#map.id, { x, y });
     return layer.edits?.write(this.#map, { x: x - shift.x, y: y - shift.y }, tile) === true;
   }
 

@@ -2,7 +2,7 @@
 //
 // Codes live only in memory and on the way to players. Stored edits describe themselves: see `packed-values.ts`.
 import { InvalidInputError } from '../../base/errors.ts';
-import { bitsOf, type LayerColumn, type TileValue, valueOf } from '../../base/tile-layers.ts';
+import { bitsOf, type LayerColumn, STOPS_STEPS, type TileValue, valueOf } from '../../base/tile-layers.ts';
 import { shown } from '../tables/row-form.ts';
 
 export type Tile = Readonly<Record<string, TileValue>>;
@@ -91,6 +91,14 @@ export class TileForm {
     let stops = 0;
     for (const field of this.fields) if (field.stops.size > 0) stops |= field.stops.get(valueIn(field, code)) ?? 0;
     return stops;
+  }
+
+  /** Takes `undefined` for a tile that is reset. Generating that one would cost the rule steps. */
+  mayStopSteps(tile: Tile | undefined): boolean {
+    if (tile === undefined) return this.canBlock;
+    return this.fields.some(
+      ({ column, stops }) => ((stops.get(tile[column.name] as TileValue) ?? 0) & STOPS_STEPS) > 0,
+    );
   }
 
   /** Returns the code of the `seen` columns alone. */

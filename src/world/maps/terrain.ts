@@ -9,6 +9,7 @@ import type { ClosedTiles, TileMap } from '../../base/tile-map.ts';
 import { type Shape, shape } from '../../wire/calls/call-shape.ts';
 import { integer, list, nothing, object } from '../../wire/schema.ts';
 import type { DoorColumn } from '../../wire/space/map-calls.ts';
+import type { Bounds } from '../../wire/space/chunks.ts';
 
 export const PLOTS = '$plots';
 /** All plots lie in the region that holds this place. */
@@ -55,7 +56,12 @@ export interface ChunkChanges {
   readonly count: number;
   /** Returns each chunk once that was written since `count` had this value, or `undefined` if it has forgotten some. */
   since(count: number): readonly ChunkAddress[] | undefined;
+  /** Returns `undefined` if no tile has begun to stop steps since the last call. */
+  takeWalls(): NewWalls | undefined;
 }
+
+/** Returns a rectangle around the tiles of a map that may have begun to stop steps. */
+export type NewWalls = (map: number) => Bounds | undefined;
 
 /** Where the log has a player. */
 export interface Stay {

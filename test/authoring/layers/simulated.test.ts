@@ -46,3 +46,20 @@ test('edits survive a split, a failover and a merge, and a live query follows th
   await game.pass('20 s');
   assert.deepEqual(seen, [WALL, null]);
 });
+
+test('a player who closes a wall behind them stays on their side, if the primary dies as it answers', () =>
+  simulate(layeredWorld(), { walking: true }, async (game) => {
+    const ann = await game.player('ann');
+    await ann.position.enter().orThrow();
+    await game.pass('2 s');
+    while (ann.position.walkTo({ x: 6.5, y: 1.5 }, 100) === 'walking') await game.pass('100 ms');
+    await game.pass('400 ms');
+    const corner = [0, 1, 2, 3].flatMap((n) => [
+      { x: 3, y: n },
+      { x: n, y: 3 },
+    ]);
+    await ann.home.edit(json(corner.map((at) => [at, WALL]))).orThrow();
+    game.kill('primary of eu');
+    await game.pass('5 s');
+    assert.equal(Math.floor(ann.position.point?.x ?? 0), 6);
+  }));

@@ -63,6 +63,7 @@ function fileWith(
         return run ? call.move(call.player, run.spawn) : reject('no-room');
       }),
       close: takes({ inMs: t.int }, (call, options) => call.maps.close(call.maps.of(call.player), options)),
+      bar: takes({ place: t.place }, ({ doors }, { place }) => void doors.put({ id: 1, place, isClosed: true })),
       unlock: takes({ isRejected: t.flag }, (call, { isRejected }) => {
         for (const { id } of call.doors.all()) call.doors.update(id, { isClosed: false });
         return isRejected ? reject('no') : null;
@@ -182,6 +183,20 @@ test('neither a move nor a saved place puts a player into a wall', () => {
   assert.deepEqual(region.where(ANN), ['town', 0.5]);
 });
 
+test('a door that is built behind a walker saves their place, so a failover leaves them on their side', () => {
+  const region = new Region();
+  region.ask(ANN, 'field.go', { map: 'cave', x: 1 });
+  const [primary, pass] = region.primary();
+  region.step(primary, BOB, 0.5);
+  pass(100);
+  region.step(primary, ANN, 3.1);
+  pass(200);
+  assert.deepEqual(region.where(ANN), ['cave', 1.5]);
+  region.ask(ANN, 'field.bar', { place: region.plots.stayOf(ANN).map.tiles.placeOf({ x: 2.5, y: 0.5 }) });
+  pass(100);
+  assert.equal(Math.floor(region.where(ANN)[1]), 3);
+});
+
 test('a closed instance sends its players back at once, and its rows go in slices', () => {
   const region = new Region();
   region.walk(ANN, 3.5);
@@ -247,11 +262,14 @@ test('the instance after the 2,000th is refused, and plots are used again with n
   const region = new Region();
   assert.equal(region.ask(ANN, 'field.descend', { count: 2_000 }), null);
   assert.equal(region.ask(BOB, 'field.descend', { count: 1 }), 'no-room');
+  const place = region.plots.all().find(({ isInstance }) => isInstance)?.spawn;
   const first = new Map(region.plots.all().map(({ plot, id }) => [plot, id]));
   for (let entry = 0; entry < 8; entry++) region.pass(20 * MINUTE_MS);
+  region.ask(ANN, 'litter.drop', { place, count: 1_500 });
   assert.equal(region.ask(BOB, 'field.descend', { count: 400 }), null);
   const { plot, id } = region.plots.stayOf(BOB).map;
   assert.ok(id > (first.get(plot) ?? Infinity));
+  assert.equal(region.ask(ANN, 'litter.coins'), 0, 'rows that came after the closing reach no new instance');
   assert.deepEqual(region.faults, []);
 });
 

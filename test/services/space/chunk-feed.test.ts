@@ -64,6 +64,7 @@ class Isle {
   wallInSpawn(): void {
     for (const tile of pointsIn([16_014, 16_014, 16_018, 16_018]))
       if (Math.max(Math.abs(tile.x - 16_016), Math.abs(tile.y - 16_016)) === 2) this.terrain.build(tile);
+    this.planet.nodes.get(EU)?.applied(this.planet.region('eu').number);
   }
 
   failOver(meanwhile = (): void => {}): void {
@@ -175,8 +176,7 @@ test('a failover puts nobody back behind a wall that was built after they passed
   const isle = new Isle();
   isle.step(4);
   isle.wallInSpawn();
-  for (const east of [5, 6, 7, 8]) isle.step(east);
-  isle.failOver();
+  isle.failOver(() => isle.step(8));
   assert.deepEqual([isle.east, isle.corrections], [8, []]);
 });
 

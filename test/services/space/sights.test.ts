@@ -12,9 +12,10 @@ const EU = 101;
 const HERE = { lat: 488_566_000, lon: 23_522_000 };
 const ANN = playerId(7);
 
-function shown(clock: VirtualClock, isHere = () => true): Sights {
+function shown(clock: VirtualClock, isHere = () => true, aheadMs = 0): Sights {
   return new Sights({
     clock,
+    timeIn: () => clock.wallMs() + aheadMs,
     regions: [{ number: EU, name: 'eu', copies: [nodeId(1)], features: [], westLon: 0, eastLon: 0 }],
     toRegion() {},
     toGateway() {},
@@ -107,5 +108,17 @@ test('a player sees all of a crowded place, also over a link that takes one fram
   sights.ofLog(EU, [shownNotice([{ of: 'woods.herbs', key: 7, place: null, row: {} }], false)]);
   clock.advance(1_000);
   assert.equal(things.at(0).size, 399);
+  sights.stop();
+});
+
+test("a thing walks by its log's time, also while that is ahead of the wall clock", () => {
+  const clock = new VirtualClock();
+  const sights = shown(clock, () => true, 60_000);
+  const since = clock.wallMs() + 60_000;
+  const place = { ...HERE, way: { north: 100, east: 0, since, until: since + 10_000 } };
+  sights.ofLog(EU, [shownNotice([{ of: 'wilds.wolves', key: 1, place, row: {} }], true)]);
+  clock.advance(2_000);
+  const { things } = decodeThings(sights.lookAt(EU, ANN)[0] ?? assert.fail(), 0);
+  assert.equal(things[0]?.place.lat, HERE.lat + 200);
   sights.stop();
 });

@@ -24,7 +24,6 @@ export const BATCH_BYTES: number = 48 * 1024;
 export class ChunkWindow implements ChunkWatcher {
   readonly map: OpenMap;
   readonly #chunks: WatchedChunks;
-  readonly #stopsChanged: (tiles: Bounds) => void;
   /** The client has these versions once it has taken the last batch. */
   readonly #versions = new Map<WatchedChunk, number>();
   readonly #due = new Set<WatchedChunk>();
@@ -32,10 +31,9 @@ export class ChunkWindow implements ChunkWatcher {
   #keep: Bounds | undefined;
   #untold: Omit<ChunkNews, 'chunks'> | undefined;
 
-  constructor(map: OpenMap, chunks: WatchedChunks, stopsChanged: (tiles: Bounds) => void) {
+  constructor(map: OpenMap, chunks: WatchedChunks) {
     this.map = map;
     this.#chunks = chunks;
-    this.#stopsChanged = stopsChanged;
     this.#untold = { source: { map: map.id, hash: map.hash, layers: map.layers?.described ?? [] } };
   }
 
@@ -59,9 +57,8 @@ export class ChunkWindow implements ChunkWatcher {
     }
   }
 
-  changed(chunk: WatchedChunk, stops: Bounds | undefined): void {
+  changed(chunk: WatchedChunk): void {
     this.#due.add(chunk);
-    if (stops !== undefined) this.#stopsChanged(stops);
   }
 
   /** Returns the pieces of one push, as `chunk-messages.ts` describes them. */

@@ -3,16 +3,7 @@
 // `watched-chunks.ts` has one for all its viewers. It keeps no arrays, because most chunks pack much smaller.
 import type { Point } from '../../../base/tile-grid.ts';
 import type { LayerChunk } from '../../../base/tile-layers.ts';
-import {
-  type Bounds,
-  type PackedChunk,
-  type PackedPlane,
-  packPlane,
-  planesOf,
-  tileInChunk,
-  unpackPlane,
-  visitPlane,
-} from '../../../wire/space/chunks.ts';
+import { type PackedChunk, type PackedPlane, packPlane, planesOf, unpackPlane } from '../../../wire/space/chunks.ts';
 
 /** A viewer who has missed more changes gets the whole chunk. */
 const CHANGES_MAX = 8;
@@ -33,21 +24,21 @@ export class WatchedChunk implements Point {
     this.y = y;
   }
 
-  /** Takes the chunk as the log has it now. Returns the tiles whose stops are new, if there are any. */
-  update(chunk: LayerChunk): Bounds | undefined {
+  /** Takes the chunk as the log has it now. Returns whether players would see a change. */
+  update(chunk: LayerChunk): boolean {
     const planes = planesOf(chunk);
     const packed = planes.map((plane) => packPlane(plane));
     const [former, whole] = [this.#whole, this.#textOf(packed)];
-    if (whole === former) return undefined;
+    if (whole === former) return false;
     this.#whole = whole;
     this.version += 1;
-    if (former === '') return this.#boundsOf(packed);
+    if (former === '') return true;
     const before = (JSON.parse(former) as PackedChunk).planes.map(unpackPlane);
     const change = planes.map((plane, at) => packPlane(plane, before[at]));
     const changes = this.#changes;
     changes.push(this.#textOf(change));
     while (changes.length > CHANGES_MAX || lengthOf(changes) > whole.length) changes.shift();
-    return this.#boundsOf(change);
+    return true;
   }
 
   /** Returns the pieces that bring a viewer from this version to the newest. */
@@ -58,18 +49,6 @@ export class WatchedChunk implements Point {
 
   #textOf(planes: readonly PackedPlane[]): string {
     return JSON.stringify({ x: this.x, y: this.y, planes } satisfies PackedChunk);
-  }
-
-  #boundsOf([stops = []]: readonly PackedPlane[]): Bounds | undefined {
-    let [left, top, right, bottom] = [Infinity, Infinity, -1, -1];
-    visitPlane(stops, (tile) => {
-      const { x, y } = tileInChunk(this, tile);
-      left = Math.min(left, x);
-      top = Math.min(top, y);
-      right = Math.max(right, x);
-      bottom = y;
-    });
-    return right < 0 ? undefined : [left, top, right, bottom];
   }
 }
 

@@ -3,14 +3,13 @@
 // `services/space/chunk-feed.ts` has one, and decides how much it reads at once.
 // Invariant: a chunk is kept or queued only while somebody watches it. So the players bound both queues.
 import type { Point } from '../../../base/tile-grid.ts';
-import type { Bounds } from '../../../wire/space/chunks.ts';
 import type { ChunkAddress, ChunkChanges, OpenMap } from '../../maps/terrain.ts';
 import { WatchedChunk } from './watched-chunk.ts';
 
 export interface ChunkWatcher {
   readonly map: OpenMap;
-  /** The chunk has a new version. `stops` holds the tiles that may block differently now. */
-  changed(chunk: WatchedChunk, stops: Bounds | undefined): void;
+  /** The chunk has a new version. */
+  changed(chunk: WatchedChunk): void;
 }
 
 interface Watch {
@@ -70,10 +69,9 @@ export class WatchedChunks {
     this.#unread.delete(watch);
     this.#written.delete(watch);
     const { chunk, watchers } = watch;
-    const { version } = chunk;
     const [first] = watchers;
-    const stops = first?.map.layers && chunk.update(first.map.layers.chunkAt(chunk.x, chunk.y));
-    if (chunk.version > version) for (const watcher of watchers) watcher.changed(chunk, stops);
+    const tiles = first?.map.layers?.chunkAt(chunk.x, chunk.y);
+    if (tiles !== undefined && chunk.update(tiles)) for (const watcher of watchers) watcher.changed(chunk);
   }
 }
 

@@ -43,6 +43,8 @@ export class MapPlayer {
   #hash: string;
   #clock = new RemoteClock();
   #sequence: number | undefined;
+  /** The map had these doors when the unsaved walk began. */
+  #doors: ReadonlySet<number> | undefined;
   /** The place before the last move, until the client steps from the new one. */
   #oldPlace: Place | undefined;
   #quietUntilMs = 0;
@@ -55,11 +57,17 @@ export class MapPlayer {
     this.#speed = stay.speed;
     this.#mapId = stay.map.id;
     this.#hash = stay.map.hash;
+    this.#doors = stay.map.doors;
   }
 
   /** The stay's `moves`, as of the last `follow`. */
   get moves(): number {
     return this.#moves;
+  }
+
+  /** A new door may part the player from their saved place, as a new wall does. */
+  get hasNewDoors(): boolean {
+    return this.isUnsaved && this.#doors !== this.walker.map.doors;
   }
 
   /** A connection takes the player over. `goesOn` says that its client knows where the player is. */
@@ -125,6 +133,7 @@ export class MapPlayer {
     const restsAtMs = nowMs + (north === 0 && east === 0 ? REST_MS : SILENT_MS);
     this.restsAtMs = isElsewhere ? restsAtMs : Math.min(this.restsAtMs, restsAtMs);
     this.unsavedTiles = (this.isUnsaved ? this.unsavedTiles : 0) + this.walker.stepTiles;
+    if (!this.isUnsaved) this.#doors = this.walker.map.doors;
     this.isUnsaved ||= isElsewhere;
     return verdict;
   }

@@ -9,13 +9,13 @@ import { type Decision, done, InvalidInputError, rejected } from '../../../base/
 import { type PlayerId, playerId } from '../../../base/id.ts';
 import { drawnAt, GROUND, isBlank } from '../../../base/tile-grid.ts';
 import type { Place } from '../../../wire/calls/calls.ts';
-import { type Bounds, isInBounds } from '../../../wire/space/chunks.ts';
+import { isInBounds } from '../../../wire/space/chunks.ts';
 import type { MapNews } from '../../../wire/space/map-calls.ts';
 import { MOTION_PLAYER_MAX, type MotionUpdate } from '../../../wire/space/motion.ts';
 import type { Entered } from '../../../wire/space/position-calls.ts';
 import type { Placement } from '../../../wire/space/space.ts';
 import { NEAR_MAX, type NearPlayer } from '../../../wire/space/turns.ts';
-import { SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
+import { type NewWalls, SAVED_STAYS_MAX, type SavedStay, type Stay, type Terrain } from '../../maps/terrain.ts';
 import type { ZoneLink } from '../../zones/zoning.ts';
 import { type Audiences, Interest, PHASES, type TickFrame } from '../interest.ts';
 import { enteredOf, type MoveVerdict, REGION_PLAYERS_MAX, type RegionOptions, type SeenPerson } from '../region.ts';
@@ -130,13 +130,18 @@ export class MapRegion {
     return map?.id === stay.map.id ? { map, place } : undefined;
   }
 
-  /** Saves a player whose unsaved way these tiles may cut. Otherwise a failover would put them back behind the wall. */
-  stopsChanged(player: PlayerId, tiles: Bounds): void {
-    const here = this.#players.get(player);
-    here?.walker.lookAgain();
-    if (here?.isUnsaved !== true) return;
-    const { map, place } = here.walker;
-    if (isInBounds(map.tiles.pointOf(place), tiles, here.unsavedTiles + 1)) this.#toSave.add(player);
+  /** Returns whether new walls may cut an unsaved way. Until the next save, a failover would put its player back. */
+  followWalls(walls: NewWalls): boolean {
+    let isCut = false;
+    for (const [player, { walker, isUnsaved, unsavedTiles }] of this.#players) {
+      const tiles = walls(walker.map.id);
+      if (tiles === undefined) continue;
+      walker.lookAgain();
+      if (!isUnsaved || !isInBounds(walker.map.tiles.pointOf(walker.place), tiles, unsavedTiles + 1)) continue;
+      this.#toSave.add(player);
+      isCut = true;
+    }
+    return isCut;
   }
 
   seen(nowMs: number): readonly SeenPerson[] {
@@ -374,7 +379,7 @@ export class MapRegion {
       this.#follow(player, here, this.#stayOf(player, here), nowMs);
       const redirected = here.walker.redirected(nowMs, this.#aheadMs);
       if (redirected !== undefined) this.#interest.redirect(player, redirected);
-      if (savesAll && here.isUnsaved) this.#toSave.add(player);
+      if ((savesAll && here.isUnsaved) || here.hasNewDoors) this.#toSave.add(player);
       else if (here.isUnsaved && nowMs >= here.restsAtMs) this.#rested.add(player);
       if (here.leftAtMs !== undefined) this.#expire(player, here.leftAtMs, nowMs);
       else if (hasOtherDoors) {
