@@ -39,7 +39,7 @@ import { EntryChance } from '../chance.ts';
 import type { Fault } from '../entry-work.ts';
 import { Faults } from '../faults.ts';
 import type { Command, Surroundings } from '../feature.ts';
-import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, valueReply } from '../replies.ts';
+import { argsOf, mayAsk, mayCommand, readable, refusal, replyOf, sendable, valueReply } from '../replies.ts';
 import { type Attempt, barredBy, mutedBy, type SanctionList } from '../sanctions.ts';
 import { LocalLimits } from '../step-limits.ts';
 import { TaskOutbox, ERRANDS, TooManyTasks, UnlistedTarget } from './outbox-tasks.ts';
@@ -343,7 +343,7 @@ export class ConvergentStates implements StateMachine {
           noteCall(command.call, command.player, args, call.args);
           return call.apply(part.view, args, context);
         });
-        return { isDone: decision.kind === 'done', value: replyOf(found, decision, index) };
+        return { isDone: decision.kind === 'done', value: sendable(replyOf(found, decision, index), this.#o.here) };
       });
       return { reply, notices };
     } catch (cause) {
