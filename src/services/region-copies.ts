@@ -349,9 +349,7 @@ export class RegionCopies {
       onProgress: () => {
         held?.release(() => set.standing);
         reports.release(set);
-        this.#dispatcher.changed(number);
-        this.#arrivals.get(number)?.progressed();
-        this.#space?.applied?.(number);
+        this.#progressed(number);
       },
       fail: (cause) => ports.fail(cause),
       tap: ports.tap,
@@ -364,6 +362,12 @@ export class RegionCopies {
     this.#upkeep.set(number, upkeep);
     this.#showSpace(plan, set, versionedMachine, clock);
     return set;
+  }
+
+  #progressed(log: number): void {
+    this.#dispatcher.changed(log);
+    this.#arrivals.get(log)?.progressed();
+    this.#space?.applied?.(log);
   }
 
   /** Returns the notices with which a new primary shows its things and its cells. */

@@ -4,31 +4,28 @@
 import type { Trait } from '../../wire/columns.ts';
 import type { PlacedColumns } from '../../world/maps/placed-rows.ts';
 import type { Table } from '../table.ts';
+import { having } from '../zones/table-homes.ts';
 
 /** Returns `undefined` for a table without a place. */
 export function placedColumnsOf(table: Table): PlacedColumns | undefined {
-  const [place, ...morePlaces] = columnsWith(table, 'place');
+  const [place, ...morePlaces] = having(table, 'place');
   if (place === undefined) return undefined;
   const names = Object.keys(table.columns);
-  const has = (name: string, trait: Trait): boolean => columnsWith(table, trait).includes(name);
+  const has = (name: string, trait: Trait): boolean => having(table, trait).includes(name);
   const players = names.filter(
     (name) => table.columns[name]?.['~column'].personal?.kind === 'player' && !has(name, 'optional'),
   );
   const owner = players.find((name) => has(name, 'key') || has(name, 'unique') || table.zoned?.column === name);
-  const blocking = columnsWith(table, 'blocks');
+  const blocking = having(table, 'blocks');
   const hasValues = names.some((name) => name !== place && name !== owner && !has(name, 'key'));
-  const isScenery = players.length === 0 && columnsWith(table, 'seen').length > 0;
+  const isScenery = players.length === 0 && having(table, 'seen').length > 0;
   return {
     place,
     morePlaces: morePlaces.filter((name) => owner !== undefined || has(name, 'optional')),
-    optional: columnsWith(table, 'optional'),
+    optional: having(table, 'optional'),
     blocking,
     owner,
-    objectKeys: columnsWith(table, 'key').filter((name) => !players.includes(name) && !has(name, 'auto')),
+    objectKeys: having(table, 'key').filter((name) => !players.includes(name) && !has(name, 'auto')),
     outlivesMap: has(place, 'optional') ? !isScenery : owner !== undefined && hasValues && blocking.length === 0,
   };
-}
-
-export function columnsWith({ columns }: Table, trait: Trait): readonly string[] {
-  return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }

@@ -19,7 +19,8 @@ import type { FeaturePlan, SomeFeature } from '../plan.ts';
 import type { Sight } from '../sight.ts';
 import type { Table } from '../table.ts';
 import { digestOf } from './blueprint.ts';
-import { columnsWith, placedColumnsOf } from './placed-columns.ts';
+import { having } from '../zones/table-homes.ts';
+import { placedColumnsOf } from './placed-columns.ts';
 import { moveOnMaps, onMapOfStay } from './rule-maps.ts';
 
 /** Returns `undefined` for a world without maps. Throws `InvalidInputError` with a sentence for the author. */
@@ -91,7 +92,7 @@ function refuseMisuse(name: string, { guarantee, parts, '~plan': plan }: SomeFea
 function doorColumnsIn(feature: string, parts: Parts): readonly DoorColumn[] {
   return Object.entries(parts).flatMap(([name, part]) => {
     if (part.kind !== 'table') return [];
-    const doors = columnsWith(part, 'blocks').map((column) => ({ of: `${feature}.${name}`, column }));
+    const doors = having(part, 'blocks').map((column) => ({ of: `${feature}.${name}`, column }));
     if (doors.length === 0 || placedColumnsOf(part) !== undefined) return doors;
     throw new InvalidInputError(`rows of ${feature}.${name} block tiles, but stand nowhere: add a column t.place`);
   });

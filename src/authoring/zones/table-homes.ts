@@ -127,6 +127,7 @@ function playersOf({ columns }: Table): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].personal?.kind === 'player');
 }
 
+/** Returns the names of a table's columns that have this trait. */
 export function having({ columns }: Table, trait: Trait): readonly string[] {
   return Object.keys(columns).filter((name) => columns[name]?.['~column'].traits.includes(trait));
 }

@@ -1,13 +1,13 @@
-// Makes a service's call in a group, for the parts of a node that change the topology.
+// Makes a service's call in a log, and returns its outcome as a promise.
 import type { Outcome } from '../../base/errors.ts';
 import { type ServiceCall, serviceRequest } from '../../wire/calls/command.ts';
 import { type AskingRoute, outcomeOf } from './group-calls.ts';
-import { ASK_DEADLINE_MS } from './route.ts';
+import { type Ask, ASK_DEADLINE_MS } from './route.ts';
 
 /** The call has no session, so a command must be safe to repeat. */
 export function askService<Args, Value>(
   route: AskingRoute,
-  { group, mode }: { readonly group: number; readonly mode: 'command' | 'query' },
+  { group, mode, deadlineMs = ASK_DEADLINE_MS }: Pick<Ask, 'group' | 'mode'> & { readonly deadlineMs?: number },
   call: ServiceCall<Args, Value>,
   args: Args,
 ): Promise<Outcome<Value>> {
@@ -16,7 +16,7 @@ export function askService<Args, Value>(
       group,
       mode,
       body: serviceRequest(mode, call, args),
-      deadlineMs: ASK_DEADLINE_MS,
+      deadlineMs,
       answer: (answer) => resolve(outcomeOf(answer, call.shape.value)),
     });
   });

@@ -7,7 +7,7 @@ import { done, InvalidInputError, type Outcome } from '../../base/errors.ts';
 import { duringCall } from '../../base/running-rule.ts';
 import type { Logger } from '../../runtime/ports.ts';
 import type { Shape } from '../../wire/calls/call-shape.ts';
-import { decodeReply, type Reply, serviceRequest } from '../../wire/calls/command.ts';
+import { decodeReply, type Reply } from '../../wire/calls/command.ts';
 import { stacksToBring } from '../../wire/economy/goods.ts';
 import { redirectOf, carriedReply, carry, firstHomeOf, shardOf } from '../../wire/economy/journeys.ts';
 import { decodeWith, encodeWith } from '../../wire/schema.ts';
@@ -17,6 +17,7 @@ import { wholeGoods } from '../../world/shards/whole-goods.ts';
 import { highestOf } from '../topology/growth.ts';
 import { shardsOf } from '../topology/surroundings.ts';
 import type { Topology } from '../topology/topology.ts';
+import { askService } from './ask-service.ts';
 import { type AskingRoute, type GroupCall, outcomeOf } from './group-calls.ts';
 import { ASK_DEADLINE_MS } from './route.ts';
 import { hasHomes, nearbyShards } from '../topology/homes.ts';
@@ -170,15 +171,8 @@ export class ShardCalls {
     shape: Shape<Args, Value>,
     args: Args,
   ): Promise<Outcome<Value>> {
-    return new Promise((settle) => {
-      this.#o.route.ask({
-        group: this.#logs[0],
-        mode,
-        body: serviceRequest(mode, { name: call, shape }, args),
-        deadlineMs: this.hasHomes ? HOME_MS_MAX : SETTLE_MS_MAX,
-        answer: (answer) => settle(outcomeOf(answer, shape.value)),
-      });
-    });
+    const deadlineMs = this.hasHomes ? HOME_MS_MAX : SETTLE_MS_MAX;
+    return askService(this.#o.route, { group: this.#logs[0], mode, deadlineMs }, { name: call, shape }, args);
   }
 }
 

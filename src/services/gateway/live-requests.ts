@@ -3,6 +3,7 @@
 // `live-queries.ts` asks when a watch begins, and again while it lasts. The answer changes when the player travels or
 // gets another shard, when a sanction begins or ends, and when the studio publishes. A watch gets the refusal that the
 // same call would get.
+import { octetText } from '../../base/bytes.ts';
 import { InvalidInputError } from '../../base/errors.ts';
 import type { PlayerId } from '../../base/id.ts';
 import { NEWS, RUN } from '../../wire/clients/live-news.ts';
@@ -112,13 +113,7 @@ export class LiveRequests {
     const hasLog = (call.group ?? regionFor(player, region)) !== undefined;
     if (call.mode !== 'query' || run === undefined || news === undefined || !hasLog)
       return refused('not-watchable', `players can't watch ${name}`);
-    return {
-      call,
-      run,
-      news,
-      args,
-      key: `${name} ${Array.from(args, (byte) => String.fromCharCode(byte)).join('')}`,
-    };
+    return { call, run, news, args, key: `${name} ${octetText(args)}` };
   }
 
   /**

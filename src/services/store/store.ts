@@ -142,7 +142,7 @@ export class Store {
     const { mode, body, level, bound, answer } = ask;
     if (this.#servingCopy !== undefined) return this.#answerInTurn(this.#setting.node, ask, answer);
     const asked: AskMessage = { kind: 'ask', number: 0, group: STORE, mode, body, level, bound };
-    const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);
+    const notify = withoutMoves(answer);
     if (this.#serving.some((node) => this.#forwarding.forward(node, asked, notify))) return;
     answer(UNAVAILABLE);
   }
@@ -280,12 +280,13 @@ export class Store {
 
 const UNAVAILABLE = { kind: 'unavailable', retryAfterMs: RETRY_AFTER_MS } as const;
 
-function answerHere(
-  copy: StoreCopy,
-  { mode, body, level, bound }: StoreCall,
-  answer: (answer: Exclude<GroupAnswer, { kind: 'moved' }>) => void,
-): void {
-  const notify = (said: GroupAnswer): void => answer(said.kind === 'moved' ? UNAVAILABLE : said);
+/** The store has no leader that a caller could follow. */
+function withoutMoves(answer: Ask['answer']): (said: GroupAnswer) => void {
+  return (said) => answer(said.kind === 'moved' ? UNAVAILABLE : said);
+}
+
+function answerHere(copy: StoreCopy, { mode, body, level, bound }: StoreCall, answer: Ask['answer']): void {
+  const notify = withoutMoves(answer);
   if (mode === 'command') copy.propose(body, notify, level);
   else copy.query(body, notify, bound);
 }

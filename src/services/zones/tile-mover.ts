@@ -25,8 +25,8 @@ import { PLOT_SHIFT, plotShiftAt } from '../../world/maps/plot-grid.ts';
 import type { OpenMap } from '../../world/maps/terrain.ts';
 import { DEFAULT_SIGHT_METRES } from '../../world/space/region.ts';
 import { traitsOf } from '../../world/stock-mark.ts';
+import { askService } from '../calls/ask-service.ts';
 import { type AskingRoute, outcomeOf } from '../calls/group-calls.ts';
-import { ASK_DEADLINE_MS } from '../calls/route.ts';
 import type { TopologyEdit } from '../changes/topology-log.ts';
 import type { Task, TaskSource } from '../changes/reconciler.ts';
 import type { NodeSetting } from '../node-role.ts';
@@ -181,16 +181,13 @@ export class TileMover implements TaskSource {
   }
 
   #tilesFor(ground: Ground, takes: RegionPlan['takes']): readonly ZoneTile[] | undefined {
-    const [around, atlas, open] = [
-      takes?.around ?? null,
-      atlasIn(featuresNow(this.#setting)),
-      this.#o.mapsOf(ground.log),
-    ];
-    if (atlas !== undefined && open === undefined) return undefined;
-    const plots = atlas && open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
-    return (
-      plots ?? (around === null ? halfOfPlayers(this.#movable(ground)) : tilesAround(ground, around, around.metres))
-    );
+    const atlas = atlasIn(featuresNow(this.#setting));
+    if (atlas !== undefined) {
+      const open = this.#o.mapsOf(ground.log);
+      return open && choosePlots(ground, { atlas, open }, takes?.map ?? null);
+    }
+    const around = takes?.around ?? null;
+    return around === null ? halfOfPlayers(this.#movable(ground)) : tilesAround(ground, around, around.metres);
   }
 
   /** Leaves out the players in places that a feature needs in the region's own log. */
@@ -236,17 +233,9 @@ export class TileMover implements TaskSource {
     return isTooLarge ? TOO_LARGE : `tile ${tileName(tile)} can't leave yet (${outcome.reason})`;
   }
 
-  #commits(log: number): Promise<boolean> {
-    return new Promise((resolve) => {
-      this.#o.route.ask({
-        group: log,
-        mode: 'command',
-        body: serviceCommand(LEARN, []),
-        level: 'quorum',
-        deadlineMs: ASK_DEADLINE_MS,
-        answer: (answer) => resolve(outcomeOf(answer, learnOwners.value).kind === 'done'),
-      });
-    });
+  /** Returns whether a majority of the log's copies stores an empty command. */
+  async #commits(log: number): Promise<boolean> {
+    return (await askService(this.#o.route, { group: log, mode: 'command' }, LEARN, [])).kind === 'done';
   }
 
   #groundOf({ plan, owners }: Turn): Ground | undefined {

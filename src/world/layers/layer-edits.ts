@@ -8,7 +8,7 @@ import { octetsOf, octetText } from '../../base/bytes.ts';
 import type { LatLon } from '../../base/earth.ts';
 import type { Point } from '../../base/tile-grid.ts';
 import type { LayerColumn } from '../../base/tile-layers.ts';
-import { cornerOf } from '../maps/plot-grid.ts';
+import { cornerOf, type MapOnPlot } from '../maps/plot-grid.ts';
 import type { Table } from '../tables/table.ts';
 import {
   numberAt,
@@ -41,11 +41,6 @@ export interface EditsRow extends Readonly<Record<string, unknown>> {
   readonly $place: LatLon;
   /** Lists the offsets of the edited tiles within the block, in rising order. It's empty in a split row. */
   readonly $tiles: string;
-}
-
-interface MapOnPlot {
-  readonly id: number;
-  readonly plot: number;
 }
 
 /** Returns the ID of the map whose edits a row holds. */

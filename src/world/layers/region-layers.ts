@@ -15,7 +15,9 @@ import {
   STOPS_STEPS,
   type TileCover,
 } from '../../base/tile-layers.ts';
+import { chunkUnder } from '../../wire/space/chunks.ts';
 import type { Blueprint } from '../maps/atlas.ts';
+import type { MapOnPlot } from '../maps/plot-grid.ts';
 import type { MapLayers } from '../maps/terrain.ts';
 import type { Table } from '../tables/table.ts';
 import { type GeneratedMap, GeneratedTiles, type TileToGenerate } from './generated-tiles.ts';
@@ -39,9 +41,7 @@ export interface RunningLayer extends LayerCode {
   generated: GeneratedTiles | undefined;
 }
 
-interface MapOnPlot {
-  readonly id: number;
-  readonly plot: number;
+interface LayeredMap extends MapOnPlot {
   readonly blueprint: Blueprint;
 }
 
@@ -67,7 +67,7 @@ export class RegionLayers {
   }
 
   /** Returns `undefined` for a map without layers. */
-  over(map: MapOnPlot): LaidLayers | undefined {
+  over(map: LayeredMap): LaidLayers | undefined {
     const layers = this.all.filter(({ on }) => on.includes(map.blueprint.name));
     return layers.length === 0 ? undefined : new LaidLayers(map, layers, this.written, ++this.#serial);
   }
@@ -77,13 +77,13 @@ export class RegionLayers {
 export class LaidLayers implements MapLayers, TileCover {
   readonly all: readonly RunningLayer[];
   readonly described: readonly LayerDescription[];
-  readonly #map: MapOnPlot;
+  readonly #map: LayeredMap;
   readonly #generated: GeneratedMap;
   readonly #blocking: readonly RunningLayer[];
   readonly #seen: readonly RunningLayer[];
   readonly #written: WrittenChunks;
 
-  constructor(map: MapOnPlot, all: readonly RunningLayer[], written: WrittenChunks, serial: number) {
+  constructor(map: LayeredMap, all: readonly RunningLayer[], written: WrittenChunks, serial: number) {
     this.all = all;
     this.#map = map;
     this.#generated = { serial, map: Object.freeze({ id: map.id, name: map.blueprint.name }) };
@@ -109,7 +109,7 @@ export class LaidLayers implements MapLayers, TileCover {
   /** Stores a checked tile, or deletes the edit for `undefined`. Returns whether the tile had an edit. */
   write(layer: RunningLayer, { x, y }: Point, tile: Tile | undefined): boolean {
     const { shift } = this.#map.blueprint;
-    this.#written.note({ map: this.#map.id, x: Math.floor(x / CHUNK_SIDE), y: Math.floor(y / CHUNK_SIDE) });
+    this.#written.note({ map: this.#map.id, ...chunkUnder({ x, y }) });
     if (layer.form.mayStopSteps(tile)) this.#written.noteWall(this.#map.id, { x, y });
     return layer.edits?.write(this.#map, { x: x - shift.x, y: y - shift.y }, tile) === true;
   }

@@ -7,7 +7,7 @@ import { BLANK_SIDE_TILES_MAX, SIDE_TILES_MAX } from '../../base/tile-grid.ts';
 import type { Table } from '../tables/table.ts';
 import type { UndoLog } from '../tables/undo-log.ts';
 import { OBJECT_IDS } from './atlas.ts';
-import { originOf, plotAt } from './plot-grid.ts';
+import { type MapOnPlot, originOf, plotAt } from './plot-grid.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -18,11 +18,6 @@ const NAMES_PLOT = '$names';
 
 /** A shifted map reaches up to `SIDE_TILES_MAX` beyond an unshifted one, in each direction. */
 const REACH = BLANK_SIDE_TILES_MAX + 2 * SIDE_TILES_MAX;
-
-interface MapOnPlot {
-  readonly id: number;
-  readonly plot: number;
-}
 
 /** The columns that put a table's rows on maps. */
 export interface PlacedColumns {

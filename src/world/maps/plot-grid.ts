@@ -57,6 +57,12 @@ const LARGE: Grid = {
   metresMax: LARGE_MAP_METRES_MAX,
 };
 
+/** Names a map or an instance, and the plot on which it lies. */
+export interface MapOnPlot {
+  readonly id: number;
+  readonly plot: number;
+}
+
 export function isLargePlot(plot: number): boolean {
   return plot >= PLOT_COUNT;
 }

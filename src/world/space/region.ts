@@ -274,6 +274,7 @@ export class Region {
     const isTrusted = this.#isNew(nowMs) && (isLeap || last === undefined);
     const isSeen = isTrusted || kept !== undefined || (spawn !== undefined && isStranger);
     const isMoved = allowedMm === MOVED_ALLOWED_MM;
+    // Rules wait before they see a newcomer. A rule's move keeps the rest of that wait, and so does a change of zones.
     const ownMs = isSeen ? 0 : isMoved && here !== undefined ? here.follower.seenFromMs - nowMs : UNSEEN_MS;
     const unseenMs = kept === undefined && here === undefined ? (inRegion?.unseenMs ?? ownMs) : ownMs;
     const isFromBeyond = !isLeap && kept === undefined && inRegion === undefined;

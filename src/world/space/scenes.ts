@@ -586,7 +586,7 @@ function differingThings(from: View, to: View): readonly number[] | undefined {
 }
 
 function thingsIn(cells: ReadonlySet<SeenCell>, areHidden = false): readonly Shown[] {
-  return [...cells].flatMap(({ things }) => [...things]).filter(({ number }) => number < 0 === areHidden);
+  return [...cells].flatMap(({ things }) => [...things]).filter(({ number }) => (areHidden ? number < 0 : number > 0));
 }
 
 function cellKey(log: number, key: number): string {

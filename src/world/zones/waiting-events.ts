@@ -4,7 +4,6 @@
 // 2. An event follows its thing behind the letter that carries that thing, so it never arrives first.
 // 3. An event doesn't overtake an older one that waits for one of its players.
 import { InvalidInputError } from '../../base/errors.ts';
-import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { openEvent } from '../../wire/events/events.ts';
 import { SKIPPED_EVENTS_MAX } from '../../wire/events/skipped-events.ts';
 import type { MovingEvent } from '../../wire/zones/zone-letters.ts';
@@ -61,8 +60,7 @@ export class WaitingEvents {
     const zone = this.#zone;
     const retried = this.#retried;
     const seed = retried?.seed ?? this.#reruns.newSeed(part.feature.name);
-    const takeBack = zone.means.mark();
-    const printed = outputMark;
+    const takeBack = zone.markTry();
     const hops = retried?.hops ?? 0;
     // A zone knows only some other zones, so the region's log goes on with its search.
     const seeks = hops === 0 || (hops === 1 && zone.isRegion && isRevised(zone.here));
@@ -75,7 +73,6 @@ export class WaitingEvents {
     const mustWait = isLacking(needs) || isPaused(zone) || isBehindOthers(zone, needs.players, id);
     if (to === undefined && !mustWait) return result;
     takeBack();
-    undoOutput(printed);
     const event = { origin, taker: part.feature.name, body, hops };
     if (hops >= HOPS_MAX) skip(zone, event, 'it needs things that lie in two zones');
     else if (to !== undefined && !isPaused(zone)) sendOn(zone, to, { ...event, hops: hops + 1 }, seed);

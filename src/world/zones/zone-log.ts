@@ -3,7 +3,6 @@
 // `group-machine.ts` has one for its log. In a log without `$zones`, `hooks` is `undefined` and nothing else runs.
 // Invariant: all that this file changes happens within a step of the rollback scope, so a reload repeats it.
 import type { TileOwners } from '../../base/zone-tiles.ts';
-import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import type { Applied, Notice } from '../../protocols/state-machine.ts';
 import type { CommandEnvelope, QueryEnvelope } from '../../wire/calls/command.ts';
 import { FIND_PERSONAL, type RowEdit } from '../../wire/personal.ts';
@@ -110,8 +109,7 @@ export class ZoneLog implements ZoneHooks {
   /** Timers undo their own rules. If other due work needed an absent player, all of it is undone here, and stays due. */
   advance(feature: Feature, work: () => void): void {
     if (!this.zone.zoned.some((part) => part.feature === feature)) return work();
-    const takeBack = this.zone.means.mark();
-    const printed = outputMark;
+    const takeBack = this.zone.markTry();
     this.#watch.begin(this.zone);
     try {
       work();
@@ -124,7 +122,6 @@ export class ZoneLog implements ZoneHooks {
     const needs = this.#watch.end();
     if (!isLacking(needs)) return;
     takeBack();
-    undoOutput(printed);
     if (needs.lacksPlayers) this.#watch.claims.push(needs.players);
   }
 

@@ -2,6 +2,7 @@
 //
 // `zone-log.ts` makes one for each set of rules. All files of the protocol work on it. It stores nothing itself.
 import type { LatLon } from '../../base/earth.ts';
+import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { type TileOwner, TileOwners } from '../../base/zone-tiles.ts';
 import type { EntryChance } from '../chance.ts';
 import type { EventState } from '../events.ts';
@@ -83,6 +84,16 @@ export class Zone {
 
   set(changes: Partial<ZoneHead>): void {
     this.state.head.update(changes);
+  }
+
+  /** Marks the start of a rule's try. The result takes back what the try has changed and printed. */
+  markTry(): () => void {
+    const takeBack = this.means.mark();
+    const printed = outputMark;
+    return () => {
+      takeBack();
+      undoOutput(printed);
+    };
   }
 
   /** Makes this work due by that time at the latest. */

@@ -6,7 +6,6 @@
 // A call for a row that this log knows nothing of goes to the log that made the row: `birth-logs.ts`.
 // Invariant: a log sends a player's command after a thing that has left at most `BOUNCES_MAX` times. Then it refuses for good.
 import { rejected } from '../../base/errors.ts';
-import { outputMark, undoOutput } from '../../base/rule-output.ts';
 import { type CommandEnvelope, encodeReply, SERVICE_SESSIONS, type QueryEnvelope } from '../../wire/calls/command.ts';
 import { callerOf } from '../../wire/calls/query-caller.ts';
 import type { Schema } from '../../wire/schema.ts';
@@ -64,14 +63,12 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
   const known = session && replyWithoutRunning(zone, session, command, value);
   if (known !== undefined || isPaused(zone)) return known;
   // Without the partition the rule still runs, so that a command for another log doesn't fetch its caller here.
-  const takeBack = zone.means.mark();
-  const printed = outputMark;
+  const takeBack = zone.markTry();
   watch.begin(zone, { mode: 'command', caller: command.player });
   let reply = asked.run();
   const needs = watch.end();
   if (session === undefined || isLacking(needs)) {
     takeBack();
-    undoOutput(printed);
     if (needs.awaits !== undefined) return undefined;
     if (needs.knownAt !== undefined) return needs.knownAt;
     const isForThing = needs.pointer !== undefined || needs.placeAt !== undefined;
@@ -90,15 +87,13 @@ export function runCommand(zone: Zone, watch: RuleWatch, asked: ZonedCommand): U
  * Services have no partition. Their sessions stay in each log, so they must repeat a command where they sent it first.
  */
 function runForService(zone: Zone, watch: RuleWatch, asked: ZonedCommand): Uint8Array | Way {
-  const takeBack = zone.means.mark();
-  const printed = outputMark;
+  const takeBack = zone.markTry();
   // A primary's own commands have no session, and nobody takes them to another log.
   watch.begin(zone, asked.command.session > 0 ? { mode: 'command' } : undefined);
   const reply = asked.run();
   const needs = watch.end();
   if (!isLacking(needs)) return reply;
   takeBack();
-  undoOutput(printed);
   if (needs.awaits !== undefined) return undefined;
   if (needs.knownAt !== undefined) return needs.knownAt;
   if (needs.pointer === undefined && needs.placeAt === undefined) return void claim(zone, [needs.players]);
