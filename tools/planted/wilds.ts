@@ -121,11 +121,11 @@ export const inScenes: readonly PlantedFault[] = [
     changes: [
       {
         file: 'runtime/replica-set.ts',
-        from: `      if (this.#copy.isPrimary && !this.#notices.hold(entry.index, notices)) this.#shownIn = 0;`,
-        to: `      const shown = notices.filter(({ push }) => push === '$shown');
-      const others = notices.filter(({ push }) => push !== '$shown');
-      if (this.#copy.isPrimary && shown.length > 0) this.#options.onNotices(shown);
-      if (this.#copy.isPrimary && !this.#notices.hold(entry.index, others)) this.#shownIn = 0;`,
+        from: `      if (!this.#notices.hold(entry.index, unsent)) this.#shownIn = 0;`,
+        to: `      const shown = unsent.filter(({ push }) => push === '$shown');
+      const others = unsent.filter(({ push }) => push !== '$shown');
+      if (shown.length > 0) this.#options.onNotices(shown);
+      if (!this.#notices.hold(entry.index, others)) this.#shownIn = 0;`,
       },
     ],
   },
