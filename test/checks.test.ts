@@ -27,7 +27,8 @@ for (const project of ['.', 'src/dashboard', 'examples/quest/page', 'examples/ho
     // What has not changed since the last run is not checked again.
     const info = join(root, 'node_modules/.cache', `types-${project.replace(/\W/g, '')}.json`);
     const words = ['--noEmit', '--pretty', 'false', '--incremental', '--tsBuildInfoFile', info, '-p', project];
-    const { status, stdout } = run('typescript/bin/tsc', words);
+    // Each further thread would infer the features' types again, and other tests fill the cores anyway.
+    const { status, stdout } = run('typescript/bin/tsc', [...words, '--singleThreaded']);
     assert.equal(status, 0, stdout);
   });
 }

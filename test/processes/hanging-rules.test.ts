@@ -205,26 +205,30 @@ test(
   },
 );
 
-test('a stray rejection and a hanging query need no operator, and a timed start names a hung entry', async (t) => {
-  const { world, ann } = await begin(t, hangingWorld(`word === 'stray' ? void Promise.reject(word) : ${FAULTY}`));
-  assert.equal(await ann('shared.say', 'stray'), 1);
-  const log = join(world.folder, 'global-1', 'log.jsonl');
-  await waitUntil('the node reports it', () => readFileSync(log, 'utf8').includes('async-code-threw'));
-  assert.equal(await ann('shared.count', POISON), 'faulty-call');
-  assert.equal(await ann('shared.say'), 2);
-  await untilNobodyHangs(world);
-  await named(world, /shared\.count \(a query of \w+, player \d+\) hung, so it fails for this player/);
-  assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
+test(
+  'a stray rejection and a hanging query need no operator, and a timed start names a hung entry',
+  { skip: untilNight },
+  async (t) => {
+    const { world, ann } = await begin(t, hangingWorld(`word === 'stray' ? void Promise.reject(word) : ${FAULTY}`));
+    assert.equal(await ann('shared.say', 'stray'), 1);
+    const log = join(world.folder, 'global-1', 'log.jsonl');
+    await waitUntil('the node reports it', () => readFileSync(log, 'utf8').includes('async-code-threw'));
+    assert.equal(await ann('shared.count', POISON), 'faulty-call');
+    assert.equal(await ann('shared.say'), 2);
+    await untilNobodyHangs(world);
+    await named(world, /shared\.count \(a query of \w+, player \d+\) hung, so it fails for this player/);
+    assert.ok((await until(world, allUp)).nodes.every(({ selfExits }) => selfExits === 0));
 
-  const poisoned = ann('shared.say', POISON);
-  await named(world, /shared\.say \(entry/);
-  await end(world, 'SIGTERM');
-  assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble skip shared\.say`/);
-  await run(world, ['skip', 'shared.say']);
-  const again = up(t, world.folder);
-  assert.equal(await poisoned, 'faulty-call');
-  await end(again, 'SIGTERM');
-});
+    const poisoned = ann('shared.say', POISON);
+    await named(world, /shared\.say \(entry/);
+    await end(world, 'SIGTERM');
+    assert.match(await run(world, ['up', '--for', '1s'], 2), /can't start: .*`bluemarble skip shared\.say`/);
+    await run(world, ['skip', 'shared.say']);
+    const again = up(t, world.folder);
+    assert.equal(await poisoned, 'faulty-call');
+    await end(again, 'SIGTERM');
+  },
+);
 
 test('dev keeps its data after a hung entry is skipped', async (t) => {
   const [file, folder, port] = [join(studioFolder(t), 'world.ts'), folderOf(t), await freeBasePort()];

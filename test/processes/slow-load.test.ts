@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { CORRECTED, hangingWorld, speaker } from '../support/hanging-world.ts';
 import { loopbackWorld, whyNoLoopbackMachines } from '../support/loopback-machines.ts';
+import { untilNight } from '../support/nightly.ts';
 import { until } from '../support/real-world.ts';
 import { studioFolder } from '../support/studio-folder.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -19,7 +20,7 @@ if (process.argv[2] === 'node') execFileSync('sh', ['-c', hold, ${JSON.stringify
 
 test(
   'players of every gateway play on while any node loads the published file',
-  { skip: whyNoLoopbackMachines },
+  { skip: untilNight || whyNoLoopbackMachines },
   async (t) => {
     const { machines, start } = await loopbackWorld(t, hangingWorld(CORRECTED));
     const [one] = machines;

@@ -99,7 +99,7 @@ test('machines go back to 0.2.0 under play until the last one is upgraded', { sk
 
 test(
   'a machine of 418a08b is refused, and its world is upgraded all at once',
-  { skip: whyNoLoopbackMachines },
+  { skip: untilNight || whyNoLoopbackMachines },
   async (t) => {
     const advice = /runs a release before 0\.2\.0.* upgrade them together, or upgrade each to 0\.2\.0 first/;
     const former = packageOf('418a08b');
